@@ -6,6 +6,15 @@
 # A correct service matters more than a fast one: if a run shows a false answer, your speed earns nothing.
 #
 # These rules are called *marking 3*. If your class uses marking 1 or 2, ask your lecturer for its rules.
+#
+# **Erratum, edition 2027.3.** Marking 3 used to give points to a service that answered reads but ignored writes. If you
+# started with an earlier edition, check your design against these corrections, which the text below includes:
+#
+# - A service gets 0 if it leaves a customer's request unanswered in a run without faults, or if its writes alone miss
+#   the threshold for *blocking*, which the section on points explains.
+# - A write that is never answered after the faults have ended breaks `"majority"`, even in a safety run. Waiting until
+#   a fault is over costs no more than it did before.
+# - In `stock`, the answer `False` tells a client that both pieces are sold, so it counts when later reads are judged.
 
 # %% [markdown] name="design-services" tags=["explain"]
 # ## Design
@@ -67,7 +76,8 @@
 # seed of these runs, and of the safety runs, after the hand-in.
 #
 # Clients stop making new requests 500 ms after the last fault. The last reads begin two seconds after that fault, and
-# each needs an answer within 1.5 seconds.
+# each needs an answer within 1.5 seconds. If a customer is still waiting by then, the run continues until 20 seconds
+# after the last fault. This extra time only decides whether the request is ever answered, and changes no figure.
 
 # %% [markdown] name="design-safety-faults" tags=["explain"]
 # ### The faults of the safety runs
@@ -115,6 +125,9 @@
 # - A last read that begins 20 seconds after the faults, or later, still lacks it.
 # - A viewer's last read begins 80 seconds after the faults, and has no answer 40 seconds later. The same holds if
 #   the viewer still waits for an earlier read then. So keep any backoff well below two minutes.
+#
+# A customer's last request also gets two minutes. If it is still unanswered then, the run breaks `"majority"`, but it
+# does not count as unsafe.
 
 # %% [markdown] name="design-claims" tags=["explain"]
 # ### State your guarantees
@@ -134,7 +147,7 @@
 # | `reads` | `"any"` | A read may be stale. |
 # | | `"session"` | A read shows all that this client has been told before, by any server. |
 # | | `"fresh reads"` | A read shows all that any client had been told when the read began. |
-# | `available` | `"majority"` | During each fault except power, the clients that are not cut off get answers. |
+# | `available` | `"majority"` | During each fault except power, the clients that are not cut off get answers. After the faults, every customer's request is answered. |
 # | | `"cut-off reads"` | During a partition, the viewer that is cut off gets answers. |
 # | | `"cut-off writes"` | The customer that is cut off gets answers, also to writes. |
 # | `show_name` | `true`, `false` | whether the page of the class may name your team |
@@ -143,12 +156,15 @@
 # Suppose that a fault lasts from 1,000 to 2,500 ms. Then "get answers" means at least one answer between 1,500 and
 # 2,500 ms. If these clients begin writes between 1,000 and 2,000 ms, one of those must be answered by 2,500 ms.
 #
+# In `stock`, a client that gets `False` has been told that both pieces are sold. A read that must show what this client
+# was told has to count both.
+#
 # A server that is cut off can't know the newest writes. So you must choose between fresh reads and cut-off reads.
 #
 # In this project, the *safety guarantees* are the three of every service, and those that you state under `reads`. They
 # must hold in both kinds of runs. We call a service *unsafe* if a run breaks one of them. Only the measured runs
-# check what you state under `available`. If a last read in a measured run gets no answer in time, that too counts only
-# as a lack of availability.
+# check who gets answers *during* a fault, whereas both kinds check that customers are answered afterwards. If a last
+# read in a measured run gets no answer in time, that too counts only as a lack of availability.
 
 # %% [markdown] name="design-weeks" tags=["explain"]
 # ### The four weeks
@@ -268,8 +284,9 @@ dslab.watch_project()
 # `python -m dslab project my-project --search --seed 1`. A bar shows how many of the 500 runs are done. The skeleton
 # fails within seconds, but a safe service needs all runs, which can take a minute or more.
 #
-# The search stops at the first run that breaks a safety guarantee. It then *shortens* this run: it leaves out faults as
-# long as the same guarantee still breaks. It prints the remaining faults, and a call that opens the run in a lab.
+# The search stops at the first run that breaks a safety guarantee or leaves a customer unanswered. It then *shortens*
+# this run: it leaves out faults as long as the same guarantee still breaks. It prints the remaining faults, and a call
+# that opens the run in a lab.
 #
 # It also saves the run in `my-project/failing-runs`. Keep that file, because explaining a failing run earns up to ten
 # points. Also keep a copy of the code that failed, outside your project's folder.
@@ -388,8 +405,9 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # Your points depend first on whether your service keeps what you state:
 #
 # 1. If every guarantee that you state holds, you get the points of the table below, and at least 21.
-# 2. If your service is safe, but less available than you state, you get 20. That includes a last read that gets no
-#    answer in time in a measured run. You also get 20 if too many events leave *nothing lost* undecided.
+# 2. If your service is safe, but less available than you state, you get 20. That includes a write that is never
+#    answered after the faults, and a last read that gets no answer in time in a measured run. You also get 20 if too
+#    many events leave *nothing lost* undecided.
 # 3. If one run breaks a safety guarantee, you get 19, however fast your service is. Each further failing run costs a
 #    fifth of a point, so 96 failing runs leave nothing.
 #
@@ -401,8 +419,15 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # further failing run costs five points, because there are so few runs.
 #
 # A service that never answers would never answer wrongly. So there is one exception to all three rules: a service that
-# *blocks* gets 0. It blocks if clients that are not cut off get an answer in fewer than half of their half-seconds.
-# Only the measured runs decide that, and only they give the figures for this table.
+# *blocks* gets 0. It blocks in any of these cases:
+#
+# - Clients that are not cut off get an answer in fewer than half of their half-seconds.
+# - Writes alone miss that threshold. Here a customer's half-second counts only if a write is answered in it, or if the
+#   customer spends all of it waiting for one. Provided that your writes reach the threshold in `rush`, waiting counts
+#   against you only for writes that are never answered.
+# - A customer's request is never answered in `rush`, where nothing fails.
+#
+# Only the measured runs decide whether a service blocks, and only they give the figures for this table.
 #
 # | for | points | how you earn them |
 # |---|---|---|

@@ -115,7 +115,7 @@ def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path):
     server, power = loaded_here(team), PUBLISHED[2]
     before, after = (simulated(server, team.brief, scenario) for scenario in (power, team.as_marked(power)))
     assert before.unanswered and not after.unanswered
-    assert after.trace.digest == before.trace.digest
+    assert after.trace.digest() == before.trace.digest()
 
 
 @pytest.mark.parametrize(
@@ -139,6 +139,7 @@ def test_sold_out_binds_later_reads_only_under_the_erratum(tmp_path):
 @pytest.mark.skipif(sys.platform != "linux", reason="a class is judged only on Linux")
 def test_the_lab_the_teams_command_and_the_class_command_agree(tmp_path, capsys, monkeypatch, short_search):
     monkeypatch.setattr(Examiner, "_scenarios", lambda *_: PUBLISHED)
+    monkeypatch.setattr(workers.SharedSearch, "_awaits", False)  # two minutes of sandboxed silence would add nothing
     expected = {
         "silent": (NEVER_WRITES, "rush", 0, "is never answered"),
         "stuck": (STUCK["stuck after power"], "power", 20, "is still unanswered"),
