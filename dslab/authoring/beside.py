@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from dslab.authoring.cells import BuildError, Source
 from dslab.authoring.folders import folder_of, notebook_place
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.secret_modules import secret_modules_of_course
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
 from dslab.grading.reading.support_files import Beside, read_beside
@@ -19,13 +21,24 @@ def files_beside(source: Source) -> Beside:
     Raises:
         BuildError: a file cannot be read, or they are too large.
     """
-    handout = folder_of(source.path) / notebook_place(source.path)
+    folder, place = folder_of(source.path), notebook_place(source.path)
+    notebook = hand_in_of(instructor_notebook(source))
     try:
-        found = read_beside(handout, hand_in_of(instructor_notebook(source)))
+        found = read_beside(folder / place, notebook)
+        # A package is taken whole, and the notebook knows neither its mutants nor other notebooks' hidden checks.
+        if any(name.endswith(".py") for name, _ in found.files):
+            secrets = {path.removeprefix(f"{place.parent}/") for path in secret_modules_of_course(folder)}
+            found = read_beside(folder / place, notebook, secrets=secrets)
     except HandInError as error:
         raise BuildError(source.path, 1, str(error)) from None
     kept = [at for at, (name, _) in enumerate(found.files) if not name.startswith("source/")]
     return found._replace(files=tuple(found.files[at] for at in kept), given=sum(at < found.given for at in kept))
+
+
+def files_for_proofs(source: Source) -> Beside:
+    """As `files_beside`, with the secret files that only mutants use."""
+    cells = (replace(cell, tags=("solution",)) if "mutant" in cell.tags else cell for cell in source.cells)
+    return files_beside(replace(source, cells=tuple(cells)))
 
 
 def grading_warnings(source: Source) -> list[str]:

@@ -12,6 +12,15 @@ from typing import Any
 TASK = re.compile(r"^#+ +Exercise:? +(.+?) +\((\d+) minutes?\)", re.MULTILINE)
 # In another language, as in "### Übung: Stimmen zählen (10 Minuten)".
 _ANY_TASK = re.compile(r"(?mi)^#+ +(?:[^:：\n]+[:：] *)?(.+?) *[(（](\d+) *(?:min|мин|хв|分|분)\w*\.?[)）]")
+_HEADER = re.compile(r"^# %%(?!\w)(.*)", re.MULTILINE)
+_TAGS = re.compile(r"\btags *= *\[([^\]]*)")
+
+
+def raw_cells(path: Path) -> list[tuple[set[str], str]]:
+    """Return the tags and the text of each cell in a file, even if it is switched off or the build would refuse it."""
+    _, *pieces = _HEADER.split(path.read_text("utf-8-sig", "replace"))
+    return [(set(re.findall(r"[\w-]+", " ".join(_TAGS.findall(header)))), text)
+            for header, text in zip(pieces[::2], pieces[1::2])]
 
 
 def short_name(path: Path) -> str:
@@ -92,6 +101,11 @@ class Source:
     def tagged(self, tag: str, exercise: str | None = None) -> list[SourceCell]:
         """The code cells with `tag`, of one exercise or of all."""
         return [cell for cell in self.cells if cell.is_code(tag) and exercise in (None, cell.exercise)]
+
+    def minutes_of(self, exercise: str) -> int | None:
+        """The time that the heading of an exercise announces, or None."""
+        times = (minutes for cell in self.cells if cell.exercise == exercise for _, minutes in cell.tasks)
+        return next(map(int, times), None)
 
     @property
     def exercises(self) -> list[str]:

@@ -10,11 +10,11 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from dslab.check.exercises.modules import only_imported_by, top_level
+from dslab.check.exercises.modules import find_modules, module_name, only_imported_by, top_level
 from dslab.check.exercises.own_work import BUILDS
 from dslab.grading.reading import regions
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
@@ -33,7 +33,7 @@ class Beside(NamedTuple):
     """Files by their places relative to the notebook, those first that students may have too.
 
     Attributes:
-        given: number of the files that students may have; hidden checks alone name the others.
+        given: number of the files that students may have; only hidden checks and solutions use the others.
         key: a fingerprint of everything; "" if there is no file.
     """
 
@@ -41,12 +41,25 @@ class Beside(NamedTuple):
     given: int = 0
     key: str = ""
 
+    def for_answers(self, answers: Iterable[str]) -> Beside:
+        """Returns these files as the instructor's own answers see them: with the secret modules that they import.
+
+        Such a module may read any data file. The key differs, so that no hand-in runs among the result.
+        """
+        secret = dict(self.files[self.given :])
+        needed = find_modules(answers, dict(self.files).get).files.keys() & secret.keys()
+        if not needed:
+            return self
+        kept = [(name, data) for name, data in secret.items() if name.endswith(".py") and name not in needed]
+        given = [file for file in self.files if file not in kept]
+        return Beside((*given, *kept), len(given), " ".join([self.key, *sorted(needed)]))
+
 
 NOTHING = Beside()
 
 
 def _open_text(cell: HandInCell) -> str:
-    """What students see of a cell, and its solution: a file that an answer needs is given to all."""
+    """What students see of a cell, and its solution: a data file that an answer needs is given to all."""
     if cell.dslab.get("hidden") or "solution" in (cell.raw.get("metadata", {}).get("tags") or ()):
         return ""
     try:
@@ -117,16 +130,50 @@ def _suggested_modules(notebook: HandIn) -> set[str]:
     return named("markdown") - named("code") if is_build else set()
 
 
-def _secret_modules(folder: Path, notebook: HandIn) -> set[str]:
-    """Returns the modules that only hidden checks import, which may lie in a package that students get."""
-    shown = [_open_text(cell) for cell in notebook.cells]
-    hidden = [cell.source for cell, text in zip(notebook.cells, shown, strict=True) if text != cell.source]
-    secret = only_imported_by(hidden, shown, folder)
-    return secret - {name for text in shown for name in _named(text)} if secret else secret
+def secret_modules(folder: Path, shown: Sequence[str], hidden: Sequence[str], solutions: Sequence[str]) -> set[str]:
+    """Returns the paths of the modules that students must not get, even from a package that they do get.
+
+    A module is secret if only `hidden` cells and `solutions` import it, unless the text `shown` to students names its
+    file. A helper of the solutions is also meant for students if that text mentions it, as in "use `helpers.mean`".
+    """
+    if not (secret := only_imported_by([*hidden, *solutions], shown, folder)):
+        return secret
+    offered = secret & {name for text in shown for name in _named(text)}
+    offered |= {path for path in only_imported_by(solutions, shown, folder) if _is_mentioned(module_name(path), shown)}
+    imports = [f"import {module_name(path)}" for path in sorted(offered)]
+    return only_imported_by([*hidden, *solutions], [*shown, *imports], folder) - offered
 
 
-def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> Beside:
+def _is_mentioned(module: str, texts: Sequence[str]) -> bool:
+    package, _, name = map(re.escape, module.rpartition("."))
+    dotted = re.escape(module)
+    spellings = rf"(?:`|\bimport |\bmodule ){dotted}\b|\b{dotted}(?: import| module|\.\w+\()|{package} import {name}\b"
+    return any(re.search(spellings, text) for text in texts)
+
+
+def _secret_modules_of(notebook: HandIn, folder: Path) -> set[str]:
+    answered = [_open_text(cell) for cell in notebook.cells]
+    shown = [_without_solutions(cell, text) for cell, text in zip(notebook.cells, answered, strict=True)]
+    hidden = [cell.source for cell, text in zip(notebook.cells, answered, strict=True) if text != cell.source]
+    solutions = [text for text, stub in zip(answered, shown, strict=True) if text != stub]
+    return secret_modules(folder, shown, hidden, solutions)
+
+
+def _without_solutions(cell: HandInCell, text: str) -> str:
+    nbgrader = cell.raw.get("metadata", {}).get("nbgrader")
+    is_answer = not cell.dslab and isinstance(nbgrader, dict) and nbgrader.get("solution")
+    try:
+        # As in nbgrader, an answer cell without markers is a solution as a whole.
+        return "" if is_answer and not regions.has_solution(text) else regions.stub_of(text)
+    except regions.RegionError:  # `release` refuses such a cell
+        return text
+
+
+def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), secrets: Collection[str] = ()) -> Beside:
     """The files beside the notebook file at `path` that the notebook uses, `without` some modules and packages.
+
+    Args:
+        secrets: paths of the course's secret modules. Unless this notebook imports one, it is not taken at all.
 
     Raises:
         HandInError: one cannot be read, or they are too large; the text is one sentence.
@@ -160,11 +207,12 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = ()) -> 
                 if place.suffix == ".py":
                     texts.append(files[name].decode("utf-8", "replace"))
 
-    secret = _secret_modules(path.parent, notebook)
-    take([_open_text(cell) for cell in notebook.cells], withheld=secret)
+    secret = _secret_modules_of(notebook, path.parent)
+    take([_open_text(cell) for cell in notebook.cells], withheld={*secret, *secrets})
     given = len(files)
     tried -= secret
-    take([*(f'"{name}"' for name in sorted(secret)), *(cell.source for cell in notebook.cells)])
+    take([*(f'"{name}"' for name in sorted(secret)), *(cell.source for cell in notebook.cells)],
+         withheld=set(secrets) - secret)
     if not files:
         return NOTHING
     digest = hashlib.sha256(str(given).encode())

@@ -40,7 +40,6 @@ _PACKAGE_FILES = re.compile(
     r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder|docs/pictures/[^/]+\.(png|svg)"
     r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif"
 )
-_CELL = re.compile(r"^(?=# %%)", re.MULTILINE)
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
 _WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
 
@@ -213,7 +212,7 @@ class _Selector:
             elif not _PACKAGE_FILES.fullmatch(name):
                 selection.own.append(name)
         self._hold_files_of_hand_ins()
-        self._hold_modules_of_hidden_checks()
+        self._hold_secret_modules()
         for name, reason in secrets.repeated.items():
             self._refuse(name, reason)
         left_out = selection.held.keys() | selection.faults.keys()
@@ -245,21 +244,14 @@ class _Selector:
                 remedy = f"Run `{command_line('build')} {Path(name).stem}`, and see that no cell shows that text"
             self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is no secret, {_SEE}"
 
-    def _hold_modules_of_hidden_checks(self) -> None:
-        """Hold back the lecturer's modules that no cell of a handout imports, but a hidden check does."""
-        modules = {name for name in self.selection.own if name.endswith(".py")} - self.public
-        if not modules:
-            return
-        from dslab.check.exercises.modules import only_imported_by
+    def _hold_secret_modules(self) -> None:
+        """Hold back the lecturer's modules that only hidden checks, mutants and model answers import."""
+        if modules := {name for name in self.selection.own if name.endswith(".py")} - self.public:
+            from dslab.authoring.secret_modules import secret_modules_of_course
 
-        sources = set(self.notebooks.glob("source/**/*.py")) - set(self.notebooks.glob("source/kept/**/*.py"))
-        for folder in ("", "workshops/"):
-            paths = [path for path in sources if path.is_file() and (path.parent.name == "workshops") == bool(folder)]
-            cells = [cell for path in paths for cell in _CELL.split(path.read_text("utf-8-sig", "replace"))]
-            hidden = {cell for cell in cells if re.match(r"# %%.*tags *= *\[[^\]\n]*\bhidden\b", cell)}
-            found = only_imported_by(sorted(hidden), sorted(set(cells) - hidden), self.notebooks / folder)
-            names = modules & {f"notebooks/{folder}{path}" for path in found}
-            self.selection.held |= dict.fromkeys(names, "only hidden checks import it")
+            secret = {f"notebooks/{path}" for path in secret_modules_of_course(self.notebooks)}
+            reason = "only hidden checks or other cells that students don't get import it"
+            self.selection.held |= dict.fromkeys(modules & secret, reason)
 
     def _hold_files_of_hand_ins(self) -> None:
         """Hold back what came with a hand-in, unless one of the course's notebooks uses it."""
