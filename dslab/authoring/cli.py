@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import argparse
 import hashlib
+import re
 import sys
+from contextlib import suppress
 from pathlib import Path
 
 import nbformat
 from nbformat import NotebookNode
 
 from dslab.arguments import Parser
-from dslab.authoring.beside import files_beside, grading_warnings, may_be_ungradable
+from dslab.authoring.beside import files_beside, files_for_proofs, grading_warnings, may_be_ungradable
 from dslab.authoring.cells import BuildError, Source, raise_together
 from dslab.authoring.compare import first_difference
 from dslab.authoring.conditions import condition_mistakes
@@ -28,9 +30,10 @@ from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.outline import OUTLINE
 from dslab.authoring.proofs import error_place, judged_mutants, prove, unprovable
+from dslab.authoring.replies import record_replies
 from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
-from dslab.authoring.style import advice
+from dslab.authoring.style import advice, time_mistakes
 from dslab.contents import COURSE_DATA, why_outdated
 from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
@@ -39,6 +42,8 @@ from dslab.widgets.png import add_pngs
 
 LIST = PACKAGE / "notebooks.sha256"
 _CELLS = "cells "  # in the record of an instructor's folder, it begins the digests of a notebook's cells
+_QUESTION = re.compile(r"\n *[A-Z][^.?]*\?\s*\Z")  # a judge's last sentence, which is meant for students
+_JUDGE = re.compile(r"\b(?:judge_\w+|verify)\(")
 
 
 def _parser() -> Parser:
@@ -117,8 +122,11 @@ def _executed(source: Source, folder: Path, labs: Labs | None = None) -> Noteboo
     except ExecutionError as error:
         cell = next(cell for cell in source.cells if cell.name == error.cell)
         place = error_place(source, cell.name, error.traceback)
-        words = f'the cell "{cell.name}" {error}{place} in the handout, which must run to its end'
-        if cell.is_code("check") and "assert" not in cell.text:
+        what = _QUESTION.sub("", str(error))
+        words = f'the cell "{cell.name}" {what}{place} in the handout, which must run to its end'
+        if cell.is_code("check") and (_JUDGE.search(cell.text) or what.startswith("raises CheckFailed")):
+            words += ": the answer is still the stub, so look for the mistake in the check, its cases or the given code"
+        elif cell.is_code("check") and "assert" not in cell.text:
             words += ": test the answer with `assert` in the check's own cell, so that a stub reads as not answered yet"
         for module in (cell.path or source.path).parent.glob("*.py"):
             if f"No module named {module.stem!r}" in words:
@@ -205,7 +213,7 @@ def _check(source: Source, committed: Path, all_mutants: bool) -> list[str]:
         problems.append(f"{committed.name} is not there: {remedy}")
     except (ValueError, AttributeError, nbformat.ValidationError):
         problems.append(f"{committed.name} is no notebook: {remedy}")
-    unproved = prove(source, fresh, beside=files_beside(source), all_mutants=all_mutants)
+    unproved = prove(source, fresh, beside=files_for_proofs(source), all_mutants=all_mutants)
     return problems + [f"{source.path.name}: {problem}" for problem in unproved]
 
 
@@ -237,9 +245,14 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
             print(f"{source.name}: as its source builds it; {_proved(source, options.all_mutants)}")
         return not problems
     handout.parent.mkdir(exist_ok=True)
+    if recorded := record_replies(source):
+        print(*recorded, sep="\n")
+        source = read_source(path)
+        with suppress(BuildError):  # another source's mistake is reported when that source is built
+            renew_files(options.notebooks.resolve(), write=True)
     labs: Labs = {}
     notebook = _executed(source, handout.parent, labs)
-    for sentence in condition_mistakes(source, labs):
+    for sentence in [*condition_mistakes(source, labs), *time_mistakes(source, notebook)]:
         print(f"warning: {sentence}", file=sys.stderr)
     for sentence in grading_warnings(source) if may_be_ungradable(source) else ():
         print(f"warning: {source.name}: {sentence}", file=sys.stderr)

@@ -5,13 +5,15 @@ from __future__ import annotations
 import builtins
 from collections.abc import Iterator
 
-from dslab.authoring.cells import Mistake, Source
+from dslab.authoring.cells import Mistake, Source, SourceCell, raw_cells
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.cell_names import import_statements
 
 _GIVEN = {*dir(builtins), "display", "get_ipython", "__name__"}  # to every cell of a notebook
 _IN_FULL = {"dslab", "builtins"}  # modules that a check imports: nobody gives their names to something else
 _RESERVED = "dslab_"  # begins the names that a check defines, or a set-up cell for checks
+_SWITCH_OFF = ('the cell that defines it is switched off, so add "off" to the tags of this cell too, '
+               "and revise any text that mentions it")
 
 
 def parts_start_alone(source: Source) -> Iterator[Mistake]:
@@ -24,13 +26,20 @@ def parts_start_alone(source: Source) -> Iterator[Mistake]:
             defined, needed = names_in(cell.text)
             for name in sorted(needed - known):
                 words = f'the cell "{cell.name}" needs "{name}", which no earlier cell of its part defines'
-                yield cell, f"{words}: import or define it in {first}", 0
+                remedy = _SWITCH_OFF if name in _switched_off_names(cell) else f"import or define it in {first}"
+                yield cell, f"{words}: {remedy}", 0
             sets_up = not cell.tags or ("exercise" not in cell.tags and import_statements(cell.text))
             if sets_up and cell is not cells[0]:
                 words = f'the cell "{cell.name}" sets something up in the middle of a part'
                 or_tag = "" if cell.tags else 'tag it "play" if it only shows something, or '
                 yield cell, f"{words}: {or_tag}move its imports and definitions to {first}", 0
             known |= defined
+
+
+def _switched_off_names(cell: SourceCell) -> set[str]:
+    """Return the names that the switched-off cells in this cell's file define."""
+    cells = raw_cells(cell.path) if cell.path and cell.path.is_file() else []
+    return {name for tags, text in cells if "off" in tags for name in names_in(text)[0]}
 
 
 def checks_stand_alone(source: Source) -> Iterator[Mistake]:

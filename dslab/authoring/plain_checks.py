@@ -3,34 +3,48 @@
 from __future__ import annotations
 
 import ast
-import re
 from dataclasses import replace
 
 from dslab.authoring.cells import Source, SourceCell
 from dslab.check.exercises.stubs import stub_digest
 from dslab.grading.reading import regions
 
-_MINDS_STUBS = re.compile(r"not.answered|except.*NotImplementedError")  # such a check has its own words
+_DEFAULT_MINUTES = 10  # of `plain_check`
 
 
 def as_run(source: Source, cell: SourceCell) -> SourceCell:
     """Returns a visible check with an `assert` inside `with dslab.plain_check(...)`, and any other cell as it is."""
-    if not cell.is_code("check") or "assert" not in cell.text or _MINDS_STUBS.search(cell.text):
+    if not cell.is_code("check") or "assert" not in cell.text:
         return cell
     try:
         nodes = list(ast.walk(ast.parse(cell.text)))
     except SyntaxError:  # it has a magic
         return cell
-    if not any(isinstance(node, ast.Assert) for node in nodes):
+    if not any(isinstance(node, ast.Assert) for node in nodes) or any(map(_minds_stubs, nodes)):
         return cell
     answer = next(answer for answer in source.tagged("exercise", cell.exercise) if answer.kind == "code")
     stub = stub_digest(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
-    lines = ["import dslab", f'with dslab.plain_check("{cell.exercise}", stub="{stub}"):']
+    arguments = f'"{cell.exercise}", stub="{stub}"'
+    if (minutes := source.minutes_of(cell.exercise)) not in (None, _DEFAULT_MINUTES):
+        arguments += f", minutes={minutes}"
+    lines = ["import dslab", f"with dslab.plain_check({arguments}):"]
     in_texts = _lines_in_texts(cell.text)
     for number, line in enumerate(cell.text.split("\n"), start=1):
         if line != "import dslab" or number in in_texts:
             lines.append(f"    {line}" if line and number not in in_texts else line)
     return replace(cell, text="\n".join(lines))
+
+
+def _minds_stubs(node: ast.AST) -> bool:
+    """Whether this piece of a check deals with an untouched stub itself, so that the check has its own words for it."""
+    match node:
+        case ast.ExceptHandler(caught) if caught:
+            return "NotImplementedError" in ast.unparse(caught)
+        case ast.Call(ast.Name("print") | ast.Attribute(attr="print"), [ast.Constant() | ast.JoinedStr() as text, *_]):
+            return "not answered yet" in ast.unparse(text).lower()
+        case ast.Call(ast.Name(name) | ast.Attribute(attr=name)):
+            return name.endswith("not_answered")
+    return False
 
 
 def _lines_in_texts(code: str) -> set[int]:

@@ -30,7 +30,7 @@ from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.scoring.points import message_of
 from dslab.grading.scoring.reference_solution import ungradable_checks
-from dslab.grading.trial import cannot_be_graded
+from dslab.grading.trial import cannot_be_graded, empty_tests
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
 
@@ -39,6 +39,7 @@ KIND = "not answered yet"
 
 # Shorter lines ("return False", "for entry in log:") are nobody's secret, nor is a call without arguments.
 _CALL = re.compile(r"[\w.]+\(\)")
+_PLAIN_CALL = re.compile(r"[\w.]+\([\w.,()]*\)")  # such as `self.broadcast(Vector(self.distance))`
 _SECRET_TAGS = {"solution", "mutant", "hidden"}
 _SECRET = 20  # characters without white space
 
@@ -109,9 +110,19 @@ def _leaks_in(source: Source, place: str, shown: str) -> list[str]:
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
             if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
                 continue
+            if _PLAIN_CALL.fullmatch(bare) and _may_share_calls(cell, shown):
+                continue
             if bare not in (_squeezed(regions.stub_of(cell.text)) if is_solution else open_text):
                 found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: {line.strip()}')
     return found
+
+
+def _may_share_calls(cell: SourceCell, shown: str) -> bool:
+    """Whether an answer may share plain calls with the given code. A solution must also contain something else."""
+    if not cell.is_code("exercise"):
+        return "mutant" in cell.tags
+    code = (line.partition("#")[0] for line in regions.solution_lines(cell.text))
+    return any(_squeezed(line) not in shown for line in code)
 
 
 def unkind_checks(source: Source, student: NotebookNode) -> list[str]:
@@ -158,7 +169,7 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
 
 
 def _run_one(assignment: Assignment, beside: Beside, seconds: float, layers: tuple[str, ...], run: _Run) -> Ran:
-    worker.place(beside, layers)
+    worker.place(beside.for_answers(run.answers.values()), layers)
     assignment = replace(run.part or assignment, watched=not run.mutant, trusted=True)
     return worker.run_answers(assignment, run.answers, seconds=seconds, layers=layers, only=run.exercises)
 
@@ -181,6 +192,12 @@ def _run_all(assignment: Assignment, runs: Sequence[_Run], beside: Beside, worke
             pool.shutdown(wait=False, cancel_futures=True)
             processes.stop()
     return [future.result() for future in futures]
+
+
+def run_model_answers(source: Source, exercises: list[str], beside: Beside, timeout: float = 60.0) -> Ran:
+    """Run these exercises' checks on their model answers in the grader."""
+    assignment = _assignment(source)
+    return _run_all(assignment, [_Run(assignment.solutions, exercises)], beside, 1, timeout)[0]
 
 
 def _ungradable(assignment: Assignment, done: Sequence[Ran]) -> dict[str, str]:
@@ -230,6 +247,7 @@ def prove(
         return [*problems, f"the proofs could not be run: {error or 'their process ended'}"]
     if reasons := always_true(assignment, beside) | _ungradable(assignment, done):
         return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
+    problems += empty_tests(assignment, done[0].feedback)
     right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]
     for run, ran in zip(calling, done[len(runs) :], strict=True):
         problems += borrowed.problems_of(run.part or assignment, run.exercises, ran)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
+from nbformat import NotebookNode
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.sections import ELECTIVE
@@ -43,6 +44,16 @@ def advice(source: Source) -> list[str]:
     if len(found) > MOST_ADVICE:
         shown[-1] += f" (and {len(found) - MOST_ADVICE} more in this notebook)"
     return shown
+
+
+def time_mistakes(source: Source, handout: NotebookNode) -> Iterator[str]:
+    """Name the checks whose default time differs from their exercise's heading. `handout` is executed."""
+    outputs = {cell.id: str(cell.get("outputs")) for cell in handout.cells}
+    for check in source.tagged("check"):
+        announced, told = source.minutes_of(check.exercise), re.search(r"takes about (\d+) min", outputs[check.name])
+        if announced and told and int(told[1]) != announced and "minutes" not in check.text:
+            words = f'the check "{check.name}" says {told[1]} minutes, but the heading says {announced}'
+            yield str(source.error(check, f"{words}: pass minutes={announced} to its judge"))
 
 
 def handed_out(cells: Iterable[SourceCell]) -> list[SourceCell]:

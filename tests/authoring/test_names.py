@@ -64,6 +64,15 @@ def test_a_part_that_does_not_start_alone_is_named(text, old, new, cell, words):
     assert said.endswith(' "more-setup", the first code cell of its part')
 
 
+def test_a_cell_that_uses_a_switched_off_answer_must_be_switched_off_too(tmp_path, text):
+    exercise = '# %% name="more-mean-exercise" tags=["exercise", "off"]\ndef mean(values):\n    pass\n\n'
+    path = tmp_path / "01_small_sum.py"
+    play = '# %% name="more-play"'
+    path.write_text(text + SECOND.replace("math.fsum", "mean").replace(play, exercise + play))
+    cell, said, _ = first_breach(parse_source(path, path.read_text()))
+    assert cell.name == "more-play" and 'add "off" to the tags of this cell' in said and "import" not in said
+
+
 CHECKS = [
     pytest.param("builtins.print(", "print(", '"import builtins" and "builtins.print"', id="built-in"),
     pytest.param("assert (add", "assert os and (add", '"import dslab" and the full name', id="name of the set-up"),

@@ -122,6 +122,47 @@ def test_a_stub_that_raises_nothing_runs_and_earns_nothing_in_nbval(tmp_path, pl
     assert done.returncode == status and "not answered yet" in done.stdout
 
 
+@pytest.mark.parametrize(
+    ("rest", "is_wrapped"),
+    [
+        ('"one server has not answered yet"', True),
+        ('"no"  # except for a NotImplementedError, or if it is not_answered', True),
+        ('"no"\nprint(dslab.check.exercises.stubs.not_answered("hello", 5))', False),
+        ('"no"\nprint("This is not answered yet.")', False),
+        ('"no"\ntry:\n    pass\nexcept (KeyError, NotImplementedError):\n    pass', False),
+    ],
+)
+def test_only_a_check_that_handles_the_stub_itself_stays_unwrapped(tmp_path, rest, is_wrapped):
+    check = student_notebook(written(tmp_path, f"Greeter, {rest}")).cells[-1].source
+    assert ("dslab.plain_check(" in check) == is_wrapped
+
+
+TIMED = SOURCE.replace("# # Greetings", "# ### Exercise: greet (20 minutes)")
+JUDGED = TIMED.replace("assert SEARCH", 'dslab.judge_search("hello", Greeter, lambda answer: SEARCH)')
+
+
+def test_a_plain_check_takes_its_time_from_the_heading(tmp_path):
+    assert ", minutes=20):" in student_notebook(written(tmp_path, text=TIMED)).cells[-1].source
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("more", "warns"), [("", True), (", minutes=20", False)])
+def test_the_build_warns_if_a_judge_announces_another_time_than_the_heading(tmp_path, capsys, more, warns):
+    written(tmp_path, FOUND + more, JUDGED)
+    assert cli.main(["--notebooks", str(tmp_path)]) == 0
+    assert ("says 10 minutes, but the heading says 20: pass minutes=20" in capsys.readouterr().err) == warns
+
+
+@pytest.mark.slow
+def test_a_mistake_in_a_case_gets_no_question_for_students_and_no_advice_to_assert(tmp_path, capsys):
+    case = 'dslab.Case("lost", "", [dslab.at(0, "crash", node="n9")], until=50)'
+    written(tmp_path, f"dslab.find_failure(dslab_cluster(answer), runs=0, cases=[{case}])", JUDGED)
+    assert cli.main(["--notebooks", str(tmp_path)]) == 1
+    said = capsys.readouterr().err
+    assert "n9" in said and "look for the mistake in the check" in said
+    assert "?" not in said and "`assert`" not in said
+
+
 def test_a_text_of_several_lines_stays_as_it_is(tmp_path):
     check = student_notebook(written(tmp_path, '"""a\nb""" == "a\\nb"')).cells[-1].source
     exec(check, {})

@@ -161,6 +161,24 @@ def test_a_call_without_arguments_is_no_leak(text):
     assert leaks(source, student) == []
 
 
+def test_a_plain_call_that_the_given_code_also_makes_is_a_leak_only_as_the_whole_solution(text):
+    call = "self.broadcast(Vector(self.distance))"
+    rest = "the_sum_of_both_numbers = a + b\n    return the_sum_of_both_numbers"
+
+    def found(line, changed):
+        source = parse_source(PATH, changed)
+        student = handout(source)
+        student.cells[0].source += f"\n{line}"
+        return leaks(source, student)
+
+    assert not found(call, text.replace(rest, f"{call}\n    {rest}"))
+    assert not found(call, text.replace("    return min(", f"    {call}\n    return min("))
+    assert found(call, text.replace(rest, f"# tell all\n    {call}"))
+    assert found(call, text.replace("assert add(1001", f"{call}\nassert add(1001"))
+    computed = "self.broadcast(Vector(self.distance + 1))"
+    assert found(computed, text.replace(rest, f"{computed}\n    {rest}"))
+
+
 def test_a_check_that_says_nothing_kind_is_found(text):
     """On the untouched stub a check prints that it is not answered yet."""
     source = parse_source(PATH, text)
