@@ -105,6 +105,19 @@ WRONG = [
 ]
 
 
+def test_a_message_of_the_server_to_itself_does_not_take_the_delay_of_a_late_copy():
+    class Chatty(server(LAST.format("!="))):
+        def on_start(self):
+            super().on_start()
+            self.send(self.id, lost_requests.Reply(0, None))
+
+        def on_reply(self, sender, m):
+            pass
+
+    with pytest.raises(CheckFailed, match="slow message"):
+        judge_runs("replies", Chatty, steps)
+
+
 @pytest.mark.parametrize("answer", RIGHT)
 def test_a_right_server_passes(answer):
     assert judge_runs("replies", answer, steps, seeds=range(10)).startswith("replies: right.")

@@ -29,6 +29,11 @@ def _add(ms: int, client: str, more: int) -> dict[str, Any]:
     return at(ms, "request", client=client, command=f"add {more}")
 
 
+def _slow_request(latency: int) -> dict[str, Any]:
+    """Delays the first request of c1."""
+    return at(0, "delay_next", source="c1", target="n1", latency=latency)
+
+
 def _case(name: str, story: str, schedule: list[dict[str, Any]], question: str, clients: int = 1) -> Case:
     return Case(name, story, sorted(schedule, key=lambda action: action["at"]), 1_500, 1, clients, question=question)
 
@@ -48,7 +53,7 @@ CASES = (
           "server went on.", [*ADD, at(25, "pause", node="n1"), at(1_000, "resume", node="n1")],
           "What does your server do with the third and the fourth copy?"),
     _case("late-copy", 'c1 sent "add 5", but the message was slow. A retry got the reply, and c1 sent "add 1". Then '
-          "the slow message arrived.", [*ADD, at(25, "delay", message=0, by=700), _add(450, "c1", 1)],
+          "the slow message arrived.", [_slow_request(750), *ADD, _add(450, "c1", 1)],
           "What does your server still know about request 1 when the slow message arrives?"),
     # The server is paused too, so that its timers cannot use up the run's events.
     _case("long-outage", 'c1 sent "add 5", and the reply was lost. c1 and the server were paused for 20 minutes. Then '
@@ -58,7 +63,7 @@ CASES = (
           "Can your server tell from the time that no retry will come?", clients=2)._replace(until=1_201_000),
     _case("long-run", 'c1 sent "add 5", but the message was slow. A retry got the reply, and c1 sent "add 1" 130 '
           "times. Then the slow message arrived.",
-          [*ADD, at(25, "delay", message=0, by=14_000), *(_add(450, "c1", 1) for _ in range(130))],
+          [_slow_request(14_050), *ADD, *(_add(450, "c1", 1) for _ in range(130))],
           "What does your server still know about request 1 after so many others?")._replace(until=14_500),
     _case("similar-names", 'c11 sent "add 5". Then c1 sent "add 1" eleven times. No message was lost.',
           [_add(0, "c11", 5), *(_add(150, "c1", 1) for _ in range(11))],
