@@ -221,6 +221,12 @@ def test_lawful_merges_pass(payload, answer):
     assert "idempotent, commutative and associative" in laws(payload)(answer)
 
 
+@pytest.mark.parametrize("idle", [{"value": lambda self, state: 0}, {"inc": lambda self, state, *_: state}])
+def test_a_counter_that_always_shows_the_same_does_not_pass_for_lawful(idle):
+    with pytest.raises(CheckFailed, match="no operation changed the value"):
+        laws(crdt.steps.AnsweredCounter)(type("Idle", (Counter,), idle))
+
+
 class InPythonSets(crdt.steps.Set):
     """Keeps pairs in two sets, and changes both arguments of a merge in place."""
 

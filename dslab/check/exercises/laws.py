@@ -174,7 +174,7 @@ def broken_law(payload: Any, seed: int = 1) -> BrokenLaw | None:
     Raises:
         Exception: whatever the type's methods raise.
     """
-    commands = [command for command in dict.fromkeys(payload.examples) if command != "read"]
+    commands = _commands(payload)
     known = _States(payload)
     with watched(known):
         for steps in _all_steps(commands[:COMMANDS]):
@@ -188,6 +188,18 @@ def broken_law(payload: Any, seed: int = 1) -> BrokenLaw | None:
                 return without_single_items(steps, found, lambda fewer: _run(known, commands, fewer).broken(),
                                             start_over=True)[1]
     return None
+
+
+def _has_visible_operation(payload: Any) -> bool:
+    """Whether an operation changes what a reader sees, in any execution of at most DEPTH steps."""
+    known, commands = _States(payload), _commands(payload)
+    with watched(known):
+        return any(known.value(before) != known.value(after)
+                   for steps in _all_steps(commands) for before, after in _run(known, commands, steps).updates)
+
+
+def _commands(payload: Any) -> list[str]:
+    return [command for command in dict.fromkeys(payload.examples) if command != "read"]
 
 
 def _run(known: _States, commands: Sequence[str], steps: Sequence[Step]) -> _Execution:
@@ -230,14 +242,19 @@ def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], A
         What was tried; or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a law does not hold, or the answer raises; or is not there, while grading.
+        CheckFailed: a law does not hold, no operation has a visible effect, or the answer raises; or is not there,
+            while grading.
     """
     try:
         found = broken_law(payload(answer))
+        is_trivial = found is None and not _has_visible_operation(payload(answer))
     except NotImplementedError:
         return not_answered(name, minutes)
     except (Exception, SystemExit, HandlerTimeout) as error:
         raise stopped_answer(name, error) from None
+    if is_trivial:  # if all states look the same, every merge obeys the laws
+        raise wrong_answer(name, "no operation changed the value that a reader sees, so the laws could not be tested.",
+                           question="Does each operation return a changed state, and does `value` depend on it?")
     if found is None:
         return folded(f"{name}: right. Your merge was idempotent, commutative and associative. It was also monotone, "
                       "which means that merging in an old state never undid a later operation. We tried all runs of "

@@ -59,6 +59,7 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
     Args:
         name: the exercise's id.
         rules: "order" and "customer" keep such events together, and "spread" keeps keys small; without any, all.
+            One key for all events fails each of them.
 
     Raises:
         CheckFailed: a rule is broken; or there is no answer, while grading.
@@ -77,6 +78,8 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
     except NotImplementedError:
         show_outcome(name, not_answered(name, minutes))
         return
+    if len({key for _, key in keyed}) == 1:  # a constant keeps every order without looking at any event
+        rules = ("spread",)
     said = [_spread(name, keyed) if rule == "spread" else _together(name, keyed, rule) for rule in rules or RULES]
     verdict = folded(f"{name}: right. {' '.join(said)}")
     if "customer" in (rules or RULES):

@@ -77,6 +77,12 @@ def test_a_design_gets_its_verdict(design, brokers, monkeypatch):
     assert phrase in said and bool(said) == bool(phrase), said
 
 
+@pytest.mark.parametrize("rule", ["order", "customer"])
+def test_one_key_for_all_events_earns_nothing_for_their_order(rule):
+    with pytest.raises(dslab.CheckFailed, match="with the key 'orders'"):
+        dslab.judge_key("task", lambda event: "orders", rule)
+
+
 def test_a_key_from_pythons_hash_gets_advice(capsys):
     dslab.judge_key("task", lambda event: str(hash(event["customer"] or event["order"])))
     assert "when the producer restarts" in " ".join(capsys.readouterr().out.split())
