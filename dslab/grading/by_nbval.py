@@ -1,24 +1,29 @@
 """A plugin with which nbval by itself grades: `pytest --nbval-lax -p dslab.grading.by_nbval NOTEBOOK.ipynb`.
 
-An unanswered exercise then fails its checks, and only answers and checks decide. The notebook's own cells run, with no
-sandbox and no hidden checks, so this is for a notebook that you trust.
+An unanswered exercise then fails its checks, and only answers and checks decide. It runs the cells that the grader
+would, in the grader's order, but with no sandbox and no hidden checks, so this is for a notebook that you trust.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Generator
+import builtins
+from collections import defaultdict
+from collections.abc import Generator, Iterator
 from contextlib import suppress
 from typing import Any
 
+import nbformat
 import pytest
 
+from dslab.check.exercises.modules import as_python, starred, written_file
 from dslab.check.grading_mode import GRADING
+from dslab.grading.own_assignment import duplicates_in, own_assignment
+from dslab.grading.reading.cell_code import names_in
+from dslab.grading.reading.hand_in_file import HandIn, HandInError, hand_in_of
+from dslab.grading.running.merge import asked_names, merge
+from dslab.marks.assignment import Assignment, Cell
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 from dslab.terminal import command_line
-
-_LESSON = {"why", "play", "predict", "explain", "experiment", "reflect", "reading"}
-_DEFINES = re.compile(r"^(def|class|import|from) ", re.MULTILINE)     # what an answer may use
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -62,18 +67,81 @@ def _is_cell(item: pytest.Item) -> bool:
     return type(item).__name__ == "IPyNbCell"
 
 
+def _helpers(wanted: set[str], defined: set[str], own: list[str]) -> Iterator[str]:
+    """Yields the student's own cells that supply missing names, as `Student._bring` does in the sandbox.
+
+    Each cell is taken out of `own`, and its names are added to `defined`.
+    """
+    for name in sorted(wanted):
+        if name in defined:
+            continue
+        giving = [text for text in own if name in names_in(text)[0]]
+        for text in giving[-1:] or [text for text in own if starred(text)]:
+            if text in own:
+                own[:] = [other for other in own if other != text]
+                yield from _helpers(names_in(text)[1], defined, own)
+                defined |= names_in(text)[0]
+                yield text
+
+
+def _as_graded(assignment: Assignment, notebook: HandIn) -> Iterator[tuple[Cell | None, str]]:
+    """Yields the code that the grader runs, in order, each with its cell of the assignment if it has one."""
+    merged = merge(assignment, notebook)
+    own, defined = list(merged.own), set(vars(builtins))
+    # The grader reads the files that cells write before it runs anything.
+    yield from ((None, text) for text in own if written_file(text))
+    for cell in assignment.cells:
+        if cell.by_hand:
+            continue
+        if cell.role != "answer":
+            defined |= names_in(cell.text)[0]
+            yield cell, cell.text
+            continue
+        text = merged.answers.get(cell.exercise, cell.text)
+        names, needed = names_in(as_python(text))
+        yield from ((None, helper) for helper in _helpers(needed, defined, own))
+        defined |= names
+        yield cell, text
+        if not starred(as_python(text)):  # which may define any name
+            asked = asked_names(assignment, cell.exercise)
+            yield from ((None, helper) for helper in _helpers(asked, defined, own))
+
+
+def _graded_items(collector: Any, items: list[Any]) -> list[Any]:
+    """Returns an item for each piece of code that the grader runs, named after the cell that it comes from."""
+    notebook = hand_in_of(collector.nb)
+    assignment = own_assignment(notebook, collector.path)
+    duplicates = duplicates_in(assignment, notebook)
+    graded = []
+    for cell, text in _as_graded(assignment, notebook):
+        same_text = [item for item in items if item.cell.source == text]
+        same_id = [item for item in items if cell and item.cell.get("id") == cell.cell_id]
+        source = next(iter([item for item in same_text if item in same_id] or same_text or same_id), None)
+        copy = nbformat.v4.new_code_cell(text)
+        if cell:
+            copy.id = cell.id
+            copy.metadata.tags = {"answer": ["exercise"], "check": ["check"]}.get(cell.role, [])
+            copy.metadata.dslab = {"elective": cell.elective, "service": cell.service}
+        name, number = (source.name, source.cell_num) if source else (copy.id, 0)  # an answer may be a text cell
+        item = items[0].from_parent(collector, name=name, cell_num=number, cell=copy, options=defaultdict(bool))
+        if cell and cell.exercise in duplicates:
+            item.add_report_section("call", "note", duplicates[cell.exercise].note)
+        graded.append(item)
+    return graded
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_make_collect_report(collector: Any) -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
-    """Leaves the lesson's cells out, and takes saved outputs and nbval's marks out of the verdict."""
+    """Replaces a notebook's cells with those that the grader would run."""
     report = yield
     items: list[Any] = [item for item in report.result or () if isinstance(item, pytest.Item) and _is_cell(item)]
+    # Without outputs and options, neither what was saved nor a mark such as NBVAL_SKIP changes the verdict.
     for item in items:
-        cell, options = item.cell, item.options
-        cell.outputs, options["check"] = [], False
-        if _is_check(cell) or "exercise" in _tags(cell):
-            options["skip"] = options["check_exception"] = False
-        elif _tags(cell) & _LESSON and not _DEFINES.search(cell.source):
-            report.result.remove(item)
+        item.cell.outputs, item.options["check"] = [], False
+        if _is_check(item.cell):
+            item.options["skip"] = item.options["check_exception"] = False
+    with suppress(HandInError):  # the grader can't read this notebook, so its cells run as they stand
+        report.result = _graded_items(collector, items) if items else report.result
     if items and (why := _missing(collector.nb.cells)):
         report.result.append(_Unchecked.from_parent(collector, name=why))
     return report

@@ -15,11 +15,10 @@ from typing import Any
 
 from dslab.check.exercises.modules import NO_MODULES, Modules, read_file, top_level, written_files
 from dslab.check.exercises.stubs import NOT_CHECKED
-from dslab.contents import CELLS, course_folder, read_data, read_outline
+from dslab.contents import course_folder, read_outline
 from dslab.grading.memory_budget import ADVICE, NO_ROOM, MemoryBudget
-from dslab.grading.reading import regions
-from dslab.grading.reading.assignment import assignment_of
-from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError, read_notebook
+from dslab.grading.own_assignment import duplicates_in, own_assignment
+from dslab.grading.reading.hand_in_file import HandIn, HandInError, read_notebook
 from dslab.grading.reading.module_files import modules_of
 from dslab.grading.reading.program_answers import Folders, folders_of
 from dslab.grading.reading.required_programs import lacking
@@ -78,23 +77,8 @@ def _files(assignment: Assignment, notebook: HandIn, path: Path) -> tuple[Beside
             merged = replace(merged, own=(*setups, *merged.own))
         modules = modules_of(assignment, notebook, merged, partial(read_file, path.parent))
     theirs = modules.packages - {top_level(name) for name, _ in read_beside(path, given).files} if any(modules) else ()
-    return read_beside(path, notebook, without={*theirs, "dslab", *sys.stdlib_module_names}), modules
-
-
-def _as_given_out(notebook: HandIn) -> HandIn:
-    """Leaves out the copies of answers, and puts a moved answer back between its task and its checks."""
-    index = {cell.id: at for at, cell in enumerate(notebook.cells)}
-    first_check = {cell.dslab.get("exercise"): index[cell.id] for cell in reversed(notebook.cells)
-                   if cell.dslab.get("role") == "check"}
-    placed: list[tuple[float, HandInCell]] = []
-    for at, cell in enumerate(notebook.cells):
-        exercise = cell.dslab.get("exercise")
-        task, answer = index.get(f"{exercise}-statement", -1), index.get(f"{exercise}-exercise")
-        if answer == at:
-            placed.append((max(task, min(at, first_check.get(exercise, at) - 1)), replace(cell, kind="code")))
-        elif answer is None or cell.dslab.get("role") != "answer":
-            placed.append((max(task + 0.5, at), cell))
-    return replace(notebook, cells=tuple(cell for _, cell in sorted(placed, key=lambda pair: pair[0])))
+    beside = read_beside(path, notebook, without={*theirs, "dslab", *sys.stdlib_module_names})
+    return beside._replace(given=len(beside.files)), modules  # nothing in a student's own folder is secret
 
 
 def _lost_checks(assignment: Assignment) -> list[str]:
@@ -135,13 +119,7 @@ class OwnNotebook:
         self.path, self.notebook = path, read_notebook(snapshot or path)
         if isinstance(about := self.notebook.metadata.get("dslab"), dict) and "exam" in about:
             raise HandInError("this is an exam, and only your lecturer has its keys: hand it in as it is")
-        assignment = assignment_of(_as_given_out(self.notebook), path.stem, own=True)
-        # Cells that the student added, changed or split off were not given out: an answer may use what they define.
-        originals = read_data(path.absolute().parent, CELLS).get(assignment.name, ())
-        given = [cell["source"] for cell in originals if "source" in cell]
-        given = given or [cell.source for cell in self.notebook.cells if cell.dslab.get("role", "answer") != "answer"]
-        given += [cell.text for cell in assignment.cells]
-        self.assignment = replace(assignment, given=tuple(map(regions.fingerprint, given)), trusted=True)
+        self.assignment = own_assignment(self.notebook, path)
         self.beside, self.modules = _files(self.assignment, self.notebook, path)
         self.folders = _folders(self.assignment, path)
         self.not_run: dict[str, str] = {}  # by exercise, why this machine can't judge it
@@ -235,7 +213,7 @@ class OwnNotebook:
                 and (check["exercise"] not in self.not_run or check["status"] == "passed")]
 
     def rows(self, checks: list[Check]) -> list[dict[str, Any]]:
-        """Describes each check. A written page, and an exercise that is not answered, has only one row."""
+        """Describes each check, below any notes on duplicates. A written page or an open exercise has only one row."""
         outline = {exercise.id: (part.title, exercise.title)
                    for notebook in read_outline(course_folder(self.path.absolute().parent))
                    for part in notebook.parts for exercise in part.exercises}
@@ -263,7 +241,10 @@ class OwnNotebook:
                 row.update(points=total([row["points"], check["points"]]), of=total([row["of"], cell.points]))
         lost = {"part": "Deleted checks", "status": "not run", "points": 0, "of": 0,
                 "text": "this check is no longer in the notebook; the grader has its own copy"}
-        return [*rows.values(), *(lost | {"title": name} for name in _lost_checks(self.assignment))]
+        notes = [{"part": "Which cell counts", "exercise": exercise, "title": outline.get(exercise, ("", exercise))[1],
+                  "status": "note", "text": found.note, "points": 0, "of": 0}
+                 for exercise, found in duplicates_in(self.assignment, self.notebook).items()]
+        return [*notes, *rows.values(), *(lost | {"title": name} for name in _lost_checks(self.assignment))]
 
     def unchecked_points(self, checks: list[Check]) -> float:
         """Returns the points of the visible checks that this machine has not judged."""

@@ -71,10 +71,8 @@ def _ways(answer: Cell) -> list[tuple[str, Callable[[HandInCell], bool]]]:
     ]
 
 
-def _find(
-    answer: Cell, stub: str, cells: tuple[HandInCell, ...]
-) -> tuple[HandInCell | None, list[Flag]]:
-    """The student's cell for one answer, by the first way that finds any."""
+def claims_to(answer: Cell, cells: Sequence[HandInCell]) -> tuple[list[HandInCell], str]:
+    """Returns the cells that are marked as an answer, the most certain first, and how that one was found."""
     claims: list[HandInCell] = []
     first_way = ""
     for way, matches in _ways(answer):
@@ -83,18 +81,29 @@ def _find(
         if found and not claims:
             first_way = way
         claims += found
+    return claims, first_way
+
+
+def counted_claim(claims: Sequence[HandInCell], stub: str) -> HandInCell:
+    """Returns the cell that is graded. A stub comes last, since a pulled correction can leave one beside an answer."""
+    return next((cell for cell in claims if regions.fingerprint(cell.source) != stub), claims[0])
+
+
+def _find(
+    answer: Cell, stub: str, cells: tuple[HandInCell, ...]
+) -> tuple[HandInCell | None, list[Flag]]:
+    """The student's cell for one answer, by the first way that finds any."""
+    claims, first_way = claims_to(answer, cells)
     if not claims:
         return None, [flag("answer-missing", f"no cell for the answer to {answer.exercise} was found", answer.id)]
     flags = []
-    chosen = claims[0]
+    chosen = counted_claim(claims, stub)
     normal = ["its cell id"] if regions.marked_exercises(answer.text) else ["its cell id", "its nbgrader grade_id"]
     if first_way not in normal:
         flags.append(
             flag("answer-restored", f"the answer to {answer.exercise} was found by {first_way}", answer.id)
         )
     if len(claims) > 1:
-        # A pulled correction can leave the untouched original too: an answer goes before a stub.
-        chosen = next((cell for cell in claims if regions.fingerprint(cell.source) != stub), claims[0])
         text = f"{len(claims)} cells claim to be the answer to {answer.exercise}"
         used = claims.index(chosen) + 1
         flags.append(flag("answer-duplicate", f"{text}; number {used} was used", answer.id))

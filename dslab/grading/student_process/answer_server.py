@@ -430,6 +430,8 @@ class Student:
     def _bring(self, wanted: Iterable[str]) -> None:
         """Runs those cells of the student's own that define what is wanted and not there, with what they need."""
         for name in sorted(set(wanted) - self.names.keys() - vars(builtins).keys()):
+            if name in self.names:  # it came with another name, and an older copy of that cell must not replace both
+                continue
             stars = [text for text in self.own if importer.paths and any(map(importer.owns, starred(text)))]
             for text in reversed([*stars, *(text for text in self.own if name in names_in(text)[0])]):
                 defined, needed = names_in(text)

@@ -10,6 +10,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dslab.check.exercises.duplicates import defines, find_duplicates
+from dslab.contents import Exercise
 from dslab.moved import NEW_NAME
 
 from ..shell import cell_errors
@@ -20,6 +22,12 @@ class Run(NamedTuple):
 
     code: str
     error: str
+
+
+class _Cell(NamedTuple):
+    id: str
+    source: str
+    dslab: dict[str, Any]
 
 
 def normalized(code: str) -> bytes:
@@ -53,6 +61,43 @@ def saved_answer(notebook: Path, exercise: str) -> str | None:
         found += [code for _, code in cells if re.search(_marker(exercise), code, re.MULTILINE)]
         return next(iter(found), None)
     return None
+
+
+def duplicate_note(request: dict[str, Any], notebook: Path, exercise: Exercise, ran: str) -> tuple[str, bool]:
+    """Says which cell counts if several hold an answer; otherwise the text is empty.
+
+    Args:
+        request: runs the check. Unless our extension has added the cells on the screen, the saved ones are read.
+        ran: the answer's code in the kernel.
+
+    Returns:
+        The note, and whether the kernel holds a cell that the grader would not run.
+    """
+    shown = (request.get("metadata") or {}).get("dslab_cells")
+    cells: list[_Cell] = []
+    with suppress(OSError, ValueError, TypeError, KeyError, AttributeError):
+        cells = [_Cell(cell.get("id", ""), "".join(cell["source"]), cell["metadata"].get("dslab", {}))
+                 for cell in shown or json.loads(notebook.read_bytes())["cells"]
+                 if cell.get("cell_type", "code") == "code"]
+    # The choice is that of `claims_to` and `counted_claim` in grading/running/merge.py, which widgets can't import.
+    claims = [cell for cell in cells if cell.id == f"{exercise.id}-exercise"]
+    claims += [cell for cell in cells if cell not in claims
+               and (cell.dslab.get("role"), cell.dslab.get("exercise")) == ("answer", exercise.id)]
+    claims += [cell for cell in cells if cell not in claims and re.search(_marker(exercise.id), cell.source, re.M)]
+    if not claims:
+        return "", False
+    counted = next((cell for cell in claims if _fingerprint(cell.source) != claims[0].dslab.get("stub")), claims[0])
+    others, note = find_duplicates(cells, claims, counted, exercise.names)
+    names = [name for name in exercise.names if defines(counted, name)]
+    is_replaced = normalized(ran) != normalized(counted.source) and any(
+        normalized(ran) == normalized(cell.source) and defines(cell, name) for cell in others for name in names)
+    return f"{note} Then save the notebook." if note and not shown else note, is_replaced
+
+
+def _fingerprint(code: str) -> str:
+    """Returns the hash by which an answer cell's metadata knows its stub."""
+    lines = (line.rstrip() for line in code.strip().split("\n"))
+    return hashlib.sha256("\n".join(lines).encode("utf-8", "replace")).hexdigest()[:16]
 
 
 def is_model_answer(code: str) -> bool:

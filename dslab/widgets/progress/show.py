@@ -33,11 +33,11 @@ from dslab.terminal import command_line
 
 from ..error_cards import explain_errors
 from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
-from .answers import Run, digest, is_model_answer, last_run, normalized, saved_answer
+from .answers import Run, digest, duplicate_note, is_model_answer, last_run, normalized, saved_answer
 from .cards import Cards
 from .files import Workspace, with_files
 from .record import Record
-from .verdicts import advice_card, open_card, right_card, wrong_card
+from .verdicts import advice_card, duplicate_card, open_card, right_card, wrong_card
 
 _RIGHT = re.compile(r"[^:\n]*: right\b[.,]?\s*(.*)", re.DOTALL)
 _UNANSWERED = re.compile(r"(.* not answered yet\.)(.*)", re.DOTALL)
@@ -154,14 +154,22 @@ class _Check:
         self.run = run or last_run(notebook_shell(), self.name, self.exercise.names if self.exercise else ())
         self.code = self.run.code if self.run else ""
         self.tick = ""      # its line of the record, once it has passed
+        self.note, self.is_other_cell = "", False       # if several cells hold an answer
+        if self.notebook and self.exercise and request is request_of_person():
+            file = self.folder / self.notebook.place
+            file = file if file.parent.is_dir() else self.folder / file.name
+            self.note, self.is_other_cell = duplicate_note(request, file, self.exercise, self.code)
 
     def refuse_unusable_answer(self) -> None:
         if _workspace and self.notebook and self.exercise and (why := _workspace.refusal(self.notebook, self.exercise)):
+            self.note = ""      # a refusal may name the same cell
             raise NotJudged(f"{self.name}: {why}") from None
 
     def refuse_failed_answer(self) -> None:
         if not (self.run and self.run.error.startswith(("SyntaxError", "IndentationError"))):
             self.refuse_unusable_answer()       # which reads the cell's imports
+        if self.is_other_cell:
+            raise NotJudged(f"{self.name}: {self.note}") from None
         if self.run and self.run.error == UNKNOWN_END:
             raise NotJudged(f"{self.name}: A cell stopped with an error before `import dslab` ran, and it may have "
                             "been your answer's. Run your answer's cell, and check again.") from None
@@ -199,6 +207,8 @@ class _Check:
     def show(self, text: str, html: str) -> None:
         """The course's extension marks the card when the answer is no longer the `judged` one."""
         about = {"verdict": self.name, "judged": self.code} | ({"tick": self.tick} if self.tick else {})
+        if self.note and self.note not in text:
+            text, html = f"{text}\n{self.note}", duplicate_card(self.note) + html
         display({"text/plain": text, "text/html": html}, metadata={"dslab": about}, raw=True)
         for notebook, handle in _shown.items():
             with suppress(DslabError):      # an update has taken the notebook away
@@ -289,6 +299,9 @@ def show_outcome(name: str, text: str) -> None:
     elif unchecked:
         because = " ".join(text.partition(NOT_CHECKED)[2].split())
         check.show(text, open_card("Not checked here.", f"This check can't say right or wrong, because {because}"))
+    elif unanswered and check.note:     # "write your answer above" would stand right below that answer
+        head = "Your answer cell is not filled in yet."
+        check.show(f"{head}\n{check.note}", open_card(head, check.note))
     elif unanswered:
         advice = re.sub("(run its cell, )?and then run this cell again", "and then check again", unanswered[2])
         check.show(text, open_card(unanswered[1], " ".join(advice.split()), check.hints))

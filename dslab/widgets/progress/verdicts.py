@@ -71,6 +71,11 @@ def advice_card(text: str, name: str) -> str:
     return card("Advice", f'<div class="dc-line">{_DASH}{words(ADVICE, story)}</div>{facts}')
 
 
+def duplicate_card(note: str) -> str:
+    """Says which of several cells counts. It stands above the verdict."""
+    return card("Advice", f'<div class="dc-line">{_DASH}{words("More than one cell holds an answer.", note)}</div>')
+
+
 def retry_card(head: str, advice: str, text: str) -> str:
     """For one scenario that was tried again. It is no verdict, so it has neither tick nor cross."""
     facts = "".join(_fold("Show the actions of this run", _facts(block)) if _ACTIONS.match(block[0]) else _facts(block)
