@@ -100,9 +100,9 @@ class Director(Steering):
         """Those that wait for no result."""
         return [client for client, request in self._latest.items() if request < 0 or self.has_ended(request)]
 
-    def read(self, server: str, key: str) -> int:
-        """Lets a free client send a read, or else the one that has waited longest."""
-        client = next(iter(self.free_clients()), None) or min(self._latest, key=self._latest.__getitem__)
+    def read(self, server: str, key: str, client: str | None = None) -> int:
+        """Lets a client send a read: by default a free one, or else the one that has waited longest."""
+        client = client or next(iter(self.free_clients()), None) or min(self._latest, key=self._latest.__getitem__)
         self.do("request", command=key, to=server, client=client)
         self._latest[client] = self._requests
         self._requests += 1

@@ -545,7 +545,7 @@ def wrong_clocks(d: Director) -> None:
         d.do("skew", node=a, offset=offset)
         for writer in writers:
             d.wait(d.write(writer, key))
-            d.wait(d.read(d.servers[-1], key))
+            d.wait(d.read(d.servers[-1], key, d.clients[-1]))      # or one client would make every request
 
 
 # ---- power failures

@@ -48,6 +48,8 @@ _REPLIES = (
     _case("unknown", 'c1 called "print A". The server crashed, restarted, and replied UNKNOWN to the retry.',
           _A, *restart(80, SERVER)),
     _case("two-calls", 'c1 called "print A", and then "print A" again.', _A, _A),
+    _case("error-second", 'c1 called "print A", and then "paint A", which the server does not understand.',
+          _A, call(0, "paint A")),
     _case("reply-twice", 'c1 called "print A". The network delivered every reply twice.',
           at(0, "link", source=SERVER, target=STUB, duplicate=1), _A),
     _case("long-run", 'c1 called "print A" 70 times. No message was lost.', *[_A] * 70, until=16_000),

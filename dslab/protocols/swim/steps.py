@@ -40,6 +40,7 @@ CASES = (
     _case("two-ask", "n1 and n3 both ping n2, but each of them can hear only n4.", "21 23 13 31"),
     _case("two-targets", "n1 pings n2, and n3 pings n1. Both need n4 as their helper.", "21 13"),
     _case("busy-helper", "n1 and n4 both ping n2, but only n4 can hear n2.", "21 23"),
+    _case("helper-crash", f"{_DEAF} n3 has crashed, so only n4 can help.", "21", at(1, "crash", node="n3")),
     _case("seven", f"There are seven servers. {_DEAF}", "21", nodes=7),
     _case("no-fault", "n1 pings n2, and no message is lost.", ""),
 )
