@@ -40,23 +40,34 @@ MOST_BYTES = 3 * 2**30  # a mutant may fill a list without end
 
 
 def exercises(only=()):
-    """Yields the answer's cell and the checks of each exercise, its model answer, and the names that it finds."""
+    """Yields those of `all_exercises` whose answers can be mutated."""
+    for cells, model, names in all_exercises(only, without=REAL | WHOLE_BUILDS):
+        if "def " in model and not cells[0].program:
+            yield cells, model, names
+
+
+def all_exercises(only=(), without=frozenset()):
+    """Yields the answer's cell and the checks of each exercise, its model answer, and the names that it finds.
+
+    It leaves out the exercises that name a real service.
+    """
     for source in map(read_source, sources_in()):
-        wanted = set(source.exercises).intersection(only or source.exercises) - REAL - WHOLE_BUILDS
+        wanted = set(source.exercises).intersection(only or source.exercises) - without
         if not wanted:
             continue
         assignment, names = proofs._assignment(source), {"__name__": "__main__"}
         with among(files_beside(source)):
             for cell in assignment.cells:
-                if cell.role == "check" or cell.service or cell.program:
+                if cell.role == "check" or cell.service:
                     continue
                 if cell.role == "answer" and cell.exercise in wanted:
                     model = assignment.solutions[cell.exercise]
                     checks = [check for check in assignment.checks if check.exercise == cell.exercise]
                     checks = sorted((check for check in checks if not check.by_hand), key=lambda check: check.hidden)
-                    if checks and "def " in model:
+                    if checks:
                         yield [cell, *checks], model, names
-                run_cell(cell, assignment.solutions, names)
+                if not cell.program:
+                    run_cell(cell, assignment.solutions, names)
 
 
 def verdict(cells, text, names):
