@@ -86,16 +86,16 @@ def _senders(recording: Recording, answers: Sequence[Operation]) -> Iterator[tup
 
 def _last_handler(recording: Recording, run: Run, guarantee: str, broken: Broken) -> Iterator[tuple[str, Step]]:
     """How far a request gets that is owed an answer."""
-    clients = list(VIEWERS)
-    if broken.customer:
-        clients = [broken.customer]
+    clients, since_us = list(VIEWERS), 0
+    if broken.customer:  # an earlier attempt may simply have met a fault
+        clients, since_us = [broken.customer], 1000 * run.scenario.last_read
     elif guarantee in AVAILABLE:
         clients = [client for fault in run.scenario.faults if fault.end == broken.ms
                    for client in served(fault, guarantee)]
     waiting = {(request["client"], request["number"]) for request in recording.trace.history
                if request["completed"] is None and request["client"] in clients}
     sent = (m.sent_event for m in deliveries(recording.trace).values()
-            if m.source in clients and (m.source, m.fields["number"]) in waiting)
+            if m.source in clients and (m.source, m.fields["number"]) in waiting and m.sent_us >= since_us)
     symptom = stall_symptoms(recording, next(sent, None))[0]
     if symptom.sentence and (steps := steps_in(recording, symptom.event)):
         yield f"{symptom.sentence} This code ran last in that event.", steps[-1]
