@@ -25,6 +25,13 @@ test("a student's cells count as the answer if it uses them, also through each o
   assert.deepEqual(helpersOf(cells, answer, () => true).map(({ id }) => id), ["size", "best", "limit"]);
 });
 
+test("the other half of a split answer is a helper, but another exercise's answer is not", () => {
+  const [vote, other] = ["vote", "other"].map((exercise) => ({ role: "answer", exercise }));
+  const cells = [cell("upper", "def best(x): pass", vote), cell("lower", "def vote(x): return best(worst(x))", vote),
+    cell("other", "def worst(x): pass", other)];
+  assert.deepEqual(helpersOf(cells, cells[1], () => false).map(({ id }) => id), ["upper"]);
+});
+
 test("blanks at the ends of lines change no answer, but indentation does", () => {
   assert.equal(plain("if a:  \r\n\r\n    b\n"), plain("if a:\n    b"));
   assert.notEqual(plain("if a:\n    b\n    c"), plain("if a:\n    b\nc"));

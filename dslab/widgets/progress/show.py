@@ -299,7 +299,7 @@ def show_outcome(name: str, text: str) -> None:
     elif unchecked:
         because = " ".join(text.partition(NOT_CHECKED)[2].split())
         check.show(text, open_card("Not checked here.", f"This check can't say right or wrong, because {because}"))
-    elif unanswered and check.note:     # "write your answer above" would stand right below that answer
+    elif check.note and text.startswith("This exercise is not"):    # "write your answer above" would mislead
         head = "Your answer cell is not filled in yet."
         check.show(f"{head}\n{check.note}", open_card(head, check.note))
     elif unanswered:

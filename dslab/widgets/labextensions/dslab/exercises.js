@@ -44,7 +44,8 @@ export function above(cells, cell) {
  */
 export function helpersOf(cells, answer, hasRun) {
   const defined = (cell, pattern) => [...sourceOf(cell).matchAll(pattern)].map((found) => found[1] ?? found[2]);
-  const own = cells.filter((cell) => cell.type === "code" && cell !== answer && !about(cell).role).toReversed();
+  const isPiece = (cell) => about(cell).role === "answer" && about(cell).exercise === about(answer).exercise; // of a split answer
+  const own = cells.filter((cell) => cell.type === "code" && cell !== answer && (!about(cell).role || isPiece(cell))).toReversed();
   const known = new Set([...defined(answer, DEFINITION), ...defined(answer, ASSIGNMENT)]), found = new Set([answer]);
   for (const user of found) {
     for (const name of new Set(sourceOf(user).match(/(?<![\w.])[A-Za-z_]\w*/g))) {
