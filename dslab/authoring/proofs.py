@@ -28,9 +28,10 @@ from dslab.grading.running import worker
 from dslab.grading.running.outcome import Outcome, Ran
 from dslab.grading.running.tracebacks import error_line
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
+from dslab.grading.scoring.own_exercises import empty_tests
 from dslab.grading.scoring.points import message_of
 from dslab.grading.scoring.reference_solution import ungradable_checks
-from dslab.grading.trial import cannot_be_graded, empty_tests
+from dslab.grading.trial import cannot_be_graded
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
 

@@ -14,7 +14,7 @@ from dslab.check.expected_replies import DIRECTIVE, OPTIONAL, REQUIRED
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.running.worker_pool import CallError, DiedError
-from dslab.grading.trial import replying_checks, unproved
+from dslab.grading.scoring.own_exercises import replying_checks, unproved
 from dslab.marks.assignment import Assignment
 
 _JUDGES = re.compile(r"\b(?:find_failure|verify)\b")

@@ -6,55 +6,19 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from dslab.check.expected_replies import REQUIRED
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
-from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.support_files import Beside
+from dslab.grading.scoring.own_exercises import PROVED as PROVED
+from dslab.grading.scoring.own_exercises import fingerprints as fingerprints
+from dslab.grading.scoring.own_exercises import unproved as unproved
 from dslab.limits import ANSWER_SECONDS
-from dslab.marks.assignment import Assignment
-from dslab.places import PACKAGE
-
-PROVED = "grading/proved.txt"  # the fingerprints of the course's own exercises; `python -m tests.reference` writes it
-
-Notes = Mapping[str, Mapping[str, Any]]  # what the grader's kernel noted, by cell
 
 
 def cannot_be_graded(reasons: Mapping[str, str]) -> list[str]:
     """Returns a sentence for each check's reason."""
     return [f'the check "{check}" cannot be graded, because {reason}' for check, reason in reasons.items()]
-
-
-def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
-    """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes."""
-    reasons = [(check.id, reason) for check in assignment.checks for reason in notes.get(check.id, {}).get("empty", ())]
-    reasons += [(check, "Your model answer replies to requests, but an answer that doesn't can pass. "
-                        f'Run `build`, or add the line "{REQUIRED}" to the check.')
-                for check in replying_checks(assignment, notes)]
-    return [f'the check "{check}" tests less than it seems to. {reason}' for check, reason in reasons]
-
-
-def replying_checks(assignment: Assignment, notes: Notes) -> list[str]:
-    """Returns the checks of a lecturer's own exercises in which the model answer replies, and which don't say so yet."""
-    exercises = unproved(assignment)
-    return [check.id for check in assignment.checks
-            if check.exercise in exercises and notes.get(check.id, {}).get("replies")]
-
-
-def fingerprints(assignment: Assignment) -> dict[str, str]:
-    """Returns, by exercise, a fingerprint of its model answer and its checks."""
-    texts = {exercise: [text] for exercise, text in assignment.solutions.items()}
-    for check in assignment.checks:
-        texts.get(check.exercise, []).append(check.text)
-    return {exercise: fingerprint("\n".join(parts)) for exercise, parts in texts.items()}
-
-
-def unproved(assignment: Assignment) -> list[str]:
-    """Returns the exercises that a lecturer has written or changed. The course's own tests prove the others."""
-    proved = (PACKAGE / PROVED).read_text("ascii").split()
-    checked = {check.exercise for check in assignment.checks if not check.by_hand}
-    return [name for name, digest in fingerprints(assignment).items() if name in checked and digest not in proved]
 
 
 def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
@@ -85,6 +49,6 @@ def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
         yield f"the model answers were not tried in the grader: {problem}"
         return
     yield from cannot_be_graded(result.get("ungradable", {}))
-    yield from empty_tests(assignment, result.get("notes", {}))
+    yield from result.get("empty_tests", [])
     if result["why"] and "cannot be graded" not in result["why"]:
         yield f"your model answers lose points in the grader: {result['why']}"

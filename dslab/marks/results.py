@@ -141,7 +141,7 @@ class Result(TypedDict):
     appeal: NotRequired[str]    # and with written problems, the page for an appeal
     why: NotRequired[str]       # of the instructor's own answers: why points are missing, or ""
     ungradable: NotRequired[dict[str, str]]  # of the same: by check, why it cannot be graded, and the way out
-    notes: NotRequired[dict[str, dict[str, Any]]]  # of the same: by cell, what the grader's kernel noted
+    empty_tests: NotRequired[list[str]]  # of the same: a sentence for each check that tests less than it seems to
     failing_runs: NotRequired[str]  # of a project: JSON that `watch_project` reads from the page
     machine: NotRequired[bool]  # of a project: its "problem" is this machine's fault
 

@@ -16,7 +16,7 @@ from dslab.sim.simulation import Simulation
 from dslab.sim.wording import count, listed
 
 from ..assumptions import excuses
-from ..emptiness import note_case, note_empty
+from ..emptiness import note_case
 from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
@@ -26,7 +26,6 @@ from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
 from ..shrink import Minimiser, Spent
-from .advice import advised
 from .calls import try_calls
 from .divergence import limits_of_hint
 from .earlier import is_ready_made
@@ -42,7 +41,7 @@ from .feedback import (
 from .printed import Printed, held_back
 from .retry import timed_retry
 from .search_results import failure_of
-from .silence import try_without_faults, with_silence
+from .silence import try_without_faults, untested, with_silence
 from .stubs import not_answered as not_answered
 from .stubs import stub_used as stub_used
 
@@ -122,34 +121,28 @@ def verify(
         model = like or partial(cluster, answer, clients=1)
         runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
         with in_check() as replies:
-            excused = _try_runs(name, answer, cluster, like, runs, properties)
-            try_without_faults(name, runs, [case for case in excused if case in cases], like,
-                               lambda case: _system(cluster, case, properties, answer))
+            _try_runs(name, answer, cluster, like, runs, properties)
         if hasattr(cluster, "small_inputs"):
             _try_small_inputs(name, answer, *cluster.small_inputs)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
     verdict = f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
-    if runs or hasattr(cluster, "small_inputs"):
-        return with_silence(name, verdict, replies)
-    note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
-    return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
+    return with_silence(name, verdict, replies) if runs or hasattr(cluster, "small_inputs") else untested(name, verdict)
 
 
 def _try_runs(name: str, answer: Callable[..., Any], cluster: Callable[..., System], like: Callable[..., System] | None,
-              cases: list[Case], properties: Sequence[Callable[..., Any]]) -> list[Case]:
-    """Raises the first failure. Returns the cases that passed only because `like` leaves a request unanswered too."""
+              cases: list[Case], properties: Sequence[Callable[..., Any]]) -> None:
     systems: dict[tuple[int, int], Pair] = {}  # classes are inspected once each, so they are made once
-    excused = []
+    excused = []  # prepared cases that passed only because `like` leaves a request unanswered too
     with held_back() as printed:
         for case in cases:
             size, build = (case.nodes, case.clients), partial(_system, cluster, case, properties)
             if size not in systems:
                 systems[size] = Pair(build(answer), _system(like, case, properties) if like else None)
-            if not _try_with_retry(name, case, systems[size], build, printed):
+            if not _try_with_retry(name, case, systems[size], build, printed) and case.name != f"seed-{case.seed}":
                 excused.append(case)
     _try_goals(name, systems, cases)
-    return excused
+    try_without_faults(name, cases, excused, like, lambda case: _system(cluster, case, properties, answer))
 
 
 def _try_goals(name: str, systems: dict[tuple[int, int], Pair], cases: list[Case]) -> None:

@@ -55,14 +55,11 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
                 simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
         if not system.by_hand or hasattr(found, "broken"):     # an exploration that has passed names no system
             failed.retry = Retry(Attempt(system, case),
-                                 lambda edited, _, output: attempt(search_again(edited), output, case), "searched")
+                                 lambda edited, _, output: attempt(again(edited, **options), output, case), "searched")
         return Attempt(system, case, failed)
 
-    def search_again(edited: Any) -> Any:
-        with in_check(replies.required):
-            return search(edited, **options)
-
     with in_check() as replies, held_back() as printed:
+        again = in_check(replies.required)(search)
         try:
             found = search(answer, **options)
             if not (hasattr(found, "broken") or hasattr(found, "passed")):

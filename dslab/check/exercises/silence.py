@@ -24,6 +24,12 @@ def with_silence(name: str, verdict: str, replies: Replies) -> str:
         "but if the task asks for them, your answer is not finished."))
 
 
+def untested(name: str, verdict: str) -> str:
+    """Returns the text for an answer that has passed because `verify` made no run, and tells the author."""
+    note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
+    return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
+
+
 def try_without_faults(name: str, cases: Sequence[Case], excused: Sequence[Case], like: Callable[..., System] | None,
                        build: Callable[[Case], System]) -> None:
     """Sends the requests of `verify`'s cases without faults, unless those cases have demanded replies themselves.

@@ -19,7 +19,6 @@ from dslab.grading.running import worker
 from dslab.grading.running.executors import DIED, Answer, ClassroomError, Machine
 from dslab.grading.scoring.points import unreadable
 from dslab.grading.scoring.regrade import joined, part_for
-from dslab.grading.trial import empty_tests
 from dslab.marks.assignment import Assignment
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Finished, Journal, kept_result
@@ -108,7 +107,7 @@ class _Class:
             checks = [check for check in answer.result["json"]["checks"] if check["id"] not in by_hand]
             points, most = sum(check["points"] for check in checks), sum(check["max_points"] for check in checks)
             raise OwnAnswersError(f"Your own answers get {points:.10g} of {most:.10g}: {answer.result['why']}")
-        self.graded.empty_tests = empty_tests(self.assignment, answer.result.get("notes", {}))
+        self.graded.empty_tests = answer.result.get("empty_tests", [])
         if not self.graded.empty_tests:  # otherwise the next run must name them again
             self.journal.keep_passed(key)
 

@@ -12,6 +12,7 @@ from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running.outcome import NbvalError, Ran
 from dslab.grading.running.runner import close, is_placed, place, run_answers
 from dslab.grading.scoring import points
+from dslab.grading.scoring.own_exercises import empty_tests
 from dslab.grading.scoring.reference_solution import ungradable_checks, why_not_all
 from dslab.marks.assignment import Assignment
 from dslab.marks.results import MachineFailure, Result
@@ -83,7 +84,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
     if task.own:
         result["why"] = why_not_all(task.assignment, result["json"], ran)
         result["ungradable"] = ungradable_checks(runnable, ran)
-        result["notes"] = ran[0].feedback if ran else {}
+        result["empty_tests"] = empty_tests(runnable, ran[0].feedback) if ran else []
     return result
 
 

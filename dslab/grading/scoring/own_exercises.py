@@ -1,0 +1,46 @@
+"""Tells a lecturer's own exercises from the course's, and says which of their checks test too little."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from dslab.check.expected_replies import REQUIRED
+from dslab.grading.reading.regions import fingerprint
+from dslab.marks.assignment import Assignment
+from dslab.places import PACKAGE
+
+PROVED = "grading/proved.txt"  # the fingerprints of the course's own exercises; `python -m tests.reference` writes it
+
+Notes = Mapping[str, Mapping[str, Any]]  # what the grader's kernel noted, by cell
+
+
+def fingerprints(assignment: Assignment) -> dict[str, str]:
+    """Returns, by exercise, a fingerprint of its model answer and its checks."""
+    texts = {exercise: [text] for exercise, text in assignment.solutions.items()}
+    for check in assignment.checks:
+        texts.get(check.exercise, []).append(check.text)
+    return {exercise: fingerprint("\n".join(parts)) for exercise, parts in texts.items()}
+
+
+def unproved(assignment: Assignment) -> list[str]:
+    """Returns the exercises that a lecturer has written or changed. The course's own tests prove the others."""
+    proved = (PACKAGE / PROVED).read_text("ascii").split()
+    checked = {check.exercise for check in assignment.checks if not check.by_hand}
+    return [name for name, digest in fingerprints(assignment).items() if name in checked and digest not in proved]
+
+
+def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
+    """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes."""
+    reasons = [(check.id, reason) for check in assignment.checks for reason in notes.get(check.id, {}).get("empty", ())]
+    reasons += [(check, "Your model answer replies to requests, but an answer that doesn't can pass. "
+                        f'Run `build`, or add the line "{REQUIRED}" to the check.')
+                for check in replying_checks(assignment, notes)]
+    return [f'the check "{check}" tests less than it seems to. {reason}' for check, reason in reasons]
+
+
+def replying_checks(assignment: Assignment, notes: Notes) -> list[str]:
+    """Returns a lecturer's own checks in which the model answer replies, but which don't require that yet."""
+    exercises = unproved(assignment)
+    return [check.id for check in assignment.checks
+            if check.exercise in exercises and notes.get(check.id, {}).get("replies")]
