@@ -39,9 +39,9 @@ def find_failure(
 ) -> SearchResult:
     """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
 
-    The first run has no faults. A run that goes wrong outside the protocol's declared assumptions is no failure.
+    The first run has no faults, and a system without goals must answer all its requests or be "inconclusive".
+    A run that goes wrong outside the protocol's declared assumptions is no failure.
     Each `eventually` goal must be reached in some run, and each `after_faults` property must hold in every run.
-    A system with neither must answer every request of the first run, or the search is "inconclusive".
 
     Args:
         system: what runs, with its properties. A protocol of the course also gets those of its offer.
@@ -78,8 +78,7 @@ def find_failure(
     _check_arguments(system, runs, seed, until, events, cases)
     if system.clients and getattr(system.classes[system.clients[0]], "asks_programs", False):
         return _run_search(_of_programs(system, kinds, workload, until, events), runs, seed, cases, shorten, progress)
-    offer = offer_of(system)
-    chosen, workload = _choose_actions(system, offer, kinds, workload)
+    chosen, workload = _choose_actions(system, offer := offer_of(system), kinds, workload)
     commands, requests = noting(workload)
     judge = Judge(_with_promises(system, offer) if offer else system)
     found = _run_search(Search(judge, chosen, commands, until, events), runs, seed, cases, shorten, progress)

@@ -83,6 +83,8 @@ class ProgramSearch(Search):
 
     def _look_for_silence(self, control: Run) -> None:
         """Applies the rule for histories. A client never retries, so a correct program may fail single requests."""
+        if not control.passed:
+            self._note_requests(control)
         if why := never_succeeded(self.outcomes):
             self.silence = silent_run(control.case, f"With or without faults, {why}.")
 
