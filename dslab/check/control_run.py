@@ -1,48 +1,89 @@
-"""The control for prepared cases: their requests without their faults, so that nothing excuses a missing reply."""
+"""Repeats a run without its faults, so that nothing excuses a missing reply."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from copy import copy
+from dataclasses import replace
+from typing import Any
 
-from dslab.sim import DslabError, Simulation, System
+from dslab.sim import ClientReply, DslabError, Simulation, System, Violation
 from dslab.sim.case import Case
+from dslab.sim.schedule import whole_ms
 
-from .progress import BENEFIT_OF_DOUBT
+from .exercises.printed import captured
+from .failure import Failure
+from .invariants import VIOLATED, Verdict
+from .progress import BENEFIT_OF_DOUBT, SENTENCE, TITLE
 
-MOST_REQUESTS = 20
-MOST_EVENTS = 100_000
+BUDGET = 200_000  # events of a run that waits for answers
+NO_FAULTS = ("request", "join", "timeout", "load_dice")  # actions that a protocol may need in order to reply
+
+Request = dict[str, Any]  # an entry of `Trace.history`
 
 
-def control_case(cases: Sequence[Case]) -> Case | None:
-    """Returns a case without faults that sends each distinct request of these cases, or None if they send none.
+def control_cases(cases: Iterable[Case]) -> list[Case]:
+    """Returns each case that makes a request, without its faults. Cases that are then the same appear once."""
+    controls = {}
+    for case in cases:
+        schedule = [action for action in case.schedule if action["do"] in NO_FAULTS and action["at"] <= case.until]
+        if any(action["do"] == "request" for action in schedule):
+            until = max(action["at"] for action in schedule)
+            control = Case("no-faults", "", schedule, until, case.nodes, case.clients, case.seed)
+            controls.setdefault(repr((schedule, case.nodes, case.clients)), control)
+    return list(controls.values())
 
-    It has the size of the first case with a request, so cases of other sizes are left out.
-    """
-    asking = [case for case in cases if any(action["do"] == "request" for action in case.schedule)]
-    if not asking:
+
+def find_silence(system: System, control: Case) -> Failure | None:
+    """Runs a case without faults, and reports the first request that is never answered."""
+    return find_unanswered(_lossless(system), control, "In the run without faults")
+
+
+def sentence_of(silence: Failure | None) -> str:
+    """Returns the sentence that names the unanswered request, or "" if there is none."""
+    return silence.verdict.violation.text if silence and silence.verdict.violation else ""
+
+
+def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
+    """Continues a case for as long as a slow system may need, and reports the first request that stays open."""
+    # An error or a storm of messages ends the wait, but answers nothing.
+    with captured(), Simulation(system, case.seed, case.schedule, budget=BUDGET) as sim, suppress(DslabError):
+        sim.run(case.until)
+        sim.run(case.until + (1 + BENEFIT_OF_DOUBT) * system.patience, _is_idle)
+    trace = sim.trace()
+    sim.discard()
+    # A client that keeps asking on its own always has a recent request open.
+    due_us = max(1000 * case.until, trace.until_us - 1000 * system.patience)
+    overdue = [request for request in open_requests(trace.history) if request["invoked_us"] <= due_us]
+    if not overdue:
         return None
-    first = asking[0]
-    requests: dict[str, dict[str, object]] = {}
-    for case in asking:
-        if (case.nodes, case.clients) == (first.nodes, first.clients):
-            for action in case.schedule:
-                if action["do"] == "request" and len(requests) < MOST_REQUESTS:
-                    requests.setdefault(repr(action.get("command")), action)
-    schedule = sorted(requests.values(), key=lambda action: action["at"])
-    return Case("no-faults", "Clients send their requests, and nothing fails.", schedule, schedule[-1]["at"],
-                first.nodes, first.clients, first.seed)
+    client, number, command, invoked_us = (overdue[0][key] for key in ("client", "number", "command", "invoked_us"))
+    replies = [m for _, target, m, *_ in trace._messages if target == client and isinstance(m, ClientReply)]
+    refused = any(m.number == number and not m.ok for m in replies)
+    outcome = "was only ever refused (ok=False)" if refused else "was never answered"
+    case = case._replace(until=max(case.until, whole_ms(invoked_us / 1000)))
+    return silent_run(case, f"{when}, {client}'s request `{command}` {outcome}.", invoked_us)
 
 
-def silence_in(system: System, control: Case) -> str:
-    """Runs a control case, and returns a sentence that names an unanswered request, or "" if there is none."""
-    run = Simulation(system, control.seed, control.schedule, budget=MOST_EVENTS)
-    # A slow system gets more time, which most do not need.
-    for patience in (1, 1 + BENEFIT_OF_DOUBT):
-        try:
-            history = run.run(control.until + patience * system.patience).trace().history
-        except DslabError:  # whether an error matters is for the prepared cases to say
-            return ""
-        waiting = next((operation for operation in history if operation["completed_us"] is None), None)
-        if waiting is None:
-            return ""
-    return f"In a run without faults, {waiting['client']}'s request `{waiting['command']}` was never answered."
+def silent_run(case: Case, sentence: str, time_us: int | None = None) -> Failure:
+    """Returns a case with the verdict that it leaves requests unanswered."""
+    words = "requests_are_answered", TITLE, SENTENCE, "eventually"
+    return Failure(case, Verdict(*words, VIOLATED, None, time_us, Violation(sentence)))
+
+
+def open_requests(history: Sequence[Request]) -> list[Request]:
+    """Returns the requests that have no answer yet."""
+    return [request for request in history if request["completed_us"] is None]
+
+
+def _is_idle(sim: Simulation) -> bool:
+    return all(request["completed_us"] is not None for request in reversed(sim.history))
+
+
+def _lossless(system: System) -> System:
+    """Returns the system on a network that loses nothing, since a lost message is a fault too."""
+    twin = copy(system)
+    twin.network = replace(system.network, loss=0)
+    twin.client_network = system.client_network and replace(system.client_network, loss=0)
+    return twin

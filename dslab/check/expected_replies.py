@@ -56,11 +56,12 @@ def in_check(required: bool | None = None) -> Iterator[Replies]:
         _current.reset(token)
 
 
-def judge_silence(silence: str) -> bool:
+def judge_silence(silence: str, by_default: bool = True) -> bool:
     """Returns whether the outcome of a run without faults counts as a failure.
 
     Args:
         silence: a sentence that names an unanswered request, or "" if all were answered.
+        by_default: whether silence counts outside an exercise.
     """
     cell = _running_cell()
     if is_grading() and not _directive(cell):
@@ -72,7 +73,7 @@ def judge_silence(silence: str) -> bool:
         return replies.required
     if directive := _directive(cell):
         return directive == "required"
-    return not (is_grading() or _is_saved_as_check(cell))
+    return by_default and not (is_grading() or _is_saved_as_check(cell))
 
 
 def _directive(cell: str) -> str:
@@ -83,8 +84,11 @@ def _directive(cell: str) -> str:
 def _running_cell() -> str:
     """Returns the text of the notebook cell or script that is running."""
     frames = [frame for frame, _ in traceback.walk_stack(inspect.currentframe())]
-    files = [frame.f_code.co_filename for frame in frames
-             if frame.f_code.co_name == "<module>" and frame.f_globals.get("__name__") == "__main__"]
+    files = [
+        frame.f_code.co_filename
+        for frame in frames
+        if frame.f_code.co_name == "<module>" and frame.f_globals.get("__name__") == "__main__"
+    ]
     # A magic such as `%%time` runs the cell's body under a name that has no text.
     return next(filter(None, ("".join(linecache.getlines(file)) for file in files)), "")
 

@@ -12,7 +12,7 @@ from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, se
 
 from .calm import Calm
 from .clock import ClockedWorld, Tick, moments, needs_an_event
-from .truth import warn_if_failed
+from .truth import note_examined, warn_if_failed
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"
@@ -56,6 +56,7 @@ class _FailedVerdict(Verdict):
     def __getattribute__(self, name: str) -> Any:
         if name in ("status", "violation"):
             self.examined = True
+            note_examined(self)
         return super().__getattribute__(name)
 
     def __bool__(self) -> bool:

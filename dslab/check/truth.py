@@ -12,22 +12,22 @@ from dslab.sim.properties import is_course_code, warn_at
 from .grading_mode import is_in_grader
 
 _tested: list[tuple[CodeType, int, Any]] = []  # the failed search that was tested last, after the place of that test
-_taken_as_true: list[tuple[str, str, Any]] = []  # in the grader: the call, what to test instead, and any Verdict
+_taken_as_true: list[tuple[str, str, Any]] = []  # in the grader: the call, what to test instead, and the result
 
 
-def warn_if_failed(failed: bool, call: str, attribute: str, verdict: Any = None) -> bool:
+def warn_if_failed(failed: bool, call: str, attribute: str, result: Any = None) -> bool:
     """Returns True for a result's `__bool__`, because programs write `if verdict` to ask whether there is one.
 
     The course's own code means just that, so it gets no warning.
 
     Args:
         call: the name of the function that gave the result. attribute: what to test instead, such as "passed".
-        verdict: the failed `Verdict`, if any. A check that goes on to examine it has made no mistake.
+        result: the failed result, if reading its outcome calls `note_examined`.
     """
     if failed and not is_course_code(caller := sys._getframe(2)):
         test = f"result{attribute}" if attribute.startswith("[") else f"result.{attribute}"
         if is_in_grader():
-            _taken_as_true.append((call, test, verdict))
+            _taken_as_true.append((call, test, result))
         warn_at(
             caller,
             f"this result of {call} has not passed, but every such result is true; test "
@@ -36,10 +36,15 @@ def warn_if_failed(failed: bool, call: str, attribute: str, verdict: Any = None)
     return True
 
 
+def note_examined(result: Any) -> None:
+    """Forgets that a result was tested for truth. A check that goes on to read its outcome has made no mistake."""
+    if _taken_as_true:
+        _taken_as_true[:] = [test for test in _taken_as_true if test[2] is not result]
+
+
 def mistaken_test() -> tuple[str, str] | None:
     """Returns the call whose failed result was taken for a pass, and what to test instead; None if there is none."""
-    mistakes = ((call, test) for call, test, verdict in _taken_as_true if verdict is None or not verdict.examined)
-    return next(mistakes, None)
+    return _taken_as_true[0][:2] if _taken_as_true else None
 
 
 def forget_tests() -> None:

@@ -17,9 +17,11 @@ from dslab import (
     find_failure,
     judge_search,
     linearizable,
+    raft,
     simulate,
 )
 from dslab.check import expected_replies
+from dslab.check.exercises.answers import verify
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.commands import check as check_command
 from dslab.commands import explore as explore_command
@@ -239,3 +241,59 @@ READ = ("read", None, "ok")
 def test_a_history_needs_one_success_for_each_type_of_operation(tmp_path, capsys, model, outcomes, verdict):
     check_command.main([model, history(tmp_path, outcomes), "--json"])
     assert json.loads(capsys.readouterr().out)["verdict"] == verdict
+
+
+CUT_OFF = Case("cut-off", "", [at(0, "crash", node="n1"), at(10, "request", command="x=1")], 500, 1, progress=False)
+
+
+def test_a_prepared_case_is_repeated_without_its_faults():
+    assert search(store(Register), runs=0, cases=[CUT_OFF]).passed
+    found = search(store(Deaf), runs=0, cases=[CUT_OFF])
+    assert (found.result, found.case.schedule) == ("inconclusive", CUT_OFF.schedule[1:])
+
+
+def test_required_replies_hold_even_for_a_system_with_goals():
+    system = store(Deaf, eventually=[lambda world: True])
+    assert search(system).passed
+    with expected_replies.in_check(required=True):
+        assert search(system).result == "inconclusive"
+
+
+def shop(server, nodes, clients=1):
+    return System(server, nodes, clients=clients, always=[linearizable()])
+
+
+@pytest.mark.parametrize("server", [Deaf, Refuses, ReadsOnly])
+def test_verify_fails_a_silent_answer_only_where_replies_are_required(server, monkeypatch):
+    assert "passed without replying" in verify("shop", server, shop, cases=[CUT_OFF])
+    monkeypatch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
+    assert verify("shop", Register, shop, cases=[CUT_OFF]).endswith("Every property held.")
+    with pytest.raises(CheckFailed, match="x=1"):
+        verify("shop", server, shop, cases=[CUT_OFF])
+
+
+@pytest.mark.parametrize(
+    ("cases", "words"), [([], "made no run"), ([CUT_OFF._replace(until=5)], "Nothing was answered")]
+)
+def test_verify_says_that_it_has_tested_nothing(cases, words):
+    assert words in verify("shop", Deaf, shop, cases=cases)
+
+
+def test_a_retry_from_the_lab_still_requires_replies(monkeypatch):
+    with monkeypatch.context() as patch, pytest.raises(CheckFailed) as failed:
+        patch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
+        judge_search("store", Deaf, lambda answer: search(store(answer)))
+    assert failed.value.retry.attempt(ReadsOnly, 1).failure
+    assert not failed.value.retry.attempt(Register, 1).failure
+
+
+def test_verify_without_like_passes_a_right_raft_but_keeps_a_goal_that_the_lecturer_chose():
+    crash = Case("crash", "", [at(600, "crash", node="n1")], until=1500)
+    assert "right" in verify("raft", raft.Server, lambda _, *size, **more: raft.cluster(*size, **more), cases=[crash])
+
+    def recovering(*arguments, **options):
+        return shop(*arguments, **options).recovering(every_request_is_answered)
+
+    asks = Case("asks", "", [at(0, "request", command="x=1")], 10_000, 1, progress=False)
+    with pytest.raises(CheckFailed):
+        verify("shop", Deaf, recovering, cases=[asks])

@@ -13,7 +13,7 @@ from functools import partial
 from importlib import import_module
 from typing import Any, NamedTuple
 
-from dslab.check.truth import warn_if_failed
+from dslab.check.truth import note_examined, warn_if_failed
 from dslab.sim import DslabError, Trace
 from dslab.sim.collector import uncollected
 from dslab.sim.user_warnings import warn_user
@@ -133,8 +133,13 @@ class HistoryVerdict(NamedTuple):
     tried: Mapping[str, int] = {}
     details: Mapping[str, Any] = {}
 
+    def __getattribute__(self, name: str) -> Any:
+        if name == "verdict":
+            note_examined(self)
+        return tuple.__getattribute__(self, name)
+
     def __bool__(self) -> bool:
-        return warn_if_failed(self.verdict != LEGAL, "check_history", 'verdict == "ok"')
+        return warn_if_failed(self.verdict != LEGAL, "check_history", 'verdict == "ok"', self)
 
 
 def check_history(history: Any, model: str = "register", consistency: str = "linearizable",

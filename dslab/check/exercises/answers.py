@@ -41,7 +41,7 @@ from .feedback import (
 from .printed import Printed, held_back
 from .retry import timed_retry
 from .search_results import failure_of
-from .silence import try_without_faults, untested, with_silence
+from .silence import try_without_faults, with_gaps
 from .stubs import not_answered as not_answered
 from .stubs import stub_used as stub_used
 
@@ -127,7 +127,7 @@ def verify(
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
     verdict = f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
-    return with_silence(name, verdict, replies) if runs or hasattr(cluster, "small_inputs") else untested(name, verdict)
+    return with_gaps(name, verdict, runs, replies) if runs or not hasattr(cluster, "small_inputs") else verdict
 
 
 def _try_runs(name: str, answer: Callable[..., Any], cluster: Callable[..., System], like: Callable[..., System] | None,

@@ -76,7 +76,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         if failed:
             raise failed
     summary = found.text if hasattr(found, "broken") else repr(found).partition("\n")[0]
-    return with_silence(name, folded(f"{name}: right. {summary}"), replies)
+    return with_silence(name, folded(f"{name}: right. {summary}"), replies, found)
 
 
 def _failure(name: str, found: Any) -> CheckFailed | None:

@@ -7,31 +7,45 @@ from collections.abc import Callable, Sequence
 from dslab.sim import System
 from dslab.sim.case import Case
 
-from ..control_run import control_case, silence_in
+from ..control_run import control_cases, find_silence, sentence_of
 from ..emptiness import note_empty
 from ..expected_replies import Replies, judge_silence
 from .advice import advised
 from .feedback import folded, wrong_answer
-from .printed import captured
 
 
-def with_silence(name: str, verdict: str, replies: Replies) -> str:
-    """Returns the text for an answer that has passed, with a warning if it passed without replying."""
-    if not replies.silences:
+def with_silence(name: str, verdict: str, replies: Replies, found: object = None) -> str:
+    """Returns the text for an answer that has passed, with a warning if it left a request unanswered.
+
+    Args:
+        found: the result of the check's search, if it has one.
+    """
+    if silence := next(iter(replies.silences), getattr(found, "silence", "")):
+        warning = f"Your answer passed without replying. {silence} This check does not require replies"
+    elif outage := getattr(found, "outage", ""):
+        warning = f"Your answer passed without recovering from a fault. {outage} This check does not require that"
+    else:
         return verdict
-    return advised(verdict, folded(
-        f"{name}: Your answer passed without replying. {replies.silences[0]} This check does not require replies, "
-        "but if the task asks for them, your answer is not finished."))
+    return advised(verdict, folded(f"{name}: {warning}, but if the task does, your answer is not finished."))
 
 
-def untested(name: str, verdict: str) -> str:
-    """Returns the text for an answer that has passed because `verify` made no run, and tells the author."""
-    note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
-    return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
+def with_gaps(name: str, verdict: str, cases: Sequence[Case], replies: Replies) -> str:
+    """Returns the text for an answer that has passed `verify`, with a warning if its runs showed too little."""
+    if not cases:
+        note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
+        return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
+    if any(action["do"] == "request" for case in cases for action in case.schedule) and not control_cases(cases):
+        return advised(verdict, f"{name}: Nothing was answered, because this check ends before its first request.")
+    return with_silence(name, verdict, replies)
 
 
-def try_without_faults(name: str, cases: Sequence[Case], excused: Sequence[Case], like: Callable[..., System] | None,
-                       build: Callable[[Case], System]) -> None:
+def try_without_faults(
+    name: str,
+    cases: Sequence[Case],
+    excused: Sequence[Case],
+    like: Callable[..., System] | None,
+    build: Callable[[Case], System],
+) -> None:
     """Sends the requests of `verify`'s cases without faults, unless those cases have demanded replies themselves.
 
     Args:
@@ -41,21 +55,32 @@ def try_without_faults(name: str, cases: Sequence[Case], excused: Sequence[Case]
     Raises:
         CheckFailed: a request goes unanswered, and the check requires replies.
     """
-    if not (control := control_case(cases)):
+    is_like_silent = like is not None and _is_silent(like, cases)
+    # In any other case, an unanswered request has already failed the check.
+    lenient = cases if is_like_silent else [case for case in cases if not case.progress or case in excused]
+    if not (controls := control_cases(lenient)):
         return
-    with captured():
-        is_like_silent = bool(like and silence_in(like(control.nodes, clients=control.clients), control))
-        if not is_like_silent and not excused and all(case.progress for case in cases):
-            return
-        silence = silence_in(system := build(control), control)
-    if judge_silence(silence):
-        raise wrong_answer(name, silence, system=system, case=control._replace(until=control.until + system.patience),
-                           question="Where does your server send its reply?")
+    silence = next(filter(None, (find_silence(build(control), control) for control in controls)), None)
+    if judge_silence(sentence_of(silence)) and silence:
+        system = build(silence.case)
+        shown = silence.case._replace(until=silence.case.until + system.patience)
+        raise wrong_answer(
+            name, sentence_of(silence), system=system, case=shown, question="Where does your server send its reply?"
+        )
     if silence:  # some exercises never reply by design, and their `like` doesn't either
         return
     if is_like_silent:
-        note_empty("`like` never replies to some request, so it excuses answers that don't either. "
-                   "Pass a system that replies, or leave `like` out.")
+        note_empty(
+            "`like` never replies to some request, so it excuses answers that don't either. "
+            "Pass a system that replies, or leave `like` out."
+        )
     for case in excused:
-        note_empty(f'In the case "{case.name}", `like` leaves a request unanswered, so any answer may do the same. '
-                   "Let the case run longer or, if that is intended, give it `progress=False`.")
+        note_empty(
+            f'In the case "{case.name}", `like` leaves a request unanswered, so any answer may do the same. '
+            "Let the case run longer or, if that is intended, give it `progress=False`."
+        )
+
+
+def _is_silent(like: Callable[..., System], cases: Sequence[Case]) -> bool:
+    """Whether `like` leaves a request unanswered even without faults, judging by the first case that makes one."""
+    return any(find_silence(like(case.nodes, clients=case.clients), case) for case in control_cases(cases)[:1])

@@ -24,7 +24,7 @@ ALWAYS_TRUE = "the check tests a result for truth, and that result is true even 
 
 
 def tested_for_truth(call: str, instead: str) -> str:
-    """Returns the reason for a check that has passed after it took a failed result of `call` for a pass."""
+    """Returns the reason for a check that passed only after mistaking a failed result of `call` for a pass."""
     return f"{ALWAYS_TRUE}. For `{call}`, test `{instead}`, or `result is not None` to ask whether there is one"
 
 

@@ -33,14 +33,22 @@ def unproved(assignment: Assignment) -> list[str]:
 def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
     """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes."""
     reasons = [(check.id, reason) for check in assignment.checks for reason in notes.get(check.id, {}).get("empty", ())]
-    reasons += [(check, "Your model answer replies to requests, but an answer that doesn't can pass. "
-                        f'Run `build`, or add the line "{REQUIRED}" to the check.')
-                for check in replying_checks(assignment, notes)]
+    reasons += [
+        (
+            check,
+            "Your model answer replies to requests, but an answer that doesn't can pass. "
+            f'Run `build`, or add the line "{REQUIRED}" to the check.',
+        )
+        for check in replying_checks(assignment, notes)
+    ]
     return [f'the check "{check}" tests less than it seems to. {reason}' for check, reason in reasons]
 
 
 def replying_checks(assignment: Assignment, notes: Notes) -> list[str]:
     """Returns a lecturer's own checks in which the model answer replies, but which don't require that yet."""
     exercises = unproved(assignment)
-    return [check.id for check in assignment.checks
-            if check.exercise in exercises and notes.get(check.id, {}).get("replies")]
+    return [
+        check.id
+        for check in assignment.checks
+        if check.exercise in exercises and notes.get(check.id, {}).get("replies")
+    ]

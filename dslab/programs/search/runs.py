@@ -9,6 +9,7 @@ from typing import cast
 
 from dslab.check.consistency.history import UNKNOWN
 from dslab.check.consistency.successes import Tally, never_succeeded, tally
+from dslab.check.control_run import silent_run
 from dslab.check.failure import Failure
 from dslab.check.invariants import NOT_YET, Verdict
 from dslab.check.progress import BENEFIT_OF_DOUBT, calmed
@@ -17,7 +18,6 @@ from dslab.check.random_search.display import Progress
 from dslab.check.random_search.judge import Judge
 from dslab.check.random_search.nemesis import Nemesis, Pace
 from dslab.check.random_search.runs import Driver, Run, Search
-from dslab.check.random_search.silence import silent_run
 from dslab.check.random_search.styles import cued_phases, quick_phases, steady, swarm
 from dslab.check.random_search.workload import Workload, read_workload
 from dslab.check.shrink import without_faults
