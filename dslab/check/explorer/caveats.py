@@ -59,7 +59,7 @@ def unanswered_request(space: Space) -> str:
     """Names a request that no step of the search has answered. Returns "" if there is none."""
     for client, answers in space.handlers.answers.items():
         # A client makes its requests in order, so the answered ones come first.
-        if unanswered := space.ledger.by_client.get(client, [])[len(answers):]:
+        if unanswered := space.ledger.by_client.get(client, [])[len(answers) :]:
             return f"{client}'s request `{space.bounds.requests[unanswered[0]]['command']}`"
     return ""
 
