@@ -40,12 +40,14 @@ def attempt(cell, check, text, names, defect=None):
     signal.alarm(3 * MODEL_SECONDS)  # threads that wait for each other use no CPU time
     before = dict(names)
     loaded = run_cell(cell, {cell.exercise: text}, names)
+    if loaded.what != "passed":  # it would count as refused, although the check never saw it
+        return f"undecided: its cell does not run: {loaded}"
     defined = [value for name, value in names.items() if value is not before.get(name) and isinstance(value, type)]
     classes = [value for value in defined if issubclass(value, Node) and value.__module__ == "__main__"]
     if program_cell(text):
         classes.append(ProgramNode)
     occasions = intercept(tuple(classes), defect) if classes else set()
-    passes = loaded.what == "passed" and run_cell(check, {}, names).what == "passed"
+    passes = run_cell(check, {}, names).what == "passed"
     return json.dumps({"passes": passes, "has_nodes": bool(classes), "occasions": sorted(occasions)})
 
 

@@ -107,6 +107,7 @@ def _constant_values(model):
     answers = {"is empty": type(value)()}
     if isinstance(value, dict):
         answers |= {f"repeats item {key}": dict.fromkeys(value, item) for key, item in value.items()}
+        answers |= {f"always guesses {guess}": dict.fromkeys(value, guess) for guess in (True, False)}
     else:
         answers |= {f"repeats item {place}": [item] * len(value) for place, item in enumerate(value, 1)}
     return {label: f"{name} = {answer!r}" for label, answer in answers.items()}

@@ -79,6 +79,13 @@ def test_a_check_that_refuses_everything_stops_the_census(passes):
 
 
 @forks
+def test_an_answer_that_does_not_load_stops_the_census(passes, monkeypatch):
+    monkeypatch.setattr("tests.builds.census.idle_answers", lambda stub, model: {"misspelt": "class Store(Nod): pass"})
+    with pytest.raises(SystemExit, match=r"'misspelt'.*NameError"):
+        passes("pass")
+
+
+@forks
 @pytest.mark.slow
 def test_a_shipped_check_without_its_cases_is_reported(monkeypatch):
     from dslab.protocols.swim import steps
