@@ -51,7 +51,7 @@ def _objection(
         return brief.untrue(wrong, [other if other["completed"] in kept else {**other, **lost} for other in history])
     earlier = [
         other
-        for other in binding(run, history)
+        for other in binding(run, brief, history)
         if other["completed"] in kept
         and other["completed"] < wrong["invoked"]
         and (guarantee != "session" or other["client"] == wrong["client"])

@@ -13,6 +13,7 @@ from dslab.project.markings import FIRST, GOALS, Marking
 from dslab.project.measures import Measures, measure, write_share
 from dslab.project.runs import Run, Runner
 from dslab.sim import Node
+from dslab.sim.case import at
 
 LEAST_AVAILABLE = 0.5  # below this share of windows, a service counts as one that blocks
 
@@ -59,11 +60,18 @@ def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], run
         if failed := [run for run in (*faulty, rush) if name in broken[run.scenario.name]]:
             run = _shortest(failed[0], name, brief, partial(runner, server, brief)) if repeatable else failed[0]
             failures[name] = Failure(sum(one is not rush for one in failed), run, broken_in(run, brief)[name])
-    if not erratum:
-        return Trial(broken, failures, measure(rush, faulty))
-    # If writes are prompt while nothing fails, then those that are late under faults are only waiting them out.
-    share = write_share(faulty, excuse_delays=write_share([rush]) >= LEAST_AVAILABLE)
+    share = _share_of_writes(faulty, partial(runner, server, brief)) if erratum else 1.0
     return Trial(broken, failures, measure(rush, faulty), share)
+
+
+def _share_of_writes(faulty: Sequence[Run], run: Callable[[Scenario], Run]) -> float:
+    """Returns the write share that decides blocking, in which waiting out a fault is excused."""
+    if (share := write_share(faulty)) >= LEAST_AVAILABLE:
+        return share
+    # Faults explain late writes only if the same run is prompt without them. The rush is too short to show that.
+    first = faulty[0].scenario
+    control = run(first._replace(name=f"{first.name} without faults", faults=(), more=[at(first.calm, "heal")]))
+    return write_share(faulty, excuse_delays=write_share([control]) >= LEAST_AVAILABLE)
 
 
 def _shortest(run: Run, guarantee: str, brief: Brief, again: Callable[[Scenario], Run]) -> Run:
@@ -86,7 +94,7 @@ def why_it_blocks(trial: Trial) -> str:
     if starved := trial.broken.get(RUSH.name, {}).get(MAJORITY):
         return f"it leaves {starved.customer} waiting forever, even though nothing fails"
     if trial.write_share < LEAST_AVAILABLE:
-        return f"it answers writes in only {int(100 * trial.write_share)}% of the half-seconds, and needs at least half"
+        return f"it answers writes in only {int(100 * trial.write_share)}% of the half-seconds, which is less than half"
     return ""
 
 

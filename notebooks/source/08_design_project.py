@@ -423,8 +423,8 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 #
 # - Clients that are not cut off get an answer in fewer than half of their half-seconds.
 # - Writes alone miss that threshold. Here a customer's half-second counts only if a write is answered in it, or if the
-#   customer spends all of it waiting for one. Provided that your writes reach the threshold in `rush`, waiting counts
-#   against you only for writes that are never answered.
+#   customer spends all of it waiting for one. Waiting out a fault is excused: if your writes reach the threshold when
+#   the first run with faults is repeated without them, only writes that are never answered count against you.
 # - A customer's request is never answered in `rush`, where nothing fails.
 #
 # Only the measured runs decide whether a service blocks, and only they give the figures for this table.

@@ -7,12 +7,13 @@ import pytest
 
 from dslab import search_project, watch_project
 from dslab.project import cli, report
-from dslab.project.briefs import BRIEFS
+from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, RUSH, Scenario
 from dslab.project.guarantees import Broken, broken_in
 from dslab.project.hosting import loaded_here
 from dslab.project.markings import MARKINGS, THIRD
+from dslab.project.real.processes import as_processes
 from dslab.project.runs import simulated
 from dslab.project.safety import worker, workers
 from dslab.project.safety.host import Host
@@ -71,7 +72,9 @@ def test_a_customer_who_is_never_answered_without_faults_leaves_no_points(measur
 
 
 @slow
-@pytest.mark.parametrize("name", ["stops writing after 1.5 seconds", "takes two seconds per write"])
+@pytest.mark.parametrize(
+    "name", ["stops writing after 1.5 seconds", "takes two seconds per write", "postpones writes until the run is over"]
+)
 def test_writes_alone_must_reach_the_threshold(measured, name):
     result = measured(BLOCKING[name])
     assert result["points"] == 0 and result["measures"]["available"] > 0.5
@@ -118,6 +121,14 @@ def test_overtime_answers_a_late_write_and_leaves_the_trace_alone(tmp_path):
     assert after.trace.digest() == before.trace.digest()
 
 
+@slow
+@pytest.mark.skipif(sys.platform == "win32", reason="nodes as processes need Linux or macOS")
+def test_real_processes_get_overtime_too(tmp_path):
+    team = read_team(write_project(tmp_path, diverting(f"{WRITE} and self.now < 8000")))
+    run = as_processes(loaded_here(team), team.brief, team.as_marked(Scenario("no faults", 1)))
+    assert run.answered_late and "majority" not in broken_in(run, team.brief)
+
+
 @pytest.mark.parametrize(
     ("read", "expected"), [({}, "old"), ({"p1": 1}, "old"), ({"p1": 2}, "")], ids=["none", "one", "both"]
 )
@@ -133,6 +144,19 @@ def test_sold_out_binds_later_reads_only_under_the_erratum(tmp_path):
         for scenario in (RUSH, team.as_marked(RUSH))
     )
     assert not before and "sold out" in after["fresh reads"].why
+
+
+def test_another_service_still_sees_its_false_answers_without_the_erratum(tmp_path):
+    class Refusals(Brief):
+        def untrue(self, op, history):
+            return ""
+
+        def missed(self, read, earlier, history):
+            return "follows a refusal" if any(op["result"] is False for op in earlier) else ""
+
+    team = read_team(write_project(tmp_path, EARLY_SOLD_OUT))
+    run = simulated(loaded_here(team), team.brief, RUSH)
+    assert "follows a refusal" in broken_in(run, Refusals())["fresh reads"].why
 
 
 @slow
