@@ -16,7 +16,7 @@ from dslab.exams import pages, paper
 from dslab.exams.audit import fingerprint
 from dslab.exams.compose import PLANS, SCHEMA, digest, exam_for, minutes_for, plan_for, topics_for, versions_for
 from dslab.exams.midterms import NOBODY, Midterms
-from dslab.exams.notebook import notebook_of
+from dslab.exams.notebook import missing_questions, notebook_of
 from dslab.exams.outcomes import Record, outcome_texts, record_outcomes, recover_outcomes
 from dslab.exams.syllabus import Syllabus, read_syllabus
 from dslab.exams.written import topics_beside
@@ -45,6 +45,7 @@ class Wishes(NamedTuple):
         versions: how many there are of a common paper; 0 if each student has other questions.
         cover: by the fields of cover.py, the texts that are to change.
         syllabus: the course; by default, the one that came with the package.
+        quizzes: of a quiz on the students' own code, each one's exam. No topics are drawn for it.
     """
 
     topics: Sequence[str] = ()
@@ -52,6 +53,7 @@ class Wishes(NamedTuple):
     versions: int = 0
     cover: Mapping[str, str] = {}
     syllabus: Syllabus | None = None
+    quizzes: Mapping[Student, Data] = {}
 
 
 def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
@@ -69,6 +71,7 @@ class Folder:
         cover: the lecturer's texts for it.
         midterms: of a final, `templates()` of each sitting of the midterm.
         written: the written problems, which all students share.
+        builds: of a quiz, those that it asks about.
 
     Raises:
         ExamError: what is there can't be read.
@@ -83,6 +86,7 @@ class Folder:
         self.entries: list[Data] = [one | {"student": Student(*one["student"])} for one in about["entries"]]
         self.midterms: list[list[Data]] = about.get("midterms", [])
         self.written: list[Problem] = about.get("written", [])
+        self.builds: list[str] = about.get("builds", [])
         self.versions: dict[str, int] = about.get("versions", {})
         self.cover: dict[str, str] = about.get("cover", {})
         self._outcomes: Record | None = about.get("outcomes")
@@ -113,6 +117,10 @@ class Folder:
             own = {"student": entry["name"], "code": entry["code"], "minutes": entry["minutes"]}
             return self.version(entry["version"]) | own
         return self._whole(self._read(self.path / "keys" / "exams" / f"{entry['file']}.json"), entry["minutes"])
+
+    def has_exam(self, student: Student) -> bool:
+        """Return whether a student of a class list already has an exam here."""
+        return bool(_rows_of(student, roster_of([entry["student"] for entry in self.entries])))
 
     def usual(self) -> Data:
         """An exam that stands for the sitting: the first, with the minutes that most students have. {} if none."""
@@ -198,7 +206,8 @@ class Folder:
         letters = self.versions or ascii_uppercase[:wishes.versions]
         out.check(["print.html", "answer-sheets.html", "keys/keys.csv", "keys/examiner.html", "keys/outcomes.csv",
                    "moodle-exams.zip", *(f"print-{letter}.html" for letter in letters),
-                   *(name for file in files for name in (*_given(file), f"keys/exams/{file}.json"))])
+                   *(name for file in files for name in (*_given(file), f"keys/exams/{file}.json")),
+                   *(f"keys/{_tutors_page(file)}" for file in files if self.builds)])
         taken = {digest(fingerprint(one)) for entry in self.entries for one in self.exam(entry)["questions"]}
         self._save(out)  # so that a folder which was left half written can be told from one that has lost its list
         if wishes.versions and not self.versions:
@@ -207,8 +216,12 @@ class Folder:
             self._retime(minutes)
         midterms, free, asked = Midterms(self.midterms), iter(files), set()
         for student, known in zip(students, theirs, strict=True):
-            entry = known or (self._assign(student, next(free)) if self.versions else
-                              self._add(out, student, next(free), taken, midterms.seen_by(student), topics, usual))
+            if self.builds:
+                entry = known or self._enter(student, next(free), "", usual)
+                self._keep_quiz(out, entry, wishes.quizzes[student])
+            else:
+                entry = known or (self._assign(student, next(free)) if self.versions else
+                                  self._add(out, student, next(free), taken, midterms.seen_by(student), topics, usual))
             entry["student"] = Student(*(old or new for old, new in zip(entry["student"], student, strict=True)))
             if student.participant:  # Moodle numbers the students anew in each assignment
                 entry["student"] = entry["student"]._replace(participant=student.participant)
@@ -242,6 +255,8 @@ class Folder:
                                 "--without, or give another folder")
             minutes = self.versions.get("A") or self._read(
                 self.path / "keys" / "exams" / f"{self.entries[0]['file']}.json")["minutes"]
+        elif self.builds:
+            minutes = max((quiz["minutes"] for quiz in wishes.quizzes.values()), default=0)
         elif self.written and not wishes.topics:
             topics = topics_beside(self.kind, self.seed, self.written, wishes.without, syllabus)
             minutes = PLANS[self.kind].minutes
@@ -286,7 +301,8 @@ class Folder:
     def _save(self, out: Output) -> None:
         about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
                  "midterms": self.midterms}
-        more = {"written": self.written, "versions": self.versions, "cover": self.cover, "outcomes": self._outcomes}
+        more = {"written": self.written, "versions": self.versions, "cover": self.cover, "outcomes": self._outcomes,
+                "builds": self.builds}
         out.write("keys/class.json", json.dumps(about | {name: value for name, value in more.items() if value}))
 
     def _beside_written(self, exam: Data, minutes: int) -> Data:
@@ -300,8 +316,26 @@ class Folder:
         for question, first in zip(exam["questions"], self.usual().get("questions", ()), strict=False):
             question["title"] = first["title"]  # a topic may have been renamed
         out.write(f"keys/exams/{file}.json", json.dumps(exam))
-        self.entries.append(entry := {"student": student, "file": file, "code": exam["code"], "minutes": minutes})
+        return self._enter(student, file, exam["code"], minutes)
+
+    def _enter(self, student: Student, file: str, code: str, minutes: int) -> Data:
+        self.entries.append(entry := {"student": student, "file": file, "code": code, "minutes": minutes})
         return entry
+
+    def _keep_quiz(self, out: Output, entry: Data, quiz: Data) -> None:
+        """Store a student's quiz, unless the one here has a question that it lacks, or just the same ones."""
+        if not entry["code"] or set(missing_questions(quiz)) < set(missing_questions(self.exam(entry))):
+            out.write(f"keys/exams/{entry['file']}.json", json.dumps(quiz))
+            entry["code"] = quiz["code"]
+
+    def _write_tutors_pages(self, out: Output) -> list[tuple[str, str, list[str]]]:
+        """Write the key to each quiz, and return their list for the examiner's copy."""
+        keys = []
+        for entry in self.entries:
+            exam, page = self.exam(entry) | {"login": entry["student"].called}, _tutors_page(entry["file"])
+            out.write(f"keys/{page}", pages.tutor_page(exam))
+            keys.append((exam["login"], page, [f"question {number}" for number in missing_questions(exam)]))
+        return keys
 
     def _add_versions(self, out: Output, count: int, topics: Sequence[str], minutes: int) -> None:
         for exam in versions_for(self.kind, self.seed, count, topics, Midterms(self.midterms).counts()):
@@ -324,9 +358,10 @@ class Folder:
         usual = self.usual() | {"outcomes": self._outcomes}
         versions = [self.version(letter) for letter in self.versions]
         files = {f"print-{one['version']}.html": paper.print_pieces([one]) for one in versions}
-        files |= {"print.html": paper.print_pieces(exams())} if self.entries else {}
+        keys, style = (self._write_tutors_pages(out), pages.quiz_style()) if self.builds else ([], "")
+        files |= {"print.html": paper.print_pieces(exams(), more_style=style)} if self.entries else {}
         files |= {"answer-sheets.html": paper.sheet_pieces(versions or exams()),
-                  "keys/examiner.html": paper.examiners_pieces(usual, versions, exams())}
+                  "keys/examiner.html": paper.examiners_pieces(usual, versions, exams(), keys)}
         for name, pieces in files.items():
             with out.writing(name) as file:
                 file.writelines(one.encode("utf-8", "replace") for one in pieces)
@@ -358,6 +393,10 @@ def _shown(problems: Sequence[Problem]) -> list[Data]:
 def _given(file: str) -> tuple[str, str]:
     """What a student gets: the notebook and the page."""
     return f"notebooks/{file}.ipynb", f"pages/{file}.html"
+
+
+def _tutors_page(file: str) -> str:
+    return f"tutors/{file}.html"
 
 
 def _rows_of(student: Student, roster: Roster) -> list[int]:

@@ -10,6 +10,7 @@ import json
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from fractions import Fraction
 from pathlib import Path
 from textwrap import shorten
@@ -22,7 +23,7 @@ from dslab.disk_space import why_no_room
 from dslab.exams import pages
 from dslab.exams.compose import digest
 from dslab.exams.folder import ExamError, Folder
-from dslab.exams.notebook import code_in, label, problems_of, stray_line, texts_in, written_in
+from dslab.exams.notebook import code_in, label, missing_questions, problems_of, stray_line, texts_in, written_in
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
@@ -44,11 +45,26 @@ from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.results import ANOTHERS_EXAM, POINTS_HERE, Check, Entry, Flag, Result, flag, result_for
-from dslab.marks.text import LONGEST_PAGE, points_text, visible
+from dslab.marks.results import (
+    ANOTHERS_EXAM,
+    NO_FULL_SHEET,
+    POINTS_HERE,
+    Check,
+    Entry,
+    Flag,
+    Result,
+    flag,
+    has_no_full_sheet,
+    result_for,
+)
+from dslab.marks.text import LONGEST_PAGE, points_text, some, visible
 from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
+_DEFENCE: Problem = {  # takes the place of each question that a quiz could not generate
+    "id": "defence", "title": "oral defence", "points": POINTS, "minutes": 0, "section": 0, "outcomes": [],
+    "html": "<p>The quiz could not generate this question. Give the points of the student's oral defence, or 0.</p>",
+    "scheme": [{"html": "Explains what their own code does, and why.", "points": POINTS}], "solution": ""}
 
 
 def _rounded(points: Fraction) -> Points:
@@ -59,6 +75,11 @@ def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
     """For each question its points and parts, as `pages.review_page` takes them; and what was odd."""
     written, questions, flags = written_in(hand_in), [], []
     for count, question in enumerate(exam["questions"], 1):
+        if not question["parts"]:
+            flags.append(flag(NO_FULL_SHEET, f"question {count} could not be generated, and needs a mark: "
+                                             f"{question['solution']['problem']}"))
+            questions.append({"points": 0, "parts": []})
+            continue
         parts: list[Data] = []
         most = Fraction(POINTS, len(question["parts"]))
         for place, (part, solution) in enumerate(zip(question["parts"], question["solution"]["parts"], strict=True)):
@@ -78,16 +99,23 @@ def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
 
 def _check(cell: Cell, count: int, question: Data, given: Data) -> Check:
     """A question in results.json."""
+    if not question["parts"]:
+        return _to_mark(replace(cell, page=_defence_page(count)), _DEFENCE, "")
     answers = [part["answer"] for part in given["parts"]]
     status = "passed" if given["points"] == POINTS else "missing" if set(answers) == {""} else "wrong"
     lines = [f"{label(count, place)}: you wrote {part['written'] or 'nothing'}, and {solution['key'][0]} is right."
              for place, (part, solution) in enumerate(zip(given["parts"], question["solution"]["parts"], strict=True))
              if part["points"] < part["most"]]
     shown = [name for place, answer in enumerate(answers) for name in pages.mistakes(question, place).get(answer, ())]
+    predicted: Any = {"predicted": question["difficulty"]} if "difficulty" in question else {}
     return {"id": cell.id, "exercise": cell.exercise, "title": cell.title, "status": status, "hidden": False,
             "points": given["points"], "max_points": POINTS, "message": "\n".join(lines),
             "parts": [[part["points"], part["most"]] for part in given["parts"]],
-            "template": question["template"], "predicted": question["difficulty"], "misconceptions": sorted(set(shown))}
+            "template": question["template"], **predicted, "misconceptions": sorted(set(shown))}
+
+
+def _defence_page(count: int) -> str:
+    return f"Question {count}: {_DEFENCE['title']}"
 
 
 def _to_mark(cell: Cell, problem: Problem, text: str) -> Check:
@@ -121,6 +149,10 @@ class Marking:
                              for count, one in enumerate(folder.written, len(cells) + 1))
         cells += self.written
         self._absent: set[str] = set()
+        self.missing = {entry["code"]: numbers for entry in folder.entries  # of a quiz: who lacks which questions
+                        if folder.builds and (numbers := missing_questions(folder.exam(entry)))}
+        self.schemes = {cell.page: problem for cell, problem in zip(self.written, folder.written, strict=True)}
+        self.schemes |= {_defence_page(count): _DEFENCE for numbers in self.missing.values() for count in numbers}
         self.assignment = Assignment(folder.kind, cells, {}, {}, total(cell.points for cell in cells), ())
 
     def _owner(self, name: str, entry: Data) -> str:
@@ -156,6 +188,8 @@ class Marking:
             if row.problem == ABSENT:
                 self._absent.add(row.code)
                 continue
+            if len(self.missing.get(row.code, ())) == len(self.assignment.checks):  # there is nothing to type
+                continue
             name = (entry := self.entries[row.code])["student"].called
             data, answers = self._graded(f"{name}/paper" if name in names else name, entry | {"version": row.version},
                                          row.hand_in())
@@ -165,12 +199,15 @@ class Marking:
     def on_paper(self, hand_ins: Sequence[Entry]) -> Iterator[tuple[Entry, str]]:
         """Like `mark`, for each student whose exam is not among these. It counts once a question has a mark."""
         back, names = {one.get("exam") for one in hand_ins}, {one["name"] for one in hand_ins}
-        for entry in self.folder.entries if self.written or any("typed" in hand_in for hand_in in hand_ins) else ():
-            if entry["code"] not in back and entry["code"] not in self._absent:
+        has_papers = self.written or any("typed" in hand_in for hand_in in hand_ins)
+        for entry in self.folder.entries:
+            may_count = entry["code"] in self.missing or (has_papers and entry["code"] not in self._absent)
+            if may_count and entry["code"] not in back:
                 name = entry["student"].called
                 data, answers = self._graded(f"{name}/paper" if name in names else name, entry, HandIn((), {}, ()))
-                for check in data["checks"][:-len(self.written) or None]:
-                    check["message"] = ""  # it has the key, and the student may be absent
+                for check in data["checks"]:
+                    if "written" not in check:
+                        check["message"] = ""  # it has the key, and the student may be absent
                 yield data | {"problem": "no notebook was handed in; answers on paper count once they are marked",
                               "on_paper": True}, answers
 
@@ -200,11 +237,12 @@ class Marking:
         entry = self.entries[data["exam"]] | ({"version": data["typed"]} if "typed" in data else {})
         exam, given = self.folder.exam(entry), json.loads(answers)
         before = f"<p>Before marks and lateness: {data['points']} points.</p>"
-        appeal = pages.review_page(exam, given, POINTS_HERE * bool(self.written) + before, appeal=True)
+        gets_marks = bool(self.written) or entry["code"] in self.missing
+        appeal = pages.review_page(exam, given, POINTS_HERE * gets_marks + before, appeal=True)
         result["page"] = pages.review_page(exam, given, POINTS_HERE)
-        if not self.written:
+        if not gets_marks:
             return result, appeal
-        for cell, answer in zip(self.written, given[-len(self.written):], strict=True):
+        for cell, answer in zip(self.written, given[len(exam["questions"]):], strict=True):
             result["answers"][cell.exercise] = answer["text"]
             add_sketches(result, cell.exercise, answer["text"], answer["sketches"])
         return result | {"appeal": appeal}, ""
@@ -255,8 +293,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         check_reports(reports, files, "questions.csv", "appeals/{}.html", "finished/{}.json")
         reports.write("questions.csv", items_csv(hand_ins))  # an earlier export renews it with its marks
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
-                      hand_ins=hand_ins,
-                      schemes={cell.page: one for cell, one in zip(marking.written, folder.written, strict=True)})
+                      hand_ins=hand_ins, schemes=marking.schemes)
     return hand_ins
 
 
@@ -292,6 +329,7 @@ def main(argv: Sequence[str]) -> int:
     # Where answers may be on paper, only those who are typed as absent have no entry.
     listed = {hand_in.get("exam") for hand_in in hand_ins}
     has_papers = folder.written or any("typed" in hand_in for hand_in in hand_ins)
+    short = [hand_in["name"] for hand_in in hand_ins if has_no_full_sheet(hand_in)]
     hand_ins = [one for one in hand_ins if "on_paper" not in one]
     for one in hand_ins:
         points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
@@ -303,6 +341,9 @@ def main(argv: Sequence[str]) -> int:
             print(f"{entry['student'].called}: exam {entry['code']} {state}")
     if (moodle := options.out / "moodle-feedback.zip").exists():
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
+    if short:
+        print(f"No full sheet, so the mark is provisional: {some(short)}. Enter the points of their oral defence, or "
+              f"0, in {options.out / 'by-hand.csv'}, and use that file as your marks.")
     if folder.written:
         print(f"written answers, which these points leave out: {options.out / 'by-hand.html'}")
     print(f"reports: {front_page_in(options.out)}")

@@ -46,10 +46,21 @@ def problems_of(exam: Data) -> list[tuple[int, Data]]:
     return list(enumerate(exam.get("written", ()), len(exam["questions"]) + 1))
 
 
+def missing_questions(exam: Data) -> list[int]:
+    """Return the numbers of the questions that a quiz could not generate, which have no parts."""
+    return [number for number, question in enumerate(exam["questions"], 1) if not question["parts"]]
+
+
+def listed_files(exam: Data) -> list[Data]:
+    """Return the files that a quiz lists: those of each build on which it has a question."""
+    return [file for build, files in exam.get("listings", {}).items() for file in files
+            if any(question["parts"] and question["part"] == build for question in exam["questions"])]
+
+
 def rules(exam: Data) -> str:
     """How the exam is marked."""
     if not (problems := problems_of(exam)):
-        return RULES
+        return str(exam.get("rules", RULES))
     first, points = problems[0][0], sum(one["points"] for _, one in problems)
     which = f"Question {first} asks" if len(problems) == 1 else f"The questions from {first} on ask"
     return (f"The exam has {points + POINTS * (first - 1):g} points. {which} for written answers, which a person "
@@ -69,7 +80,29 @@ def _plain(text: str) -> str:
     return "".join(pieces)
 
 
+def _literal(text: str) -> str:
+    """Return Markdown that shows a student's text as code, whatever it contains."""
+    escaped = re.sub(r"[^\w (),=']|_", lambda sign: f"&#{ord(sign[0])};", text)
+    return f"<code>{escaped}</code>" if text else ""
+
+
+def _change(change: Data) -> str:
+    return (f"- Original: {_literal(change['old'])}\n- Changed: {_literal(change['new']) or 'the line is left out'}\n"
+            f"- File: {_literal(change['file'])}")
+
+
+def _listing(file: Data) -> str:
+    """Every line begins with its number, so none can close the fence or pass for an answer."""
+    lines = [f"{number:4} {text}" for number, text in file["lines"]]
+    return f"## {_literal(file['title'])}\n\n{_block({'code': lines})}"
+
+
 def _block(block: Data) -> str:
+    if "cells" in block:
+        cells = [[str(number), *("<br>".join(f"{_plain(words)} {_literal(text)}" for words, text in cell)
+                                 for cell in row)] for number, row in enumerate(block["cells"], 1)]
+        head = ["Row", *block["head"]]
+        return "\n".join(f"| {' | '.join(row)} |" for row in [head, [":--"] * len(head), *cells])
     if "svg" in block:
         source = base64.b64encode(block["svg"].encode()).decode("ascii")
         lines = "\n".join(f"- {_plain(line)}" for line in block["words"][1:])
@@ -88,6 +121,7 @@ def markdown(number: int, question: Data) -> str:
                   *map(_block, question["story"])]
     for place, part in enumerate(question["parts"]):
         paragraphs.append(f"**{label(number, place)}.** {_plain(part['prompt'])} *{how(part)}*")
+        paragraphs.append(_change(part["change"]) if "change" in part else "")
         paragraphs.append("\n".join(f"- **{letter}**: {_plain(one)}"
                                     for letter, one in zip(ascii_uppercase, part["options"])))
     return "\n\n".join(filter(None, paragraphs))
@@ -117,7 +151,10 @@ def _cells(exam: Data) -> Iterator[dict[str, Any]]:
         f'`"12"`. You need not run any cell. At the end, save this notebook and hand it in.\n\n{_plain(rules(exam))}'))
     for number, question in enumerate(exam["questions"], 1):
         yield _cell("markdown", f"question-{number}", markdown(number, question))
-        yield _cell("code", f"answers-{number}", "\n".join(_empty_lines(number, question)))
+        if question["parts"]:
+            yield _cell("code", f"answers-{number}", "\n".join(_empty_lines(number, question)))
+    for number, file in enumerate(listed_files(exam), 1):
+        yield _cell("markdown", f"listing-{number}", _listing(file))
     for number, problem in problems_of(exam):
         yield _cell("markdown", f"question-{number}", _task(number, problem))
         yield _cell("markdown", f"written-{number}", STUB) | {

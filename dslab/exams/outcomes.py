@@ -54,7 +54,8 @@ def outcome_of_topic(topic: str) -> int | None:
 
 def record_outcomes(exam: Mapping[str, Any], syllabus: Syllabus) -> Record:
     """Return the outcomes that a course gives an exam now."""
-    outcomes = [syllabus.outcome_of_topic(question["template"]) for question in exam["questions"]]
+    outcomes = [syllabus.outcome_of_part(question["part"]) if "listings" in exam else
+                syllabus.outcome_of_topic(question["template"]) for question in exam["questions"]]
     outcomes += [syllabus.outcome_of_part(problem["id"]) for problem in exam.get("written", [])]
     return {"texts": {str(number): text for number, text in sorted(syllabus.contents.outcomes.items())},
             "served": [[outcome] if outcome else [] for outcome in outcomes]}

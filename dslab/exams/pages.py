@@ -54,6 +54,17 @@ def style() -> str:
     return variables + css_for_pictures(".dslab-exam") + (STATIC / "exam.css").read_text("utf-8")
 
 
+def quiz_style() -> str:
+    """Return the rules that a quiz on a student's own code adds to `style()`."""
+    return (STATIC / "quiz.css").read_text("utf-8")
+
+
+@cache
+def quiz_script() -> str:
+    """Return what a quiz adds to a program; it defines `attachListings`."""
+    return join(STATIC / "quiz.js")
+
+
 def _inline(text: str) -> Markup:
     return Markup(re.sub(r"`([^`]*)`", r"<code>\1</code>", str(escape(text))))
 
@@ -79,7 +90,7 @@ def environment() -> Environment:
     environment.globals |= {"how": notebook.how, "rules": notebook.rules, "LETTERS": ascii_uppercase, "POINTS": POINTS,
                             "label": notebook.label, "mistakes": mistakes, "problems_of": notebook.problems_of,
                             "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE,
-                            "cover": cover}
+                            "cover": cover, "listed_files": notebook.listed_files}
     return environment
 
 
@@ -97,10 +108,17 @@ def page(title: str, body: str, *, is_sat: bool = False, more_style: str = "", p
         title=title, body=Markup(body), style=Markup(style() + more_style), program=Markup(program), digest=digest)
 
 
+def _page_for(exam: Data, title: str, body: str, *, is_sat: bool = False) -> str:
+    if "listings" not in exam:
+        return page(title, body, is_sat=is_sat)
+    program = f"{_program(is_sat)}{quiz_script()}attachListings(document.body);\n"
+    return page(title, body, more_style=quiz_style(), program=program)
+
+
 def without_solutions(exam: Data) -> Data:
     """What a student may see, so that no mistake in a page's markup can give a key away."""
-    return {**exam, "questions": [{name: one[name] for name in ("title", "minutes", "story", "parts")}
-                                  for one in exam["questions"]],
+    shown = ("title", "minutes", "story", "parts", *(["part"] if "listings" in exam else []))
+    return {**exam, "questions": [{name: one[name] for name in shown} for one in exam["questions"]],
             "written": [{name: one[name] for name in SHOWN} for one in exam.get("written", ())]}
 
 
@@ -112,7 +130,12 @@ def _body(mode: str, exam: Data, **more: Any) -> str:
 def exam_page(exam: Data, file: str) -> str:
     """The page on which a student sits the exam; it saves notebooks whose names are `file` with the time in it."""
     body = _body("exam", exam, file=file, notebook=notebook.notebook_of(exam), largest=SAVED_EXAM_BYTES)
-    return page(exam["title"], body, is_sat=True)
+    return _page_for(exam, exam["title"], body, is_sat=True)
+
+
+def tutor_page(exam: Data) -> str:
+    """Render the key to one student's quiz, with all that a tutor needs for the oral defence."""
+    return _page_for(exam, f"Key: {exam['login']}", environment().get_template("tutor.html").render(exam=exam))
 
 
 def practice_questions(exam: Data) -> str:
@@ -147,4 +170,4 @@ def review_page(exam: Data, marked: Sequence[Data], points: str, *, appeal: bool
         points: HTML that tells the result.
         appeal: also show how each key was proved.
     """
-    return page(exam["title"], _body("review", exam, marked=marked, points=Markup(points), appeal=appeal))
+    return _page_for(exam, exam["title"], _body("review", exam, marked=marked, points=Markup(points), appeal=appeal))

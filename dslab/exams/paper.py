@@ -35,22 +35,24 @@ def _macros() -> Any:
     return pages.environment().get_template("paper.html", globals=more).module
 
 
-def _pieces(title: str, bodies: Iterable[str], *, numbered: bool = False, program: str = "") -> Iterator[str]:
-    rules = (pages.STATIC / "paper.css").read_text("utf-8") + _NUMBERED * numbered
+def _pieces(title: str, bodies: Iterable[str], *, numbered: bool = False, program: str = "",
+            more_style: str = "") -> Iterator[str]:
+    rules = (pages.STATIC / "paper.css").read_text("utf-8") + _NUMBERED * numbered + more_style
     head, tail = pages.page(title, "\0", more_style=rules, program=program).split("\0")
     yield head
     yield from map(str, bodies)
     yield tail
 
 
-def print_pieces(exams: Iterable[Data], *, numbered: bool = False) -> Iterator[str]:
+def print_pieces(exams: Iterable[Data], *, numbered: bool = False, more_style: str = "") -> Iterator[str]:
     """A page with these exams, one at a time. Each has its own page numbers, from its cover to its answer sheet.
 
     Args:
         numbered: is accepted for older scripts. Pages are numbered either way.
     """
     bodies = (_macros().paper(exam) + _macros().sheet(exam) for exam in map(pages.without_solutions, exams))
-    return _pieces("Exams to print", bodies, program=(pages.STATIC / "paper.js").read_text("utf-8"))
+    return _pieces("Exams to print", bodies, program=(pages.STATIC / "paper.js").read_text("utf-8"),
+                   more_style=more_style)
 
 
 def sheet_pieces(exams: Iterable[Data]) -> Iterator[str]:
@@ -68,12 +70,17 @@ def _examples(exams: Iterable[Data]) -> list[tuple[int, str, Data]]:
             for (number, name), (question, count) in sorted(found.items())]
 
 
-def examiners_pieces(usual: Data, versions: Sequence[Data], exams: Iterable[Data]) -> Iterator[str]:
-    """The page with solutions, marking schemes and outcomes: of the versions, or if there are none, of the exams."""
+def examiners_pieces(usual: Data, versions: Sequence[Data], exams: Iterable[Data],
+                     keys: Sequence[tuple[str, str, Sequence[str]]] = ()) -> Iterator[str]:
+    """The page with solutions, marking schemes and outcomes: of the versions, or if there are none, of the exams.
+
+    Args:
+        keys: of a quiz, in place of the solutions: each student, the address of their key, and their missing questions.
+    """
     papers = {one["version"]: [(number, "", question) for number, question in enumerate(one["questions"], 1)]
-              for one in versions} or {"": _examples(exams)}
+              for one in versions} or {"": [] if keys else _examples(exams)}
     rows = by_question(usual)
-    body = _macros().examiner({"written": (), **usual}, papers, rows, by_outcome(rows, usual.get("outcomes")))
+    body = _macros().examiner({"written": (), **usual}, papers, rows, by_outcome(rows, usual.get("outcomes")), keys)
     return _pieces(f"{usual['title']}: examiner's copy", [body], numbered=True)
 
 

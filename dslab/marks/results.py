@@ -8,6 +8,7 @@ from typing import Any, NotRequired, TypedDict
 
 MACHINE = "this machine could not judge it"  # how a "problem" begins that is not the student's
 ANOTHERS_EXAM = "this exam was written for another student: hand in your own"
+NO_FULL_SHEET = "no-full-sheet"  # the flag for a question that a quiz could not generate
 DESIGN = "design.md"  # among the "answers" of a project
 POINTS_HERE = "<!-- the points -->"  # a placeholder in the "page" of a `Result`
 MARK_HERE, REMARK_HERE = "<!-- the mark of %s -->", "<!-- the remark on %s -->"  # a written question of an exam
@@ -184,6 +185,11 @@ def unmarked(hand_in: Mapping[str, Any]) -> list[str]:
     written = [check["id"] for check in hand_in.get("checks", ()) if by_hand(check) and "remark" not in check
                and check["id"] not in hand_in.get("struck_points", ()) and not hand_in.get("total_by_hand")]
     return written + waiting_for_python(hand_in)
+
+
+def has_no_full_sheet(hand_in: Mapping[str, Any]) -> bool:
+    """Whether this is a quiz in which a person's mark takes the place of a question."""
+    return any(noted["kind"] == NO_FULL_SHEET for noted in hand_in.get("flags", ()))
 
 
 def partly(check: Check) -> bool:

@@ -24,7 +24,7 @@ from dslab.marks.platforms.lists import Listing, Target
 from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.reports import read_results
-from dslab.marks.results import MACHINE, Entry, by_hand, unmarked, waiting_for_python
+from dslab.marks.results import MACHINE, Entry, by_hand, has_no_full_sheet, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
@@ -62,6 +62,9 @@ DOUBTS = {
     "paper": ("No answers of yours have been entered yet.",
               "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
               "new_total = 0 to whoever did not come, or for a resit name its `students`"),
+    "sheet": ("Your quiz lacked a question, and its points have not been entered yet.",
+              "the quiz had no full sheet; enter the points of the oral defence, or 0, in the reports' by-hand.csv and "
+              "name it under `marks`, or give an adjustment of 0 points or a new_total"),
     "short": ("Your answers to the short questions have not been entered yet.",
               "the short questions have no marks; enter them, or give an adjustment of 0 points or a new_total"),
     "time": ("It is not known yet whether your hand-in was on time.",
@@ -348,6 +351,8 @@ class _Reports:
         stray, foreign = self._unclaimed()
         lost = {} if self.export.last or "all" in self.section.texts("drop") else self._lost()
         points, may_be_on_paper = {}, self._may_be_on_paper()
+        no_sheet = {row for name in self.blank if has_no_full_sheet(settled.hand_ins[name])
+                    for row in settled.matches[name].rows}
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
             found = self._counted(one, most) if one else Points(ABSENT, most=most, is_unlisted=people.is_unlisted(row))
@@ -367,7 +372,8 @@ class _Reports:
                 "whose": any(not settled.matches[name].clear for name in names) or not is_decided and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
                 "unfit": row in settled.unfit,
-                "paper": not one and not names and row in may_be_on_paper,
+                "sheet" if row in no_sheet else "paper": not one and not names and (
+                    row in may_be_on_paper or row in no_sheet),
                 "lost": one and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
             }
             found.waits += ("python",) if needs_python else tuple(why for why, holds in waits.items() if holds)
@@ -458,7 +464,7 @@ class _Reports:
             one = self._only_chosen(one, most)
         ids = unmarked(one)
         unread = [check["max_points"] for check in one.get("checks", ()) if check["id"] in ids]
-        waits += ["unread"] * any(unread)
+        waits += ["sheet" if has_no_full_sheet(one) else "unread"] * any(unread)
         if name and self.deadline and self.deadline.penalty and name not in self.settled.times:
             waits += ["time"] * (self.settled.origins[name].platform != "canvas" and not one.get("total_by_hand")
                                  and "problem" not in one)

@@ -1,0 +1,233 @@
+"""Turns the questions drawn from a student's code into an exam, and writes a class's quizzes into a `Folder`.
+
+Code and messages are untrusted, so they never become part of a sentence, in which backticks would be markup.
+A table's cell is instead a list of lines, each a pair of our words and the student's text.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from dslab.exams.compose import SCHEMA, digest
+from dslab.exams.folder import ExamError, Folder, Wishes
+from dslab.exams.question import POINTS
+from dslab.exams.quiz.changes import listing
+from dslab.exams.syllabus import Syllabus
+from dslab.marks.platforms.class_list import Student
+from dslab.marks.text import visible
+from dslab.outputs import Output
+
+Data = dict[str, Any]
+Cell = list[tuple[str, str]]
+Drawn = Mapping[str, Any]  # as `questions.draw_questions` returns it
+Files = Mapping[str, str]
+
+
+class Build(NamedTuple):
+    """A build's name on the sheet, and its number of questions on a full sheet."""
+
+    title: str
+    questions: int
+
+
+BUILDS = {"whole-raft": Build("Raft", 3), "whole-quorum": Build("Quorum store", 2)}
+KIND = "quiz"
+MINUTES = 10  # per question
+RULES = (
+    "Each question shows a run of one server that uses the code you handed in. A listing of that code, without its "
+    f"comments, is included. A question is worth {POINTS} points, which its parts share equally. A wrong answer costs "
+    "no more than a missing one."
+)
+_SETTING = (
+    "{situation}. Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input "
+    "that it receives, in order, and how it responds. Almost no time passes, except where it waits. Messages that it "
+    "sends to itself arrive at once and are not shown. Any values R1, R2, … stand for random ones, in increasing order."
+)
+_VALUES = (
+    "The last column shows the new value whenever `role`, `term`, `voted_for`, `log` or `commit_index` changes. "
+    "A log entry is shown as `term:write`, or as `term:-` if it contains no write."
+)
+_TASK = (
+    "Each part below changes one line of the original code. Server {server} starts afresh with that change alone and "
+    "receives exactly the same inputs. Which is the first row in which it {differs}? Write 0 if there is no such row. "
+    "The order of the messages within a row does not matter. If it waits and no timer makes it send, that row differs."
+)
+
+
+def quiz_for(
+    student_name: str, builds: Sequence[tuple[Drawn, Files]], login: str = "", *, complete: bool = True
+) -> Data:
+    """Return one student's quiz with its solutions, in the form of any other exam.
+
+    Args:
+        builds: what was drawn for each build, with the files that it was drawn from.
+        login: gives namesakes different exam codes.
+        complete: put a question without parts, which a person marks, in the place of each one that is missing.
+            Practice does without them.
+    """
+    questions: list[Data] = []
+    for drawn, _ in builds:
+        title, count = BUILDS[drawn["build"]]
+        own = [_question(question, drawn["build"]) for question in drawn["questions"]]
+        if complete:
+            own += [_missing_question(drawn) for _ in range(count - len(own))]
+        for number, question in enumerate(own, 1):
+            questions.append(question | {"title": f"{title}, run {number}", "part": drawn["build"], "minutes": MINUTES})
+    listings = {drawn["build"]: _listing(drawn["build"], files) for drawn, files in builds}
+    shown = [[question["story"], question["parts"]] for question in questions]  # the code must not depend on a key
+    return {
+        "schema": SCHEMA,
+        "kind": KIND,
+        "title": "Quiz on your own code",
+        "minutes": MINUTES * len(questions),
+        "student": student_name,
+        "code": digest(student_name, login, shown),
+        "rules": RULES,
+        "questions": questions,
+        "listings": listings,
+    }
+
+
+def write_quizzes(
+    folder: Folder,
+    out: Output,
+    seed: str,
+    builds: Sequence[str],
+    students: Mapping[Student, Sequence[tuple[Drawn, Files]] | None],
+    *,
+    minutes: int | None = None,
+    cover: Mapping[str, str] | None = None,
+    syllabus: Syllabus | None = None,
+) -> list[str]:
+    """Write the quizzes of a sitting, as `Folder.write` does for other exams. Return the students who had none.
+
+    Args:
+        builds: those that the sitting asks about. It keeps them as `folder.builds`.
+        students: for each, what was drawn; a build that is left out counts as not handed in. Pass None for a student
+            who is to keep their quiz (see `Folder.has_exam`). An existing quiz is replaced, with a new exam code,
+            only by one that has more questions.
+
+    Raises:
+        ExamError: the folder holds another exam, or a quiz on other builds.
+    """
+    asked = [build for build in BUILDS if build in builds]
+    if folder.builds and folder.builds != asked:
+        raise ExamError(f"{folder.path}: it holds a quiz on {' and '.join(folder.builds)}; give another folder")
+    folder.builds = asked
+    quizzes = {}
+    for student, theirs in students.items():
+        found = {drawn["build"]: (drawn, files) for drawn, files in theirs or ()}
+        own = [found.get(build) or _not_handed_in(build) for build in asked]
+        quizzes[student] = quiz_for(student.name or student.called, own, student.called)
+    wishes = Wishes(cover=cover or {}, syllabus=syllabus, quizzes=quizzes)
+    return folder.write(out, KIND, seed, list(students), minutes, wishes=wishes)
+
+
+def comparison(question: Drawn, part: Drawn) -> Data:
+    """Return a table with the original and the changed server side by side, up to the first row that differs."""
+    rows = question["rows"][: part["key"] or None]
+    cells = [
+        [_input(rows, index), _sent(old) + _values(old), _sent(new) + _values(new)]
+        for index, (old, new) in enumerate(zip(rows, part["rows"], strict=False))
+    ]
+    return {"head": ["Input", "Original code", "Changed code"], "cells": cells, "differs": part["key"]}
+
+
+def _not_handed_in(build: str) -> tuple[Drawn, Files]:
+    return {"build": build, "problem": "no hand-in was found", "questions": []}, {}
+
+
+def _listing(build: str, files: Files) -> list[Data]:
+    """Return each file's name, and its lines with their numbers. Comments and blank lines are left out."""
+    return [
+        {
+            "title": f"{BUILDS[build].title}: {visible(name)}",
+            "name": visible(name),
+            "lines": [[number, _code(line)] for number, line in enumerate(listing(name, text), 1) if line.strip()],
+        }
+        for name, text in files.items()
+    ]
+
+
+def _code(line: str) -> str:
+    return visible(line.rstrip().expandtabs(4))
+
+
+def _question(question: Drawn, build: str) -> Data:
+    rows, has_values = question["rows"], build == "whole-raft"
+    head = ["Input", "Messages sent"]
+    cells = [[_input(rows, index), _sent(row)] for index, row in enumerate(rows)]
+    setting, differs = _SETTING.format_map(question), "sends different messages"
+    if has_values:
+        head.append("New values")
+        cells = [[*cell, _values(row) or [("none", "")]] for cell, row in zip(cells, rows, strict=True)]
+        setting, differs = f"{setting} {_VALUES}", f"{differs} or ends up with different values"
+    task = _TASK.format(server=question["server"], differs=differs)
+    return {
+        "template": f"{build}/{question['situation'].lower().replace(' ', '_')}",
+        "story": [{"text": setting}, {"head": head, "cells": cells, "differs": 0}, {"text": task}],
+        "parts": [_part(part) for part in question["parts"]],
+        "solution": {"parts": [_solution(question, part) for part in question["parts"]], "mistakes": []},
+    }
+
+
+def _missing_question(drawn: Drawn) -> Data:
+    text = (
+        "This question could not be generated from your hand-in, so there is nothing to answer here. Your lecturer "
+        "decides its points, normally in a short oral defence of your code."
+    )
+    return {
+        "template": f"{drawn['build']}/defence",
+        "story": [{"text": text}],
+        "parts": [],
+        "solution": {"parts": [], "mistakes": [], "problem": visible(drawn["problem"])},
+    }
+
+
+def _part(part: Drawn) -> Data:
+    change = {
+        "file": visible(part["file"]),
+        "line": part["line"],
+        "old": _code(part["old"]).strip(),
+        "new": _code(part["new"]).strip(),
+    }
+    prompt = f"Line {part['line']} is {'changed' if change['new'] else 'left out'}."
+    return {
+        "form": "number",
+        "prompt": prompt,
+        "how": "Write the first row that differs, or 0.",
+        "options": [],
+        "change": change,
+    }
+
+
+def _solution(question: Drawn, part: Drawn) -> Data:
+    why = "The changed server behaves like the original in every row."
+    if part["key"]:
+        why = f"Row {part['key']} is the first in which the changed server behaves differently."
+    return {"key": [str(part["key"])], "why": why, "options": [], "comparison": comparison(question, part)}
+
+
+def _input(rows: Sequence[Drawn], index: int) -> Cell:
+    row = rows[index]
+    if row["do"] == "waits":
+        return [("It waits until a timer makes it send.", "")]
+    if row["do"] == "restarts":
+        return [("It crashes and restarts.", "")]
+    first = [other.get("message") for other in rows].index(row["message"])
+    if first < index:
+        return [(f"From {row['source']}: the same message as in row {first + 1}", "")]
+    return [(f"From {row['source']}:", visible(row["message"]))]
+
+
+def _sent(row: Drawn) -> Cell:
+    targets: dict[str, list[str]] = {}
+    for target, message in row["sent"]:
+        targets.setdefault(message, []).append(visible(target))
+    lines = [(f"To {', '.join(names)}:", visible(message)) for message, names in targets.items()]
+    return lines or [("No messages", "")]
+
+
+def _values(row: Drawn) -> Cell:
+    return [("", visible(f"{name} = {value}")) for name, value in row["values"].items()]
