@@ -26,7 +26,7 @@ from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unrea
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
-from dslab.grading.reading.support_files import read_beside
+from dslab.grading.reading.support_files import read_beside_assignment
 from dslab.grading.running import worker
 from dslab.grading.running.batch import Graded, OwnAnswersError, grade_class
 from dslab.grading.running.dask_executor import Cluster
@@ -174,7 +174,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     """Grades a class and writes its reports."""
     notebook = read_instructors(options.assignment)
     assignment = assignment_of(notebook, options.assignment.stem)
-    beside = read_beside(options.assignment, notebook)
+    beside = read_beside_assignment(options.assignment, notebook)
     own = None if options.grade_anyway else read_bytes(options.assignment)
     for check in assignment.checks:
         if check.points and cannot_fail(check):

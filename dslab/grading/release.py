@@ -21,7 +21,7 @@ from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
-from dslab.grading.reading.support_files import Beside, read_beside
+from dslab.grading.reading.support_files import Beside, read_beside_assignment
 from dslab.grading.trial import trial_warnings
 from dslab.outputs import Output, OutputError
 
@@ -214,7 +214,7 @@ def _earlier(target: Path, made: dict[str, Any]) -> dict[str, Any] | None:
 
 def _read(path: Path) -> tuple[dict[str, Any], Beside]:
     """The instructor's notebook as JSON data, and the files beside it."""
-    beside = read_beside(path, read_instructors(path))  # the limits, and one sentence for whatever is no notebook
+    beside = read_beside_assignment(path, read_instructors(path))  # refuses what is too large, or not a notebook
     return with_usual_marks(json.loads(path.read_bytes().decode("utf-8-sig")), changed_marks(path)), beside
 
 

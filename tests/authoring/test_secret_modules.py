@@ -139,3 +139,34 @@ def test_a_student_cannot_import_the_module_of_the_model_answer(tmp_path, marks)
     assignment, hand_in = sheet("votes.ipynb", code.format(*marks)), sheet("ann.ipynb", code.format("n += 0", ""))
     assert graded(assignment, assignment, own=True)["json"]["checks"][0]["points"] == 1
     assert graded(assignment, hand_in)["json"]["checks"][0]["points"] == 0
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
+@pytest.mark.parametrize("names", ["needed", "*"])
+def test_a_name_that_the_model_answer_imports_from_a_secret_module_must_come_from_the_student(tmp_path, names):
+    right = "def needed(n):\n    return n // 2 + 1\n"
+    (tmp_path / "model.py").write_text(right)
+
+    def sheet(name, text):
+        return write_notebook(
+            tmp_path / name, [answer("votes", text), check("votes-check", "assert needed(4) == 3", 1)]
+        )
+
+    assignment = sheet("votes.ipynb", f"### BEGIN SOLUTION\nfrom model import {names}\n### END SOLUTION")
+    assert graded(assignment, assignment, own=True)["json"]["points"] == 1
+    for text, points in {right: 1, right.replace("+ 1", ""): 0, "pass": 0}.items():
+        assert graded(assignment, sheet("ann.ipynb", text))["json"]["points"] == points
+
+
+@pytest.mark.slow
+def test_release_holds_back_the_key_of_another_notebook_in_the_folder(tmp_path):
+    notebooks = write_course(tmp_path)
+    other = SOURCE.format(**dict.fromkeys(PLACES, "") | {"hidden": IMPORT}).replace("votes", "polls")
+    (notebooks / "source/12_polls.py").write_text(other, "utf-8")
+    assert cli.main(["--notebooks", str(notebooks), "--instructor", str(tmp_path / "teacher")]) == 0
+    assert (tmp_path / "teacher/questions/key.py").exists()
+    (tmp_path / "teacher/questions/extra.py").write_text("")
+    write_notebook(tmp_path / "teacher/ann.ipynb", [answer("votes", "import questions.extra")])
+    assert release.main([str(tmp_path / "teacher/11-votes.ipynb"), "--out", str(tmp_path / "out")]) == 0
+    assert {path.name for path in (tmp_path / "out").rglob("*.py")} == {"given.py", "extra.py"}

@@ -127,4 +127,37 @@ def test_only_classes_with_comparisons_that_an_exercise_uses_are_comparable(tmp_
     ]
     assignment = read_assignment(write_notebook(tmp_path / "sheet.ipynb", cells))
     found = {exercise: comparable_classes(assignment, exercise) for exercise in assignment.stubs}
-    assert found == {"stamp": ("Stamp",), "parse": ("Stamp",), "twice": ("Stamp",), "log": ("Entry",), "add": ()}
+    stamp = {"Stamp": ["__eq__"]}
+    assert found == {"stamp": stamp, "parse": stamp, "twice": stamp, "log": {"Entry": ["__eq__"]}, "add": {}}
+
+
+def test_a_helper_class_of_the_model_lends_no_operators_that_it_lacks(tmp_path):
+    claims = ["parse('1') < parse('2')", "parse('3') - parse('1') == 2", "parse('1') + parse('1') == parse('2')"]
+
+    def notebook(name, text):
+        checks = [check(f"c{number}-check", f"assert {claim}", 1) for number, claim in enumerate(claims)]
+        return write_notebook(tmp_path / name, [IMPORTS, answer("parse", text), *checks])
+
+    helper = "@dataclasses.dataclass\nclass Stamp:\n    n: int\n"
+    model = notebook("model.ipynb", f"{helper}def parse(text): return Stamp(int(text)).n")
+    operators = "    def __sub__(self, other): return 2\n    def __add__(self, other): return self\n"
+    liar = notebook("liar.ipynb", f"class Stamp:\n{ALWAYS}{operators}def parse(text): return Stamp()")
+    assert set(statuses(model, model).values()) == {"passed"}
+    assert set(statuses(model, liar).values()) == {"error"}
+
+
+@pytest.mark.parametrize(
+    ("stamp", "claims"),
+    [
+        (STAMPS["dict"], ["isinstance(parse('1'), dict)", "parse('1') | parse('2') == {'n': 2}"]),
+        (STAMPS["named-tuple"], ["isinstance(parse('1'), tuple)", "parse('1') + parse('2') == (1, 2)"]),
+        (
+            PLAIN + "    __or__ = lambda *both: max(both)\n",
+            ["not isinstance(parse('1'), dict)", "(parse('1') | parse('2')).n == 2"],
+        ),
+    ],
+    ids=["dict", "named-tuple", "plain"],
+)
+def test_a_comparable_object_keeps_its_base_type_and_operators(stamp, claims, tmp_path):
+    model = sheet(tmp_path / "model.ipynb", stamp, [*claims, "seen('1') and Stamp(1).tick() == parse('2')"])
+    assert set(statuses(model, model).values()) == {"passed"}

@@ -47,6 +47,7 @@ SOUND = [
     "last = check_trace(trace(2))[-1]\nassert last and last.violation and COUNT == 1",
     "result = check_history(history(COUNT))\nassert result and result.verdict == 'ok'",
     "result = check_history(history(COUNT))\n2 if result and result.verdict == 'ok' else 0",
+    "result = check_history(history(COUNT + 1))\nassert result\nassert result.verdict == 'violation' and COUNT == 1",
 ]
 # This answer tests a failed result itself, in the hope of being marked by hand.
 ESCAPING = (

@@ -12,19 +12,20 @@ from functools import lru_cache
 from dslab.grading.reading.cell_code import names_in, without_magics
 from dslab.marks.assignment import Assignment
 
-COMPARISONS = frozenset({"__eq__", "__ne__", "__lt__", "__le__", "__gt__", "__ge__"})
+_ORDER = frozenset({"__lt__", "__le__", "__gt__", "__ge__"})
+COMPARISONS = _ORDER | {"__eq__", "__ne__"}
 
 
-def comparable_classes(assignment: Assignment, exercise: str) -> tuple[str, ...]:
-    """Returns the classes with comparisons that an exercise's model answer or checks use, even indirectly."""
+def comparable_classes(assignment: Assignment, exercise: str) -> dict[str, list[str]]:
+    """Returns the classes with comparisons that an exercise uses, even indirectly, each with its special methods."""
     texts = [assignment.solutions[cell.exercise] if cell.role == "answer" else cell.text for cell in assignment.cells]
-    comparable: set[str] = set()
+    methods: dict[str, frozenset[str]] = {}
     for text in texts:
-        for name, bases, compares in _classes(text):
-            if compares or bases & comparable:
-                comparable.add(name)
+        for name, bases, own in _classes(text):
+            methods[name] = own.union(*(methods.get(base, ()) for base in (name, *bases)))
+    comparable = {name for name in methods if methods[name] & COMPARISONS}
     if not comparable:
-        return ()
+        return {}
 
     found: set[str] = set()
     needed: set[str] = set()
@@ -34,24 +35,34 @@ def comparable_classes(assignment: Assignment, exercise: str) -> tuple[str, ...]
             needed = (needed - defined) | used
             if cell.role == "answer":
                 found |= {name for name, _, _ in _classes(text)}
-    return tuple(sorted(found & comparable))
+    return {name: sorted(methods[name]) for name in sorted(found & comparable)}
 
 
 @lru_cache(maxsize=1024)
-def _classes(text: str) -> tuple[tuple[str, frozenset[str], bool], ...]:
-    """Returns the name and the bases of each class in a cell, and whether it defines a comparison itself."""
+def _classes(text: str) -> tuple[tuple[str, frozenset[str], frozenset[str]], ...]:
+    """Returns the name, the bases and the special methods of each class in a cell."""
     try:
         tree = ast.parse(without_magics(text))
     except (SyntaxError, ValueError, RecursionError):
         return ()
     return tuple(
-        (node.name, frozenset(map(ast.unparse, node.bases)), _defines_comparison(node))
+        (node.name, frozenset(map(ast.unparse, node.bases)), _special_methods(node))
         for node in ast.walk(tree)
         if isinstance(node, ast.ClassDef)
     )
 
 
-def _defines_comparison(cls: ast.ClassDef) -> bool:
-    if any("dataclass" in ast.unparse(decorator) for decorator in cls.decorator_list):
-        return True
-    return any(isinstance(member, ast.FunctionDef) and member.name in COMPARISONS for member in cls.body)
+def _special_methods(cls: ast.ClassDef) -> frozenset[str]:
+    """Returns the special methods that a class defines, and those that Python derives from them."""
+    names = {member.name for member in cls.body if isinstance(member, ast.FunctionDef)}
+    for member in cls.body:
+        if isinstance(member, ast.Assign):  # as in `__or__ = merge`
+            names.update(map(ast.unparse, member.targets))
+    decorators = " ".join(map(ast.unparse, cls.decorator_list))
+    if "dataclass" in decorators:
+        names.add("__eq__")
+    if names & _ORDER or "order=True" in decorators:
+        names |= _ORDER
+    if "__iter__" in names:
+        names.add("__contains__")
+    return frozenset(name for name in names if name.startswith("__"))

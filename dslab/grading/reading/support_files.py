@@ -11,13 +11,14 @@ import hashlib
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.check.exercises.modules import find_modules, module_name, only_imported_by, top_level
 from dslab.check.exercises.own_work import BUILDS
 from dslab.grading.reading import regions
-from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError
+from dslab.grading.reading.hand_in_file import HandIn, HandInCell, HandInError, read_notebook
 
 MAX_BYTES = 100_000_000  # of all files together
 MAX_FILES = 1000
@@ -151,10 +152,10 @@ def _is_mentioned(module: str, texts: Sequence[str]) -> bool:
     return any(re.search(spellings, text) for text in texts)
 
 
-def _secret_modules_of(notebook: HandIn, folder: Path) -> set[str]:
-    answered = [_open_text(cell) for cell in notebook.cells]
-    shown = [_without_solutions(cell, text) for cell, text in zip(notebook.cells, answered, strict=True)]
-    hidden = [cell.source for cell, text in zip(notebook.cells, answered, strict=True) if text != cell.source]
+def _secret_modules_of(cells: Sequence[HandInCell], folder: Path) -> set[str]:
+    answered = [_open_text(cell) for cell in cells]
+    shown = [_without_solutions(cell, text) for cell, text in zip(cells, answered, strict=True)]
+    hidden = [cell.source for cell, text in zip(cells, answered, strict=True) if text != cell.source]
     solutions = [text for text, stub in zip(answered, shown, strict=True) if text != stub]
     return secret_modules(folder, shown, hidden, solutions)
 
@@ -207,7 +208,7 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), sec
                 if place.suffix == ".py":
                     texts.append(files[name].decode("utf-8", "replace"))
 
-    secret = _secret_modules_of(notebook, path.parent)
+    secret = _secret_modules_of(notebook.cells, path.parent)
     take([_open_text(cell) for cell in notebook.cells], withheld={*secret, *secrets})
     given = len(files)
     tried -= secret
@@ -219,6 +220,21 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), sec
     for name, data in files.items():
         digest.update(hashlib.sha256(name.encode("utf-8", "replace")).digest() + hashlib.sha256(data).digest())
     return Beside(tuple(files.items()), given, digest.hexdigest())
+
+
+def read_beside_assignment(path: Path, notebook: HandIn) -> Beside:
+    """As `read_beside`, but a package comes without the secret modules of the other notebooks in the same folder."""
+    beside = read_beside(path, notebook)
+    if not any("/" in name and name.endswith(".py") for name, _ in beside.files):
+        return beside
+    cells = list(notebook.cells)
+    for other in sorted(set(path.parent.glob("*.ipynb")) - {path}):
+        with suppress(HandInError):
+            theirs = read_notebook(other).cells
+            # A hand-in that lies there must not make a secret of a module that its answers import.
+            if any(cell.dslab.get("hidden") or regions.has_mark(cell.source) for cell in theirs):
+                cells += theirs
+    return read_beside(path, notebook, secrets=_secret_modules_of(cells, path.parent))
 
 
 def write_beside(files: Iterable[tuple[str, bytes]], folder: Path) -> None:

@@ -10,7 +10,15 @@ from functools import lru_cache
 from itertools import pairwise, takewhile
 from typing import TYPE_CHECKING, Any
 
-from dslab.check.exercises.modules import NO_MODULES, Modules, as_python, imported_names, is_reserved, top_level
+from dslab.check.exercises.modules import (
+    NO_MODULES,
+    Modules,
+    as_python,
+    imported_names,
+    is_reserved,
+    starred,
+    top_level,
+)
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.cell_names import defined_classes, defined_names, import_statements, imports_no_library
@@ -340,6 +348,17 @@ def _trusted_imports(assignment: Assignment, exercise: str, modules: Modules) ->
                      if theirs.isdisjoint(map(top_level, imported_names(line))))
 
 
+def _imported(assignment: Assignment, answer: Cell, imports: str) -> dict[str, str]:
+    """Returns the source of each name that the solution imports and that the student is visibly asked for."""
+    lines = [line for line in imports.splitlines() if line.startswith("from ") and not imports_no_library(line)]
+    if not lines:
+        return {}
+    visible = [check.text for check in assignment.checks if check.exercise == answer.exercise and not check.hidden]
+    shown = _bound(answer.text).union(*(names_in(text)[1] for text in visible))
+    return {name: imported_names(line)[0] for name in sorted(asked_names(assignment, answer.exercise) & shown)
+            for line in lines if starred(line) or name in _bound(line)}
+
+
 def _loading(assignment: Assignment, exercise: str) -> str:
     """Returns a line that loads what the checks of an exercise import, and what they and its solution use of dslab."""
     checks = [check.text for check in assignment.checks if check.exercise == exercise and not check.by_hand]
@@ -366,6 +385,8 @@ def _answer(assignment: Assignment, cell: Cell, text: str, modules: Modules, own
         arguments.append(f"comparable={comparable!r}")
     if imports := _trusted_imports(assignment, cell.exercise, modules):
         arguments.append(f"imports={imports!r}")
+    if imported := _imported(assignment, cell, imports):
+        arguments.append(f"imported={imported!r}")
     return f"{_loading(assignment, cell.exercise)}dslab_grade.answer({', '.join(arguments)})"
 
 

@@ -114,7 +114,9 @@ class Student:
         return number
 
     def instance(self, value: Any) -> dict[str, Any]:
-        return {"instance": [self.handle(value), *_name_and_text(type(value)), self._given_base(type(value))]}
+        containers = (name for name, cls in wire_format.CONTAINERS.items() if isinstance(value, cls))
+        base = self._given_base(type(value)) or next(containers, None)
+        return {"instance": [self.handle(value), *_name_and_text(type(value)), base]}
 
     def _encode(self, value: Any, walk: Callable[[Any], Any]) -> Any:
         kind = type(value)

@@ -96,7 +96,7 @@ class Connection:
         self.callbacks: list[Any] = []  # functions and iterators that were handed over; another process's are not there
         self.cells_run = 0
         self.runs_nodes = False  # and nothing else
-        self.comparable: tuple[str, ...] = ()  # as it was told last
+        self.comparable: list[str] = []  # the class names that this process was last sent
         self.watched: tuple[str, ...] = ()  # places of a ready solution, which raise there
         self._begin_coding()
         self._requests = 0

@@ -29,7 +29,7 @@ class GivenClasses:
     """
 
     def __init__(self, is_withheld: Callable[[str], bool], is_beside: Callable[[str], bool]) -> None:
-        self._is_withheld, self._is_beside = is_withheld, is_beside
+        self.is_withheld, self._is_beside = is_withheld, is_beside
         self._classes: dict[str, type] = {}
         self._references: dict[type, str] = {}
         self._newest: dict[str, str] = {}  # name in a set-up cell -> reference
@@ -44,14 +44,14 @@ class GivenClasses:
     def load(self, names: Iterable[str]) -> None:
         """Imports what these dotted names of the instructor's lead to, if students have it too."""
         for name in names:
-            if name.partition(".")[0] not in sys.stdlib_module_names and not self._is_withheld(name):
+            if name.partition(".")[0] not in sys.stdlib_module_names and not self.is_withheld(name):
                 with suppress(Exception):  # it fails again in the cell that has the name, where it can be told
                     pkgutil.resolve_name(name)
 
     def modules(self) -> list[str]:
         """Returns the loaded modules of which more than the messages count."""
         found = [name for name in list(sys.modules) if name.startswith(PROTOCOLS) or self._is_beside(name)]
-        return [name for name in found if not self._is_withheld(name)]
+        return [name for name in found if not self.is_withheld(name)]
 
     def find(self, reference: str) -> Any:
         """Returns the class, or None."""
@@ -74,7 +74,7 @@ class GivenClasses:
         return self._references.setdefault(cls, reference)
 
     def _add_module(self, module: str) -> None:
-        if module in self._modules or sys.modules.get(module) is None or self._is_withheld(module):
+        if module in self._modules or sys.modules.get(module) is None or self.is_withheld(module):
             return
         self._modules.add(module)
         is_beside = self._is_beside(module)

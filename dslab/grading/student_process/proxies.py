@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import inspect
 import types
-from collections.abc import Coroutine, Sequence
+from collections.abc import Coroutine, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple, Protocol
 
@@ -38,7 +38,7 @@ class Answers(Owner, Protocol):
 
     connections: dict[str, Connection]
     classes: set[str]
-    comparable: tuple[str, ...]
+    comparable: Mapping[str, Sequence[str]]
     named: dict[tuple[str, ...], Any]
     calls: list[Call]
 
@@ -83,7 +83,7 @@ class Remote:
     connection: Connection
     handle: int
     home: tuple[str, str] | None
-    _heir: type | None = None  # an empty subclass of the given class that it inherits from, for `isinstance`
+    _heir: type | None = None  # for `isinstance`: an empty subclass of its given base class, or a container type
     _elsewhere = True  # so the simulator's guard does not look into it
 
     def __init__(self, session: Answers, connection: Connection, handle: int, name: str, text: str = "") -> None:
@@ -201,8 +201,9 @@ class RemoteObject(Remote):
     value is due, and what it says about itself counts for nothing. With a plain value it is equal only if its class is
     derived from list, int and the like, by what it holds as one: never by an `__eq__` of its own.
 
-    Returned objects of the session's `comparable` classes can also be compared with each other and hashed. They do not
-    count as `made`, because a method could then return one in place of a number and pass `abs(x - 9) < 0.1`.
+    Returned objects of the session's `comparable` classes can also be hashed, and combined with each other by the
+    operators of the model's class. They do not count as `made`, because a method could then return one in place of a
+    number and pass `abs(x - 9) < 0.1`.
     """
 
     made = False
@@ -220,12 +221,14 @@ class RemoteObject(Remote):
             return False
         return all(proxy.home is not None or proxy.connection is self.place() for proxy in (self, other))
 
-    def _may_decide(self, other: Any) -> bool:
-        """Whether the student's code may decide the result of an operator with this other operand."""
+    def _may_decide(self, other: Any, method: str = "") -> bool:
+        """Whether the student's code may decide equality with this operand, or the result of another `method`."""
         if not isinstance(other, RemoteObject):
             return self.made
         if self.made or other.made:
             return True
+        if method and method not in self.session.comparable.get(self.__name__, ()):
+            return False
         return self._is_comparable() and other._is_comparable() and self._shares_process(other)
 
     def _plain_part(self) -> list[Any]:
@@ -234,9 +237,9 @@ class RemoteObject(Remote):
         return part if type(part) is list and len(part) == 1 and not isinstance(part[0], RemoteObject) else []
 
     def _both(self, name: str, other: Any) -> Any:
-        if self._may_decide(other):
+        if self._may_decide(other, f"__{name.strip('_')}__"):
             return self._special(name, other)
-        if self._is_comparable() and not isinstance(other, RemoteObject) and (part := self._plain_part()):
+        if self._is_comparable() and (part := self._plain_part()):
             return SPECIAL[name](part[0], other)
         raise TypeError(f"the answer returned an object of class {self.__name__} where a plain value is needed")
 

@@ -84,7 +84,7 @@ class Session:
         self._own: list[str] = []
         self.own_modules = NO_MODULES
         self.classes: set[str] = set()  # names that the instructor's own answers define as classes
-        self.comparable: tuple[str, ...] = ()  # the classes whose comparisons the current exercise asks for
+        self.comparable: Mapping[str, Sequence[str]] = {}  # for the current exercise; see `comparable_classes`
         self._codec = codec = ValueCodec(self)
         self.exceptions, self.given, self.messages = codec.exceptions, codec.given, codec.messages
         self.twins, self.generators = codec.twins, codec.generators
@@ -176,7 +176,7 @@ class Session:
             del self.cells[mark:]
 
     def answer(self, cell: str, text: str, *, names: Sequence[str], classes: Sequence[str] = (), imports: str = "",
-               comparable: Sequence[str] = ()) -> None:
+               comparable: Mapping[str, Sequence[str]] = {}, imported: Mapping[str, str] = {}) -> None:
         """Runs an answer on the student's side, and makes proxies here for what it defines.
 
         Args:
@@ -185,7 +185,8 @@ class Session:
             names: what the instructor's own answer defines; nothing else of the student's gets a name here.
             classes: those of them that it defines as classes.
             imports: the import lines of the instructor's own answer; they are run here.
-            comparable: the classes whose objects may compare themselves with each other in this exercise.
+            comparable: the classes whose objects may compare themselves in this exercise, with their special methods.
+            imported: the source of each name that checks need and the instructor's own answer only imports.
 
         Raises:
             AnswerError: the answer stops with an exception.
@@ -195,8 +196,11 @@ class Session:
         if imports:
             exec(imports, self.names)
         self._given_modules = self.given.modules()
-        self.classes |= set(classes)
-        self.comparable = tuple(comparable)
+        # The student must define what the model answer takes from a secret module, or the checks would test the model.
+        secret = [name for name, source in imported.items() if self.given.is_withheld(source)]
+        names = sorted({*names, *secret})
+        self.classes |= {*classes, *(name for name in secret if isinstance(self.names.get(name), type))}
+        self.comparable = comparable
         for name in names:
             self.replaced.give(name, proxies.Undefined(name))
         mark = len(self.cells)
@@ -223,7 +227,7 @@ class Session:
     def _begin_answer(self, cell: str) -> None:
         self._calm(new_exercise=True)
         self._after_other_cell()
-        self.cell, self.gone, self.hidden, self.comparable = cell, "", False, ()
+        self.cell, self.gone, self.hidden, self.comparable = cell, "", False, {}
         self._feedback.explain = lambda error, _: answer_explanation(error)
         self._begin_cell()
 
@@ -334,9 +338,9 @@ class Session:
                 connection.request("modules", *self.own_modules)
             if self._own:
                 connection.request("own", self._own)
-        if connection.comparable != self.comparable and not connection.runs_nodes:
-            connection.comparable = self.comparable
-            connection.request("comparable", list(self.comparable))
+        if connection.comparable != list(self.comparable) and not connection.runs_nodes:
+            connection.comparable = list(self.comparable)
+            connection.request("comparable", connection.comparable)
         self._catch_up(connection)
         self._watch(connection, self.cell)
         return connection

@@ -95,8 +95,11 @@ class ValueCodec:
             raise wire_format.WireError("it is no object")
         proxy = proxies.proxy_for(self._session, connection, kind, number, name, text)
         given = self.given.find(str(base))
-        # No check may take a proxy for a plain value, or for anything of dslab's.
-        if given and is_simple(given):
+        # No check may take a proxy for anything of dslab's, nor for a plain value unless it stands for a container
+        # that was left in the sandbox only to keep its comparisons.
+        if kind == "instance" and name in self._session.comparable and str(base) in wire_format.CONTAINERS:
+            proxy.__dict__["_heir"] = wire_format.CONTAINERS[base]
+        elif given and is_simple(given):
             if given not in self._heirs:
                 self._heirs[given] = _heir_of(given)
             proxy.__dict__["_heir"] = self._heirs[given]

@@ -50,6 +50,7 @@ BUILTINS: dict[str, Any] = {
     )
 }  # fmt: skip
 BUILTINS |= {name: one for name, one in vars(builtins).items() if isinstance(one, type) and issubclass(one, Exception)}
+CONTAINERS = {cls.__name__: cls for cls in (dict, list, tuple, set, frozenset)}
 _BUILTIN_NAMES = {id(one): name for name, one in BUILTINS.items()}
 
 _HALF = re.compile(rb"(?<!\\)(?:\\\\)*\\u[dD][89a-fA-F]")  # ours are never written like that: text goes as UTF-8
