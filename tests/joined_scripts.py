@@ -25,6 +25,7 @@ def joined_scripts() -> dict[str, str]:
         "marking": report_pages._marking_script(),
         "exam": exams._program(is_sat=False),
         "sitting": exams._program(is_sat=True),
+        "quiz": exams._program(is_sat=True) + exams.quiz_script() + "attachListings(document.body);\n",
         "practice": exams.practice_script(),
         "slides": decks._script(),
         "notes": notes._script(),
