@@ -2,6 +2,7 @@
 
 import re
 
+import nbformat
 import pytest
 
 from dslab.exams.marking import marked
@@ -19,8 +20,10 @@ SMALLEST_TYPE = """() => Math.min(...[...document.querySelectorAll("main *")]
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
-    """Ann's tables are nearly a page long, which would make other exams shrink, and her code has very long lines."""
-    raft, files = drawn(RAFT, message="Entry(term=1, command='x=1'), " * 40, line=HOSTILE)
+    """Ann's questions are around a page long, where other exams shrink, and her code has very long lines."""
+    raft, files = drawn(RAFT, line=HOSTILE)
+    messages = ["Entry(term=1, command='x=1'), " * count for count in (22, 30, 45)]
+    raft["questions"] = [drawn(RAFT, message=message, line=HOSTILE)[0]["questions"][0] for message in messages]
     helpers = "\n".join(f"value = {'x' * (number % 9 * 30)}" for number in range(LINES))
     students = {student("ann"): [(raft, {"helpers.py": helpers} | files), drawn(QUORUM, 1)]}
     return write(tmp_path_factory.mktemp("quiz"), students)
@@ -55,6 +58,15 @@ def test_pages_are_accessible_and_fit_a_phone(page, tmp_path, axe, name, scheme)
     page.evaluate(axe.read_text("utf-8"))
     assert axe_violations(page, "main") == []
     assert page.evaluate("document.documentElement.scrollWidth") == 360
+
+
+def test_jupyterlab_shows_student_text_literally(page, folder, write_notebook, run_notebook):
+    cells = nbformat.read(folder.path / "notebooks/ann.ipynb", 4).cells
+    write_notebook("quiz.ipynb", *cells[1:3])
+    run_notebook("quiz.ipynb")
+    shown = HOSTILE.replace("\u202e\0", "⟨U+202E⟩⟨U+0000⟩")
+    expect(page.locator(".jp-MarkdownOutput li code").nth(3)).to_have_text(shown)
+    expect(page.locator(".jp-MarkdownOutput tbody tr")).to_have_count(4)
 
 
 def test_paper_has_every_line_in_at_least_8_points(page, folder):
