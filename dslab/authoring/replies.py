@@ -17,7 +17,7 @@ from dslab.grading.running.worker_pool import CallError, DiedError
 from dslab.grading.scoring.own_exercises import replying_checks, unproved
 from dslab.marks.assignment import Assignment
 
-_JUDGES = re.compile(r"\b(?:find_failure|verify)\b")
+_JUDGES = re.compile(r"\b(?:explore|find_failure|judge_search|verify)\b")
 
 
 def record_replies(source: Source) -> list[str]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 import inspect
 import json
 import linecache
+import os
 import re
 import traceback
 from collections.abc import Iterator
@@ -70,10 +71,16 @@ def judge_silence(silence: str, by_default: bool = True) -> bool:
         return False
     if replies := _current.get():
         replies.silences.append(silence)
-        return replies.required
-    if directive := _directive(cell):
-        return directive == "required"
-    return by_default and not (is_grading() or _is_saved_as_check(cell))
+    if replies or _directive(cell):
+        return are_replies_required()
+    is_validating = "NBGRADER_EXECUTION" in os.environ  # nbgrader's Validate button must agree with its autograder
+    return by_default and not (is_grading() or is_validating or _is_saved_as_check(cell))
+
+
+def are_replies_required() -> bool:
+    """Whether the running check has the line that requires replies."""
+    replies = _current.get()
+    return replies.required if replies else _directive(_running_cell()) == "required"
 
 
 def _directive(cell: str) -> str:

@@ -21,6 +21,7 @@ from dslab import (
     simulate,
 )
 from dslab.check import expected_replies
+from dslab.check.emptiness import take_notes
 from dslab.check.exercises.answers import verify
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.commands import check as check_command
@@ -125,7 +126,7 @@ def test_silence_that_does_not_count_is_still_reported():
     with expected_replies.in_check(required=False) as replies:
         found = search(store(Deaf), runs=3)
     assert found.passed and replies.silences == [found.silence]
-    assert found.text.splitlines()[1] == f"Warning: requests went unanswered. {found.silence}"
+    assert found.text.splitlines()[1] == f"Warning: {found.silence}"
 
 
 def test_a_system_with_goals_decides_for_itself():
@@ -297,3 +298,49 @@ def test_verify_without_like_passes_a_right_raft_but_keeps_a_goal_that_the_lectu
     asks = Case("asks", "", [at(0, "request", command="x=1")], 10_000, 1, progress=False)
     with pytest.raises(CheckFailed):
         verify("shop", Deaf, recovering, cases=[asks])
+
+
+def explored(server):
+    return explore(store(server), requests=[{"command": "x"}, {"command": "x=1"}])
+
+
+@pytest.mark.parametrize("server", [Deaf, Refuses, ReadsOnly])
+def test_explore_fails_a_silent_answer_only_where_replies_are_required(server, monkeypatch):
+    assert explored(server).passed
+    monkeypatch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
+    assert explored(Register).passed and not explored(server).passed
+    with pytest.raises(CheckFailed, match=r"requires\s+replies"):
+        judge_search("store", server, explored)
+
+
+def holds(world):
+    return True
+
+
+def test_an_answer_without_a_handler_fails_where_replies_are_required():
+    system = System(Node, nodes=1, clients=1, always=[holds])
+    assert search(system, runs=2).passed
+    with expected_replies.in_check(required=True):
+        found = search(system, runs=2)
+    assert found.result == "inconclusive" and "`on_client_request`" in found.silence
+    assert "by design" not in found.text
+
+
+def test_only_a_model_answer_that_has_replied_is_recorded_as_replying(monkeypatch):
+    monkeypatch.setenv("DSLAB_GRADING", "1")
+    take_notes()
+    for judge, replies in [
+        (lambda: search(System(Node, nodes=1, clients=1, always=[holds]), runs=2), False),
+        (lambda: search(store(Register), runs=2), True),
+        (lambda: explored(Deaf), False),
+        (lambda: explored(Register), True),
+    ]:
+        assert judge().passed
+        assert ("replies" in take_notes()) == replies
+
+
+@pytest.mark.parametrize("mode", ["validate", "autograde"])
+def test_nbgrader_passes_a_silent_answer_unless_replies_are_required(mode, monkeypatch):
+    monkeypatch.setenv("NBGRADER_EXECUTION", mode)
+    assert search(store(Deaf), runs=2).passed
+    take_notes()

@@ -73,6 +73,7 @@ class Exploration:
         self.roots_real: dict[int, int] = {}
         self.after_faults = [Goal(space, index) for index in range(len(space.system.after_faults))]
         self.deeds: list[Deed] = []     # of the counterexample
+        self._lacks_replies = False     # its check requires replies, and no run gives one
         self._misread: str | None = None    # what is wrong with a command among the requests
 
     def __bool__(self) -> bool:
@@ -81,10 +82,10 @@ class Exploration:
     @property
     def passed(self) -> bool:
         """Whether something could happen, all of it was seen, every property could be judged and held, and every goal
-        was met.
+        was met. In a check that requires replies, each request must also be answered in some run.
         """
         return bool(self.result == EXHAUSTED and self.transitions and all(self.goals.values())
-                    and not self.not_evaluable)
+                    and not self.not_evaluable and not self._lacks_replies)
 
     @property
     def silence(self) -> str:
@@ -245,6 +246,7 @@ class Exploration:
             told = f"exhausted: every property holds in all {seen}"
         if self.silence:
             told += f", but no run answered {unanswered_request(self.space)}"
+            told += ", and this check requires replies" if self._lacks_replies else ""
         if reached := [name for name, met in self.goals.items() if met]:
             told += f"; reached in some run: {', '.join(reached)}"
         if self.space.judge.left_out:

@@ -37,9 +37,10 @@ from dslab.sim.guard import forbidden_calls
 from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.watchdog import watched
 
+from ..expected_replies import judge_silence
 from .bounds import Bounds
 from .dead_ends import as_observer
-from .exploration import Exploration, Stage
+from .exploration import EXHAUSTED, Exploration, Stage
 from .handlers import OrderMatters
 from .judge import NOTHING, Judge, PastMatters
 from .levels.sweep import Unsuited
@@ -170,6 +171,8 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
         try:
             with forbidden_calls(space.handlers), watched(space):
                 Search(found, told["states"], told["depth"], told["memory"], seed, progress, by_levels).run()
+            if bounds.requests and found.result == EXHAUSTED:
+                found._lacks_replies = judge_silence(found.silence, by_default=False)
             return found
         except Unsuited:
             by_levels = False

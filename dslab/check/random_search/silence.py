@@ -6,6 +6,7 @@ import re
 
 from dslab.check.calm import Calm
 from dslab.check.control_run import Request, find_silence, find_unanswered, open_requests, silent_run
+from dslab.check.expected_replies import are_replies_required
 from dslab.check.failure import Failure
 from dslab.check.invariants import title_of
 from dslab.check.progress import calmed
@@ -71,7 +72,10 @@ def _form(request: Request) -> tuple[str, str]:
 
 
 def nothing_asked(system: System, control: Case) -> Failure | None:
-    """Reports a property that judges the clients' history in a search that makes no request."""
+    """Reports a search that made no request, although its check or one of its properties needs some."""
+    serves = any(hasattr(system.classes[server], "on_client_request") for server in system.servers)
+    if not serves and are_replies_required():
+        return silent_run(control, "No server has an `on_client_request` handler, so no request can be answered.")
     for prop in system.always:
         if {"history", "recorded"}.intersection(getattr(getattr(prop, "__code__", None), "co_names", ())):
             return silent_run(
