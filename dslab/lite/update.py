@@ -17,7 +17,7 @@ from typing import Any
 
 from IPython.display import JSON
 
-from dslab.commands.course.cells import Notebook, fingerprint, parse, to_bytes
+from dslab.commands.course.cells import Notebook, directives, fingerprint, parse, to_bytes
 from dslab.commands.course.files import BACKUPS, Files, names_below
 from dslab.commands.course.given import Given, State, given_in
 from dslab.commands.course.plan import plan_update
@@ -28,7 +28,8 @@ STAMP = "dslab_site"    # in a notebook's metadata
 def stamp_for(notebook: Notebook) -> dict[str, Any]:
     """The stamp of a notebook as it is given out."""
     cells = [[cell["id"], fingerprint(cell)] for cell in notebook["cells"]]
-    return {"edition": hashlib.sha256(json.dumps(cells).encode()).hexdigest()[:12], "cells": dict(cells)}
+    replies = [[cell["id"], word] for cell in notebook["cells"] for word in directives(cell)]
+    return {"edition": hashlib.sha256(json.dumps(cells + replies).encode()).hexdigest()[:12], "cells": dict(cells)}
 
 
 def _stamp_in(data: bytes | None) -> dict[str, Any]:

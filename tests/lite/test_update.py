@@ -5,6 +5,7 @@ import json
 import nbformat
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
+from dslab.check.expected_replies import REQUIRED
 from dslab.grading.reading import regions
 from dslab.lite.update import STAMP, stamp_for, update
 
@@ -71,3 +72,12 @@ def test_the_students_own_notebooks_are_left_alone(tmp_path):
     update(tmp_path, new, new.get)
     assert (texts(tmp_path / "one.ipynb"), texts(tmp_path / "one-Copy1.ipynb")) == (["intro the"], ["intro teh"])
     assert (tmp_path / "empty.ipynb").exists()
+
+
+def test_a_check_that_now_requires_replies_is_a_new_edition_and_arrives(tmp_path):
+    old, new = (edition(one=[exercise(), new_code_cell(text, id="votes-check")])
+                for text in ("assert votes()", f"{REQUIRED}\nassert votes()"))
+    assert len({json.loads(files["one.ipynb"])["metadata"][STAMP]["edition"] for files in (old, new)}) == 2
+    saved(tmp_path, old, {"votes-exercise": MINE})
+    update(tmp_path, new, new.get)
+    assert texts(tmp_path / "one.ipynb") == [MINE, f"{REQUIRED}\nassert votes()"]

@@ -49,6 +49,11 @@ def fingerprint(cell: Cell) -> str:
     return regions.fingerprint(re.sub(f"^{COLAB_TITLE}", "# ", cell["source"]))
 
 
+def directives(cell: Cell) -> list[str]:
+    """What a check's cell says about required replies, which its fingerprint ignores."""
+    return regions.DIRECTIVE.findall(cell["source"])
+
+
 def exercise_of(cell: Cell) -> str:
     """The exercise that a cell answers, by its metadata or else by its marker line; "" for other cells."""
     if key(cell, "role") in ("answer", "written"):
