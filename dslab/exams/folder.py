@@ -230,12 +230,7 @@ class Folder:
             on_written()
         self._outcomes = self.outcomes(syllabus)
         self._save(out)
-        for entry in self.entries:
-            notebook, page = _given(file := entry["file"])
-            if file in asked or wishes.cover or not students or not all(
-                    (self.path / one).exists() for one in (page, notebook)):
-                out.write(notebook, json.dumps(notebook_of(exam := self.exam(entry)), indent=1) + "\n")
-                out.write(page, pages.exam_page(exam, f"{kind}-{file}.ipynb"))
+        self._write_given(out, {entry["file"] for entry in self.entries} if wishes.cover or not students else asked)
         self._write_papers(out)
         self._pack_for_moodle(out)
         return [student.called for student in new]
@@ -323,7 +318,7 @@ class Folder:
         return entry
 
     def _keep_quiz(self, out: Output, entry: Data, quiz: Data) -> None:
-        """Store a student's quiz, unless the one here has a question that it lacks, or just the same ones."""
+        """Store a student's first quiz, or one that fills a gap in theirs without opening another."""
         if not entry["code"] or set(missing_questions(quiz)) < set(missing_questions(self.exam(entry))):
             out.write(f"keys/exams/{entry['file']}.json", json.dumps(quiz))
             entry["code"] = quiz["code"]
@@ -349,6 +344,14 @@ class Folder:
                                       "minutes": version["minutes"], "version": version["version"],
                                       "name": student.name or student.called})
         return entry
+
+    def _write_given(self, out: Output, changed: set[str]) -> None:
+        """Write the page and the notebook of these students, and of any other who lacks one."""
+        for entry in self.entries:
+            notebook, page = _given(file := entry["file"])
+            if file in changed or not all((self.path / name).exists() for name in (page, notebook)):
+                out.write(notebook, json.dumps(notebook_of(exam := self.exam(entry)), indent=1) + "\n")
+                out.write(page, pages.exam_page(exam, f"{self.kind}-{file}.ipynb"))
 
     def _write_papers(self, out: Output) -> None:
         """All that is printed or typed into, and the examiner's files."""
