@@ -67,7 +67,7 @@ def _seconds(text: str) -> float:
     return value
 
 
-def _workers() -> int:
+def default_workers() -> int:
     """As many as processors may be used and the free memory holds, within reason."""
     usable = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     return max(1, min(usable, free_bytes() // _WORKER_BYTES, _MOST_WORKERS))
@@ -115,7 +115,7 @@ def add_grading_options(parser: Parser) -> None:
 
 
 @contextmanager
-def _stoppable() -> Iterator[None]:
+def stoppable() -> Iterator[None]:
     """Ctrl-C and SIGTERM raise KeyboardInterrupt, once: what is then put away is not interrupted again."""
     if threading.current_thread() is not threading.main_thread():
         yield
@@ -135,13 +135,13 @@ def _stoppable() -> Iterator[None]:
             signal.signal(number, handler)
 
 
-def _layers(machine: Machine, allow_reduced: bool, is_own_sample: bool) -> tuple[str, ...]:
+def usable_layers(layers: Sequence[confinement.Layer], allow_reduced: bool,
+                  is_own_sample: bool = False) -> tuple[str, ...]:
     """The layers of the sandbox that work. The sample of `demo` needs none.
 
     Raises:
         UsageError: not all of them do, and that was not allowed; or too few do.
     """
-    layers = machine.layers()
     working = tuple(layer.name for layer in layers if layer.works)
     if is_own_sample:
         return working
@@ -198,9 +198,10 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         kept = download.kept if download else []
         if not options.scheduler:
             provide_extras(assignment)
-        with Cluster(options.scheduler) if options.scheduler else Here(options.workers or _workers()) as machine:
+        workers = options.workers or default_workers()
+        with Cluster(options.scheduler) if options.scheduler else Here(workers) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
-            layers = _layers(machine, options.allow_reduced, getattr(options, "is_own_sample", False))
+            layers = usable_layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
             with _progress(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,
@@ -399,7 +400,7 @@ def run(options: argparse.Namespace) -> int:
         print(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To grade a class, {USE_LINUX}", file=sys.stderr)
         return 2
     try:
-        with _stoppable():
+        with stoppable():
             return _own(options) if options.assignment is None else _class(options)
     except KeyboardInterrupt:
         print("stopped", file=sys.stderr)

@@ -115,4 +115,4 @@ for _ in range(20):
 def test_the_default_number_of_workers_fits_the_memory(monkeypatch, free, workers):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: range(64))
     monkeypatch.setattr(cli, "free_bytes", lambda: free)
-    assert cli._workers() == workers
+    assert cli.default_workers() == workers
