@@ -118,10 +118,6 @@ class Folder:
             return self.version(entry["version"]) | own
         return self._whole(self._read(self.path / "keys" / "exams" / f"{entry['file']}.json"), entry["minutes"])
 
-    def has_exam(self, student: Student) -> bool:
-        """Return whether a student of a class list already has an exam here."""
-        return bool(_rows_of(student, roster_of([entry["student"] for entry in self.entries])))
-
     def usual(self) -> Data:
         """An exam that stands for the sitting: the first, with the minutes that most students have. {} if none."""
         if self.versions:
@@ -175,6 +171,17 @@ class Folder:
         """Those of the first exam here. Later ones get them too, whatever the seed would draw in this version."""
         return [name.partition("/")[0] for name in _templates(self.usual())]
 
+    def begin(self, out: Output, kind: str, seed: str) -> None:
+        """Store the seed before long work, so that a stopped run can resume. Raises ExamError as `write` does."""
+        self._claim(kind, seed)
+        self._save(out)
+
+    def _claim(self, kind: str, seed: str) -> None:
+        if self.kind and (kind, seed) != (self.kind, self.seed):
+            raise ExamError(f"{self.path}: it holds a {self.kind} with {'this' if seed == self.seed else 'another'} "
+                            "seed, whose keys would be lost; give another folder")
+        self.kind, self.seed = kind, seed
+
     def write(self, out: Output, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
               on_written: Callable[[], object] = lambda: None, wishes: Wishes = Wishes()) -> list[str]:  # noqa: B008
         """Writes exams for these students. Whoever has one here already keeps its questions.
@@ -192,13 +199,10 @@ class Folder:
             ExamError: the folder holds another exam, or a student who is to get other minutes seems misspelt.
             OutputError: a file can't be written.
         """
-        if self.kind and (kind, seed) != (self.kind, self.seed):
-            raise ExamError(f"{self.path}: it holds a {self.kind} with {'this' if seed == self.seed else 'another'} "
-                            "seed, whose keys would be lost; give another folder")
-        self.kind, self.seed = kind, seed
+        self._claim(kind, seed)
         syllabus = wishes.syllabus or read_syllabus()
         topics, usual = self._settle(wishes, syllabus)
-        theirs = self._entries_of(students, minutes)
+        theirs = self.entries_of(students, minutes)
         new = [student for student, entry in zip(students, theirs, strict=True) if entry is None]
         stems = [entry["file"] for entry in self.entries]
         stems += [student.called.partition("@")[0] + " " * count for count, student in enumerate(new, 1)]
@@ -272,7 +276,7 @@ class Folder:
         for entry in self.entries:
             entry["minutes"] = minutes if entry["minutes"] == before else entry["minutes"]
 
-    def _entries_of(self, students: Sequence[Student], minutes: int | None) -> list[Data | None]:
+    def entries_of(self, students: Sequence[Student], minutes: int | None = None) -> list[Data | None]:
         """The entry of each student who has one.
 
         Raises:

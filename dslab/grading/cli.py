@@ -202,7 +202,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         with Cluster(options.scheduler) if options.scheduler else Here(workers) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
             layers = usable_layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
-            with _progress(len(found)) as bar:
+            with progress_bar(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,
                     timeout=options.timeout, layers=layers, beside=beside, own=own, on_finished=bar.update,
@@ -246,9 +246,9 @@ def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
               "Or give their points by hand, with `gradebook --marks`.")
 
 
-def _progress(total: int) -> tqdm[Any]:
+def progress_bar(total: int, done: str = "graded") -> tqdm[Any]:
     """A bar; where the output goes into a file, a line a minute."""
-    lines = {} if sys.stderr.isatty() else {"delay": 60, "mininterval": 60, "bar_format": "{n} of {total} graded\n"}
+    lines = {} if sys.stderr.isatty() else {"delay": 60, "mininterval": 60, "bar_format": f"{{n}} of {total} {done}\n"}
     return tqdm(total=total, unit="hand-in", file=sys.stderr, **lines)
 
 

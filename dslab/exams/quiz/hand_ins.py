@@ -9,6 +9,7 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.check.exercises.modules import Modules, answer_cells, as_python, read_file
+from dslab.grading.reading.assignment import read_assignment
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandInError, read_notebook
 from dslab.grading.reading.module_files import modules_of
@@ -16,6 +17,7 @@ from dslab.grading.reading.program_answers import Folders, described, folders_of
 from dslab.grading.reading.program_folders import from_disk
 from dslab.grading.running.merge import Merged, merge
 from dslab.marks.assignment import Assignment
+from dslab.places import PACKAGE, ROOT
 from dslab.programs.source import SUFFIXES, BuildError, Source
 
 SERVERS = {"whole-raft": "MyRaft", "whole-quorum": "Store"}
@@ -50,6 +52,13 @@ class Code(NamedTuple):
         assert self.program is not None
         changed = {name: text.encode() for name, text in files.items() if text != self.files[name]}
         return Source(self.program.name, {**self.program.files, **changed})
+
+
+def read_builds(folder: Path | None = None) -> dict[str, Assignment]:
+    """Return the builds as students receive them, from a folder of notebooks or else from the package's own."""
+    folders = [folder] if folder else [PACKAGE / "notebooks", ROOT / "notebooks"]
+    paths = [place / "workshops" / f"{build}.ipynb" for place in folders for build in SERVERS]
+    return {path.stem: read_assignment(path) for path in paths if path.is_file()}
 
 
 def code_of(assignment: Assignment, merged: Merged, folders: Folders, modules: Modules) -> Code:

@@ -105,7 +105,7 @@ def write_quizzes(
     Args:
         builds: those that the sitting asks about. It keeps them as `folder.builds`.
         students: for each, what was drawn; a build that is left out counts as not handed in. Pass None for a student
-            who is to keep their quiz (see `Folder.has_exam`). An existing quiz is replaced, with a new exam code,
+            who is to keep their quiz (see `Folder.entries_of`). An existing quiz is replaced, with a new exam code,
             only by one that has more questions.
 
     Raises:

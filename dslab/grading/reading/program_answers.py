@@ -89,6 +89,11 @@ def described(text: str, name: str, own: Sequence[str], folders: Folders) -> dic
     source = folders.get(named, f"The folder {named!r:.80} was not handed in beside the notebook.")
     if isinstance(source, str):
         return {"problem": source}
+    return described_source(source)
+
+
+def described_source(source: Source) -> dict[str, Any]:
+    """Returns a source in the form of `described`."""
     return {"folder": source.name, "files": {path: base64.b64encode(data) for path, data in source.files.items()}}
 
 

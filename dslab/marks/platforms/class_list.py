@@ -107,7 +107,7 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
         GradebookError: it can't be read, has nobody in it, can mean two things, or has two students that can't be told
             apart.
     """
-    roster = _roster(path, _rows(path))
+    roster = read_roster(path)
     if len(roster.students) > MOST:
         raise GradebookError(f"{path}: it has more than {MOST:,} students; give the list of one class")
     students: dict[str, Student] = {}
@@ -128,9 +128,14 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
     return list(students.values()), [*roster.how_read(path.name), *nameless, f"{count}: {some(listed, _NAMED)}"]
 
 
+def read_roster(path: Path) -> Roster:
+    """Returns a class list with all its columns, such as groups. Raises GradebookError."""
+    return _roster(path, _rows(path))
+
+
 def is_group_worksheet(path: Path) -> bool:
     """Whether a class list is Moodle's grading worksheet of an assignment in which groups submit together."""
-    roster = _roster(path, _rows(path))
+    roster = read_roster(path)
     grade = roster.worksheet.grade
     return grade is not None and any(at < grade for at in roster.columns["group"])
 

@@ -137,7 +137,7 @@ def test_comparison_ends_at_the_first_difference_and_marks_it_in_words():
 
 def test_later_students_and_extra_time_change_no_other_sheet(folder):
     before = text_of("Q/pages/ben.html")
-    assert (folder.has_exam(student("ann")), folder.has_exam(student("dora"))) == (True, False)
+    assert list(map(bool, folder.entries_of([student("ann"), student("dora")]))) == [True, False]
     write(Path("Q"), {student("ann"): None}, minutes=65)
     later = write(Path("Q"), {student("dora"): [drawn(RAFT)], student("ben"): [drawn(RAFT, message="Other()")]})
     assert [entry["minutes"] for entry in later.entries] == [65, 50, 50, 50]
