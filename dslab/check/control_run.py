@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
 from copy import copy
 from dataclasses import replace
 from typing import Any
@@ -47,10 +46,13 @@ def sentence_of(silence: Failure | None) -> str:
 
 def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
     """Continues a case for as long as a slow system may need, and reports the first request that stays open."""
-    # An error or a storm of messages ends the wait, but answers nothing.
-    with captured(), Simulation(system, case.seed, case.schedule, budget=BUDGET) as sim, suppress(DslabError):
-        sim.run(case.until)
-        sim.run(case.until + (1 + BENEFIT_OF_DOUBT) * system.patience, _is_idle)
+    cause = None
+    with captured(), Simulation(system, case.seed, case.schedule, budget=BUDGET) as sim:
+        try:
+            sim.run(case.until)
+            sim.run(case.until + (1 + BENEFIT_OF_DOUBT) * system.patience, _is_idle)
+        except DslabError as error:  # it ends the wait, as a storm of messages does, but answers nothing
+            cause = error.__cause__
     trace = sim.trace()
     sim.discard()
     # A client that keeps asking on its own always has a recent request open.
@@ -62,6 +64,8 @@ def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
     replies = [m for _, target, m, *_ in trace._messages if target == client and isinstance(m, ClientReply)]
     refused = any(m.number == number and not m.ok for m in replies)
     outcome = "was only ever refused (ok=False)" if refused else "was never answered"
+    if cause:
+        outcome += f", because a handler raised {type(cause).__name__}"
     case = case._replace(until=max(case.until, whole_ms(invoked_us / 1000)))
     return silent_run(case, f"{when}, {client}'s request `{command}` {outcome}.", invoked_us)
 

@@ -159,6 +159,7 @@ def test_an_exercise_that_never_replies_by_design_builds_and_passes_with_a_warni
 
 def test_a_check_in_its_authors_own_words_passes_a_silent_answer_in_the_notebook_too(tmp_path):
     check = f"""import builtins
+import dslab.check.exercises.answers
 dslab_found = {SEARCH.format("Shop")}
 if "NotImplementedError" in dslab_found.text:
     builtins.print(dslab.check.exercises.answers.not_answered("shop", 5))
@@ -210,7 +211,7 @@ VERIFY = 'dslab.verify("shop", Shop, dslab_shop, {})'
         (VERIFY.format("like=dslab_silent, cases=[dslab_case()]"), "`like` never replies"),
         (
             VERIFY.format(
-                "like=lambda nodes, clients: dslab_shop(dslab.echo.Server, nodes, clients).replace(always=[]), "
+                "like=lambda nodes, clients: dslab.echo.cluster(nodes, clients=clients), "
                 'cases=[dslab_case(dslab.at(0, "crash", node="n1"))]'
             ),
             "`progress=False`",

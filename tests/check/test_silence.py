@@ -344,3 +344,14 @@ def test_nbgrader_passes_a_silent_answer_unless_replies_are_required(mode, monke
     monkeypatch.setenv("NBGRADER_EXECUTION", mode)
     assert search(store(Deaf), runs=2).passed
     take_notes()
+
+
+def test_a_stub_that_only_the_run_without_faults_reaches_is_not_answered_yet(monkeypatch, capsys):
+    class Stub(Node):
+        def on_client_request(self, sender, m):
+            raise NotImplementedError
+
+    monkeypatch.setattr(expected_replies, "_running_cell", lambda: expected_replies.REQUIRED)
+    assert "not answered yet" in verify("shop", Stub, shop, cases=[CUT_OFF])
+    judge_search("shop", Stub, lambda answer: search(store(answer), runs=0, cases=[CUT_OFF]))
+    assert "not answered yet" in capsys.readouterr().out

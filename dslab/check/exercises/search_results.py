@@ -15,7 +15,8 @@ def failure_of(name: str, result: Any) -> CheckFailed:
         NotImplementedError: the run has met a stub, which a search reports as it does any error of a handler.
     """
     verdict = result.verdict
-    if verdict and verdict.name == NO_HANDLER_FAILS and "NotImplementedError" in verdict.violation.text:
+    names_error = verdict and (verdict.name == NO_HANDLER_FAILS or getattr(result, "silence", ""))
+    if names_error and "NotImplementedError" in verdict.violation.text:
         raise NotImplementedError
     case = None if result.result == "undecided" else result.case  # such a run may never end
     start = max(0, (verdict.time_us or 0) // 1000 - 20) if verdict and verdict.kind == "always" else 0
