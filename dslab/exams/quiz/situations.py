@@ -1,0 +1,246 @@
+"""Makes a table for a situation, such as a conflict, from runs of the student's own cluster.
+
+The situations are the same for all students and know nothing of a design, which makes sheets comparable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import partial
+from random import Random
+from typing import Any, NamedTuple
+
+from dslab.check.steering import steerable
+from dslab.lessons.whole_quorum.director import Director
+from dslab.lessons.whole_quorum.system import is_program
+from dslab.lessons.whole_raft import scenarios
+from dslab.lessons.whole_raft.steering import Missed, Run
+from dslab.sim import Simulation
+
+from .tables import (
+    AT_START,
+    FAILS,
+    RAFT,
+    RANDOM_NAME,
+    STORE,
+    Input,
+    Output,
+    Table,
+    cluster_of,
+    is_possible,
+    replay,
+    text_of,
+)
+
+MOST_ROWS, MOST_CHARACTERS = 10, 2_000  # in one table
+LONGEST_CORE = 8  # rows that a situation itself may need
+MOST_INPUTS, MOST_EVENTS = 60, 4_000  # of a recorded run
+INSERTIONS = 24  # attempts for each table
+OTHER_SEEDS = 2
+
+Recording = tuple[Simulation, list[str]]  # a finished run, and the servers that may be in the situation
+
+
+class Situation(NamedTuple):
+    """Runs of a cluster, and what must happen in some row, given the row before it and the server's name."""
+
+    runs: Callable[[Any, int], Iterator[Recording]]
+    happens: Callable[[Output, Output, str], bool]
+
+
+class Played(NamedTuple):
+    """A table with the original's outputs, and the same with other timing and chance, under which a key must hold."""
+
+    situation: str
+    table: Table
+    outputs: list[Output]
+    variants: list[tuple[Table, list[Output]]]
+
+
+def _raft_runs(steers: list[Callable[[Run], None]], answer: Any, seed: int) -> Iterator[Recording]:
+    for steer in steers:
+        run = Run(cluster_of(RAFT, answer, 3), seed)
+        run.simulation.budget = MOST_EVENTS
+        with run.simulation, suppress(Missed):
+            run.wait(0)
+            steer(run)
+            run.finish(True)
+        yield run.simulation, run.random.sample(run.servers, 3)
+
+
+def _store_runs(writes: bool, answer: Any, seed: int) -> Iterator[Recording]:
+    """A server misses some writes, and then coordinates a request among servers that hold different versions."""
+    director = Director(steerable(cluster_of(STORE, answer, 5), seed))
+    director.simulation.budget = MOST_EVENTS
+    with director.simulation:
+        director.begin(str(seed))
+        director.sleep(director.start_ms)
+        server, *majority, _ = director.servers
+        director.split([server])
+        for writer in director.dice.choices(majority, k=director.dice.randint(3, 5)):
+            director.wait(director.write(writer, "k1"))
+        director.split(majority)
+        director.wait(director.write(majority[0], "k1"))
+        director.heal()
+        director.change(director.links(majority, [server]), latency=[11, 19])
+        director.wait(director.write(server, "k1") if writes else director.read(server, "k1"))
+        director.sleep(60)
+    yield director.simulation, [server]
+
+
+def _log(output: Output) -> list[str]:
+    return [entry for entry in output.values["log"][1:-1].split(", ") if entry]
+
+
+def _votes(old: Output, new: Output, server: str) -> bool:
+    return bool(_log(new)) and new.values["voted_for"] not in ("None", server, old.values["voted_for"])
+
+
+def _replaces_entries(old: Output, new: Output, server: str) -> bool:
+    return _log(new)[: len(_log(old))] != _log(old)
+
+
+def _commits(role: str, old: Output, new: Output, server: str) -> bool:
+    has_risen = int(new.values["commit_index"]) > int(old.values["commit_index"])
+    return new.values["role"] == role and has_risen and (role != "leader" or _replies(old, new, server))
+
+
+def _steps_down(old: Output, new: Output, server: str) -> bool:
+    return old.values["role"] == "leader" != new.values["role"] and new.values["term"] != old.values["term"]
+
+
+def _replies(old: Output, new: Output, server: str) -> bool:
+    return any(target.startswith("c") for target, _ in new.sent)
+
+
+_CRASH, _DEPOSED = scenarios.leaders_crash, scenarios.deposed_leader
+_CONFLICTS: list[Callable[[Run], None]] = [_DEPOSED, scenarios.old_leader_writes, scenarios.long_tail]
+# A sheet uses the first ones. The others replace a situation that a design does not reach within a short table.
+SITUATIONS = {
+    RAFT: {
+        "A vote": Situation(partial(_raft_runs, [_CRASH, _DEPOSED]), _votes),
+        "A conflict": Situation(partial(_raft_runs, _CONFLICTS), _replaces_entries),
+        "A leader commits": Situation(partial(_raft_runs, [_CRASH]), partial(_commits, "leader")),
+        "A leader is replaced": Situation(partial(_raft_runs, [_DEPOSED]), _steps_down),
+        "A follower commits": Situation(partial(_raft_runs, [_CRASH]), partial(_commits, "follower")),
+    },
+    STORE: {
+        "A write": Situation(partial(_store_runs, True), _replies),
+        "A read": Situation(partial(_store_runs, False), _replies),
+    },
+}
+
+
+def draw_table(build: str, title: str, answer: Any, random: Random) -> Played | None:
+    """Returns a short table in which the situation happens, or None. Passes on the errors of the cluster's run."""
+    situation, seed = SITUATIONS[build][title], random.randrange(10**6)
+
+    def length(table: Table, strict: bool = True) -> int:
+        """Returns the row in which the situation happens, or 0."""
+        outputs = replay(answer, table)
+        rows = enumerate(zip([AT_START, *outputs], outputs), 1)
+        end = next((at for at, (old, new) in rows if new != FAILS and situation.happens(old, new, table.server)), 0)
+        return end if not strict or is_possible(table.inputs, outputs) else 0
+
+    for simulation, servers in situation.runs(answer, seed):
+        for server in servers:
+            inputs, foreign = _recorded_inputs(build, simulation, server)
+            # A program needs time for its disk. A store that saves in batches gets longer rows.
+            for row_ms in [3 if is_program(answer) else 0.5, *([8] if build == STORE else [])]:
+                table = Table(build, len(simulation.system.servers), server, seed, row_ms, tuple(inputs))
+                core = _shortened(table, length)
+                if core and (played := _with_variants(title, answer, _padded(core, foreign, length, random))):
+                    return played
+    return None
+
+
+def _recorded_inputs(build: str, simulation: Simulation, server: str) -> tuple[list[Input], list[Input]]:
+    """Returns what a server was given in a run, and the messages from other servers that could also reach it."""
+    recorder = simulation.recorder
+    assert recorder is not None
+    sending = {record[3] for record in recorder.messages if record[0] == server != record[1]}
+    inputs, leaders, last_us = [], set(), 0
+    for number, (time_us, kind, node, _, message, _) in enumerate(recorder.events):
+        if ["role", "leader"] in recorder.patches.get(number, ()):
+            leaders.add(node)
+        if node != server:
+            continue
+        if kind == "deliver" and (record := recorder.messages[message])[0] != server:
+            source, last_us = record[0], time_us
+            is_request = source.startswith("c") or source in leaders
+            inputs.append(Input("gets", source, record[2], "" if is_request else _request(build, recorder, record)))
+        elif kind == "timer" and number in sending and (build == RAFT or time_us - last_us > 8_000):
+            inputs.append(Input("waits"))
+    lost = [record for record in recorder.messages if record[1] == server and record[8] == "dropped"]
+    foreign = inputs[: len(inputs) // 2 + 10]
+    foreign += [Input("gets", record[0], record[2]) for record in lost if build == STORE] * 2
+    return inputs[:MOST_INPUTS], [row for row in foreign if row.source.startswith("n")]
+
+
+def _request(build: str, recorder: Any, reply: list[Any]) -> str:
+    """Returns the text of the message that a reply answers, or "" if it is no reply."""
+    source, target, _, event, sent_us, *_ = reply
+    if build == RAFT:
+        is_caused = event is not None and recorder.events[event][1] == "deliver"
+        earlier = [recorder.messages[recorder.events[event][4]]] if is_caused else []
+    else:  # a store may reply later, after it has saved
+        earlier = [record for record in recorder.messages if record[8] == "delivered" and record[7] <= sent_us]
+    return next((text_of(record[2]) for record in reversed(earlier) if record[:2] == [target, source]), "")
+
+
+def _shortened(table: Table, length: Callable[..., int]) -> Table | None:
+    """Leaves out the inputs that the situation does not need. Returns None if too many remain."""
+    inputs = table.inputs[: length(table, strict=False)]
+    for size in (8, 4, 2, 1):
+        for at in range(len(inputs) - 1 - size, -1, -size):
+            shorter = inputs[:at] + inputs[at + size :]
+            if at + size < len(inputs) and (end := length(table._replace(inputs=shorter))):
+                inputs = shorter[:end]
+    table = table._replace(inputs=inputs)
+    return table if 0 < len(inputs) <= LONGEST_CORE and length(table) else None
+
+
+def _padded(table: Table, foreign: list[Input], length: Callable[..., int], random: Random) -> Table:
+    """Inserts late, repeated and foreign messages, also at the front, so that keys cannot be learnt by heart."""
+    wanted = random.randint(max(8, len(table.inputs) + 2), MOST_ROWS)
+    for _ in range(INSERTIONS):
+        inputs = table.inputs
+        repeated = [row for row in inputs if row.source.startswith("n")]
+        choices = random.choice([repeated, foreign, foreign]) or foreign
+        if len(inputs) == wanted or not choices:
+            break
+        row, at = random.choice(choices), random.randint(0, len(inputs))
+        if not row.answers and random.random() < 0.5:
+            at = 0
+        longer = table._replace(inputs=(*inputs[:at], row, *inputs[at:]))
+        if inputs.count(row) < 2 and length(longer):
+            table = longer
+    return table
+
+
+def _with_variants(title: str, answer: Any, table: Table) -> Played | None:
+    """Returns None if the table is too long to read, or if its course depends on timing or chance."""
+
+    def course(outputs: list[Output]) -> list[object]:
+        return [([target for target, _ in output.sent], output.values) for output in outputs]
+
+    outputs = replay(answer, table)
+    if _characters(table, outputs) > MOST_CHARACTERS:
+        return None
+    slower = table._replace(row_ms=2 * table.row_ms)
+    variants = []
+    for variant in [slower, *(table._replace(seed=table.seed + 1 + step) for step in range(OTHER_SEEDS))]:
+        other = replay(answer, variant)
+        if course(other) == course(outputs):
+            variants.append((variant, other))
+        elif variant is slower or is_possible(table.inputs, other):
+            return None  # otherwise its requests have random names, which the sheet shows
+    return Played(title, table, outputs, variants)
+
+
+def _characters(table: Table, outputs: list[Output]) -> int:
+    """Counts the characters of the messages. A broadcast is printed once."""
+    texts = [text_of(row.message) for row in table.inputs if row.do == "gets"]
+    texts += [text for output in outputs for text in {text for _, text in output.sent}]
+    return sum(len(RANDOM_NAME.sub("R1", text)) for text in texts)

@@ -1,0 +1,176 @@
+"""Replays a few inputs on one server that starts with an empty disk, and compares what it does with two texts.
+
+Such a table has no hidden state, so the code and the table decide every key.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+from enum import Enum
+from typing import Any, NamedTuple
+
+from dslab.check.grading_mode import is_in_grader
+from dslab.lessons.whole_quorum import system as quorum
+from dslab.lessons.whole_raft import cluster as raft
+from dslab.programs.bodies import Speaker, as_body
+from dslab.sim import Client, Network, Simulation, System
+from dslab.sim.values import attributes, is_record, parts, rebuilt, with_attributes
+
+RAFT, STORE = "whole-raft", "whole-quorum"
+LONGEST_WAIT_MS, MOST_EVENTS = 1_500, 2_000
+# A UUID, a long fraction or number, or a long word of letters and digits.
+RANDOM_NAME = re.compile(r"\b(?:[0-9a-f]{8}-[0-9a-f-]{27}|0\.\d{8,}|\d{15,}|(?=[a-z]*\d)(?=\d*[a-z])[0-9a-z]{8,})\b")
+_CLOCK_OR_CHANCE = re.compile(rf"{RANDOM_NAME.pattern}|\d{{5,}}|\d+\.\d+")
+
+
+class Input(NamedTuple):
+    """What happens to the server in one row: it "gets" a message, "waits" for a timer, or "restarts".
+
+    Attributes:
+        answers: the text of the message that the server must have sent to `source` before, if this is a reply.
+    """
+
+    do: str
+    source: str = ""
+    message: Any = None
+    answers: str = ""
+
+
+class Output(NamedTuple):
+    """What the server sends in one row, as targets and texts, and for Raft its named values afterwards."""
+
+    sent: tuple[tuple[str, str], ...]
+    values: dict[str, str]
+
+
+class Table(NamedTuple):
+    """The inputs of one server. Each row lasts `row_ms`, unless the server waits or restarts in it."""
+
+    build: str
+    nodes: int
+    server: str
+    seed: int
+    row_ms: float
+    inputs: tuple[Input, ...]
+
+
+FAILS = Output((("", "an exception"),), {})
+AT_START = Output((), dict(zip(raft.NAMED, ("follower", "0", "None", "[]", "0"))))
+
+
+class _Peer(Speaker):
+    def on_body(self, sender: str, m: Any) -> None:
+        """Ignores every message."""
+
+
+class _Client(_Peer, Client):
+    pass
+
+
+def cluster_of(build: str, answer: Any, nodes: int) -> System:
+    """Returns the system in which the build's checks run a class or a program."""
+    return raft.cluster(answer, nodes, own_values=False) if build == RAFT else quorum.cluster(answer, nodes)
+
+
+def text_of(message: Any) -> str:
+    """Returns a message as the sheet prints it."""
+    return json.dumps(as_body(message)) if hasattr(message, "wire") else repr(message)
+
+
+def replay(answer: Any, table: Table) -> list[Output]:
+    """Returns what the server does in each row. If it fails, the list ends with `FAILS`."""
+    outputs, start_ms = [], 50 if quorum.is_program(answer) else 0.5
+    with suppress(Exception):  # whatever the student's code or its process does
+        whole = cluster_of(table.build, answer, table.nodes)
+        classes = dict.fromkeys(whole.servers, _Peer) | {table.server: whole.classes[table.server]}
+        system = System(classes, clients=quorum.CLIENTS, client=_Client, network=Network(latency=0.01))
+        system.client_network = system.network
+        with Simulation(system, table.seed, budget=MOST_EVENTS) as simulation:
+            simulation.run(start_ms)
+            for row in table.inputs:
+                outputs.append(_play_row(simulation, table, row, start_ms))
+        return outputs
+    return [*outputs[: len(table.inputs) - 1], FAILS]
+
+
+def _play_row(simulation: Simulation, table: Table, row: Input, start_ms: float) -> Output:
+    recorder = simulation.recorder
+    assert recorder is not None
+    seen, now = len(recorder.messages), simulation.now_us / 1000
+
+    def sent() -> list[list[Any]]:
+        return [record for record in recorder.messages[seen:] if record[0] == table.server != record[1]]
+
+    if row.do == "gets":
+        message = row.message if is_in_grader() else _with_loaded_classes(row.message)
+        simulation._transmit(simulation.hosts[row.source].link(table.server), message, None)
+    elif row.do == "waits":
+        simulation.run(now + LONGEST_WAIT_MS, lambda _: bool(sent()))
+    else:
+        for verb in ("crash", "restart"):
+            simulation.plan({"at": now, "do": verb, "node": table.server})
+        simulation.run(now + start_ms)
+    simulation.run(simulation.now_us / 1000 + table.row_ms)
+    texts = sorted((target, text_of(message)) for _, target, message, *_ in sent())
+    return Output(tuple(texts), _named_values(recorder.shown[table.server]) if table.build == RAFT else {})
+
+
+def _named_values(shown: dict[str, Any]) -> dict[str, str]:
+    log = ", ".join(f"{entry.term}:{' '.join(entry.writes) or '-'}" for entry in shown["log"])
+    return {name: str(shown[name]) for name in raft.NAMED} | {"log": f"[{log}]"}
+
+
+def _with_loaded_classes(value: Any) -> Any:
+    """Rebuilds a recorded value from the classes that now have the same module and name, so that `==` works."""
+    kind: Any = type(value)
+    loaded = getattr(sys.modules.get(kind.__module__), kind.__name__, kind)
+    if isinstance(value, Enum):
+        return loaded[value.name]
+    if (found := parts(value)) is None:
+        return value
+    items = [_with_loaded_classes(part) for part in found]
+    if is_record(kind):
+        return with_attributes(loaded, zip(attributes(value), items))
+    return tuple.__new__(loaded, items) if isinstance(value, tuple) else rebuilt(value, items)
+
+
+def is_possible(inputs: Sequence[Input], outputs: Sequence[Output]) -> bool:
+    """Whether a real cluster could give these inputs to a server that behaves like this.
+
+    No reply may precede its request, a client sends its next request only after a reply, and every wait must end.
+    """
+    if FAILS in outputs:
+        return False
+    sent, waiting = set[tuple[str, str]](), set[str]()
+    for at, (row, output) in enumerate(zip(inputs, outputs)):
+        if (row.answers and (row.source, row.answers) not in sent) or (row.do == "waits" and not output.sent):
+            return False
+        if row.source.startswith("c") and row not in inputs[:at]:
+            if row.source in waiting:
+                return False
+            waiting.add(row.source)
+        sent.update(output.sent)
+        waiting -= {target for target, _ in output.sent}
+    return True
+
+
+def first_difference(original: Sequence[object], changed: Sequence[object]) -> int:
+    """Returns the first row that differs, counting from 1, or 0 if none does."""
+    return next((row for row, (old, new) in enumerate(zip(original, changed), 1) if old != new), 0)
+
+
+def key_of(original: Sequence[Output], changed: Sequence[Output]) -> int | None:
+    """Returns the first row that differs, or None if it has an exception or differs only by chance or the clock."""
+    key = first_difference(original, changed)
+    if key and (changed[key - 1] == FAILS or outline(original[key - 1]) == outline(changed[key - 1])):
+        return None
+    return key
+
+
+def outline(output: Output) -> str:
+    """Returns a row's text without the values that may come from chance or the clock."""
+    return _CLOCK_OR_CHANCE.sub("", str(output))
