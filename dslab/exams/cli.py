@@ -12,6 +12,7 @@ from random import Random
 from tqdm import tqdm
 
 from dslab.arguments import Parser, whole_number
+from dslab.check.exercises.own_work import BUILDS
 from dslab.contents import COURSE_DATA, OUTLINE, course_folder, why_outdated
 from dslab.disk_space import why_no_room
 from dslab.exams import choice, pages, paper, written
@@ -55,8 +56,27 @@ def _add_wishes(exam: argparse.ArgumentParser) -> None:
         exam.add_argument(option, nargs="+", action="extend", default=[], metavar="TOPIC", help=words)
     exam.add_argument("--versions", type=whole_number(1, 26), default=0, metavar="N",
                       help="1 for a common paper, or a few (default: other questions for each student)")
+    _add_cover(exam)
+
+
+def _add_cover(exam: argparse.ArgumentParser) -> None:
     for field, name in FIELDS.items():
         exam.add_argument(f"--{field}", type=_line, metavar="TEXT", help=f"on the cover: {name.lower()}")
+
+
+def _add_quiz(quiz: argparse.ArgumentParser) -> None:
+    add = quiz.add_argument
+    add("--students", required=True, type=Path, metavar="CLASS.csv", help="from the platform")
+    add("--hand-ins", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
+        help="the downloads of the builds, as folders or zips; of two without times, the later one counts")
+    add("--out", required=True, type=Path, metavar="FOLDER", help="where the quizzes go")
+    add("--builds", nargs="+", choices=BUILDS, help="ask about these (default: those that the class handed in)")
+    add("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
+    add("--minutes", type=_whole, metavar="N", help="of the sitting (usually 30 for Raft, plus 20 for the store)")
+    add("--workers", type=_whole, metavar="N", help="hand-ins at the same time (default: by processors and memory)")
+    add("--allow-reduced", action="store_true", help="run hand-ins even where they cannot be fully isolated")
+    _add_cover(quiz)
+    quiz.set_defaults(run=_write_quiz)
 
 
 def _parser() -> Parser:
@@ -77,6 +97,7 @@ def _parser() -> Parser:
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
                               help="the --out of the midterm, so that no template repeats; once for each sitting")
         exam.set_defaults(run=_write, midterm=[])
+    _add_quiz(kinds.add_parser("quiz", help="write a quiz on the code that each student handed in for the builds"))
     kinds.add_parser("topics", help="list the topics with their learning outcomes").set_defaults(run=_list_topics)
     problems = kinds.add_parser("problems", help="list the written problems that the notes reserve, or show some")
     problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
@@ -145,18 +166,36 @@ def _problems(options: argparse.Namespace, seed: str, wishes: Wishes, syllabus: 
                                 syllabus, [problem["id"] for problem in Folder(options.out).written])
 
 
+def _students(path: Path) -> list[Student]:
+    students, how_read = read_class(path)
+    if students[0].participant and is_group_worksheet(path):
+        students = [student._replace(participant="") for student in students]
+        print(f"{path}: in an assignment for groups, Moodle would give exams to the wrong students; "
+              "upload no moodle-exams.zip until you have given the worksheet of an assignment without groups.",
+              file=sys.stderr)
+    print(*how_read, sep="\n")
+    return students
+
+
+def _write_quiz(options: argparse.Namespace) -> int:
+    from dslab.exams.quiz.command import write_class  # the other exams do without the grader, which is slow to load
+
+    syllabus, students = _syllabus(options.notebooks), _students(options.students)
+    folder, listed, added, status = write_class(options, students, syllabus)
+    if folder.entries:
+        _tell_additions(options, folder, listed, added)
+        print(f"quizzes on {' and '.join(folder.builds)} in {options.out}: {len(folder.entries)}")
+        print("; ".join(f"{name.lower()}: {text}" for name, text in cover(folder.usual())))
+        print(f"for tutors, with a link to each student's key: {options.out / 'keys' / 'examiner.html'}")
+        _tell_files(options, folder)
+    return status
+
+
 def _write(options: argparse.Namespace) -> int:
-    syllabus, students = _syllabus(options.notebooks), list[Student]()
+    syllabus = _syllabus(options.notebooks)
     if not options.out.exists():
         _wishes(options, syllabus)  # a mistake leaves no new folder behind
-    if options.students:
-        students, how_read = read_class(options.students)
-        if students[0].participant and is_group_worksheet(options.students):
-            students = [student._replace(participant="") for student in students]
-            print(f"{options.students}: in an assignment for groups, Moodle would give exams to the wrong students; "
-                  "upload no moodle-exams.zip until you have given the worksheet of an assignment without groups.",
-                  file=sys.stderr)
-        print(*how_read, sep="\n")
+    students = _students(options.students) if options.students else []
     inputs = [*filter(None, [options.students]), *options.midterm, *written.files_among(options.problems)]
     with exams_folder(options.out, inputs) as out:
         folder = Folder(options.out)
@@ -200,7 +239,7 @@ def _remarks_on_course(folder: Folder, syllabus: Syllabus, drawn: bool) -> Itera
             yield f"Nothing is asked on section {section}, which has no short questions; --problems can add a problem."
 
 
-def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str], syllabus: Syllabus) -> None:
+def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str]) -> None:
     if listed and len(added) < len(folder.entries):
         print(f"{listed - len(added)} had an exam and keep its questions. New: {', '.join(added) or 'nobody'}.")
         if added and options.minutes:
@@ -209,6 +248,10 @@ def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Seque
     if len(folder.seed) < SHORTEST_SEED:
         print("A student could guess so short a seed, and compute all keys; for marks, write the exams without --seed.",
               file=sys.stderr)
+
+
+def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str], syllabus: Syllabus) -> None:
+    _tell_additions(options, folder, listed, added)
     usual = folder.usual()
     print(f"exams in {options.out}: {len(folder.entries)}")
     print(f"topics: {', '.join(folder.topics())}")
@@ -226,6 +269,10 @@ def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Seque
     print(f"for a second examiner, with the solutions: {options.out / 'keys' / 'examiner.html'}")
     if options.kind == "final" and (folder.midterms or syllabus.has_exam("midterm")):
         print(*Midterms(folder.midterms).notes(folder.templates()), sep="\n")
+    _tell_files(options, folder)
+
+
+def _tell_files(options: argparse.Namespace, folder: Folder) -> None:
     print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}, or print "
           f"{options.out / 'print.html'}." if folder.entries else
           "When the class is known, give the command again with --students. The versions stay as they are.")
@@ -279,7 +326,7 @@ def _check(options: argparse.Namespace) -> int:
 
 
 def main(argv: Sequence[str]) -> int:
-    """Returns 0; 1 if a template has a fault; 2 if the command can't be carried out."""
+    """Returns 0; 1 if a template has a fault or the machine fails; 2 if the command can't be carried out."""
     options = _parser().parse_args(argv)
     try:
         return int(options.run(options))

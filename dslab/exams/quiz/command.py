@@ -1,0 +1,250 @@
+"""`exam quiz`: draws each student's questions from their hand-ins, and writes the quizzes."""
+
+from __future__ import annotations
+
+import argparse
+import hashlib
+import json
+import secrets
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from dslab.exams import paper
+from dslab.exams.compose import digest
+from dslab.exams.cover import FIELDS
+from dslab.exams.folder import ExamError, Folder, exams_folder
+from dslab.exams.quiz import sandboxed
+from dslab.exams.quiz.hand_ins import read_builds
+from dslab.exams.quiz.matching import ClassWork, Version
+from dslab.exams.quiz.sheet import BUILDS, KIND, write_quizzes
+from dslab.exams.syllabus import Syllabus
+from dslab.grading.cli import UsageError, default_workers, progress_bar, stoppable, usable_layers
+from dslab.grading.running.worker_pool import CallError, DiedError, Processes
+from dslab.grading.self_grade import CAN_FORK
+from dslab.marks.platforms.class_list import Student, read_roster
+from dslab.marks.text import some, visible
+from dslab.outputs import Output
+from dslab.sandbox import confinement
+from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
+from dslab.sandbox.toolchains import why_exposed
+
+Data = dict[str, Any]
+STRAY = 4  # a build with this many times fewer answers than the other was handed in by mistake
+
+
+@dataclass
+class Job:
+    """One student's hand-ins of one build.
+
+    Attributes:
+        key: names the two, even if a later class list calls the student differently.
+        result: what was "drawn" from which "files", in this run or an earlier one; empty if nothing was.
+    """
+
+    student: Student
+    build: str
+    versions: Sequence[Version]
+    key: str
+    result: Data = field(default_factory=dict)
+
+    @property
+    def file(self) -> str:
+        """Where the result is kept."""
+        return f"keys/drawn/{self.key}.json"
+
+    @property
+    def fingerprint(self) -> str:
+        """Changes whenever the code does."""
+        return digest([repr(version.code or version.problem) for version in self.versions])
+
+    @property
+    def has_new_code(self) -> bool:
+        """Whether there is a hand-in that the result is not from."""
+        return bool(self.versions) and self.result.get("fingerprint") != self.fingerprint
+
+
+def write_class(
+    options: argparse.Namespace, students: Sequence[Student], syllabus: Syllabus
+) -> tuple[Folder, int, list[str], int]:
+    """Write the quizzes. Return their folder, how many of these students have one, who is new, and the exit status."""
+    if why := why_exposed([*options.hand_ins, options.out]):
+        raise ExamError(why)
+    if absent := [place for place in options.hand_ins if not place.exists()]:
+        raise ExamError(f"{absent[0]}: there is no such folder or file; check --hand-ins")
+    with exams_folder(options.out, [options.students, *options.hand_ins]) as out:
+        folder = Folder(options.out)
+        builds, jobs = _jobs(options, students, folder, syllabus)
+        before = _missing(folder, students)
+        due = [job for job in jobs if job.has_new_code and job.build in before.get(job.student, builds)]
+        layers = _layers(options.allow_reduced) if due else ()
+        folder.begin(out, KIND, options.seed or folder.seed or secrets.token_urlsafe(16))
+        failed = _draw_all(due, folder.seed, out, layers, options.workers or default_workers()) if due else {}
+        drawn = {student: list[Any]() for student in students if student in before or student not in failed}
+        for job in jobs:
+            if job.result and job.student in drawn:
+                drawn[job.student].append((job.result["drawn"], job.result["files"]))
+        cover = {name: text for name in FIELDS if (text := getattr(options, name)) is not None}
+        added = (
+            write_quizzes(
+                folder, out, folder.seed, builds, drawn, minutes=options.minutes, cover=cover, syllabus=syllabus
+            )
+            if drawn
+            else []
+        )
+        after = _missing(folder, students)
+        renewed = [student.called for student in before if before[student] != after[student]]
+        if (added or renewed) and paper.is_typed_into(out):
+            print(
+                f"{options.out / paper.TABLE} has been typed into and stays as it is. For paper, add a row with the "
+                f"new code of {some([*added, *renewed])}.",
+                file=sys.stderr,
+            )
+    for line in _remarks(jobs, after, renewed, failed):
+        print(line, file=sys.stderr)
+    return folder, len(drawn), added, int(bool(failed))
+
+
+def _jobs(
+    options: argparse.Namespace, students: Sequence[Student], folder: Folder, syllabus: Syllabus
+) -> tuple[list[str], list[Job]]:
+    """Return the builds of the quiz, and a job for each of them and each student."""
+    entries = folder.entries_of(students, options.minutes)
+    listed = {entry["file"] for entry in entries if entry}
+    others = [entry["student"] for entry in folder.entries if entry["file"] not in listed]
+    work = ClassWork([*students, *others], read_roster(options.students))
+    work.read(options.hand_ins, read_builds(syllabus.folder))
+    for note in dict.fromkeys(work.notes):
+        print(note, file=sys.stderr)
+    builds = _builds(options.builds, folder, work)
+    jobs = [
+        Job(
+            student, build, work.counted(build, student), digest((entry["student"] if entry else student).called, build)
+        )
+        for student, entry in zip(students, entries, strict=True)
+        for build in builds
+    ]
+    for job in jobs:
+        with suppress(OSError, ValueError):
+            job.result = json.loads((folder.path / job.file).read_bytes())
+    return builds, jobs
+
+
+def _builds(wanted: Sequence[str] | None, folder: Folder, work: ClassWork) -> list[str]:
+    counts = {
+        build: sum(any(version.code for version in versions) for versions in work.versions[build].values())
+        for build in BUILDS
+    }
+    common = [build for build, count in counts.items() if count and STRAY * count >= max(counts.values())]
+    if not (builds := [build for build in BUILDS if build in (wanted or folder.builds or common)]):
+        raise ExamError(
+            f"nobody in the class list has handed in an answer to {' or '.join(BUILDS)}; pass the downloads of these "
+            "builds with --hand-ins"
+        )
+    if folder.builds not in ([], builds):
+        raise ExamError(f"{folder.path}: it holds a quiz on {' and '.join(folder.builds)}; choose another folder")
+    for build, count in counts.items():
+        if count and build not in builds:
+            print(
+                f"{build} is not part of this quiz, although {count} of the class handed it in. To include it, name "
+                "both builds with --builds and choose a new folder.",
+                file=sys.stderr,
+            )
+    return builds
+
+
+def _missing(folder: Folder, students: Sequence[Student]) -> dict[Student, list[str]]:
+    """Return, for each student who has a quiz, the build of every question that it lacks."""
+    return {
+        student: [question["part"] for question in folder.exam(entry)["questions"] if not question["parts"]]
+        for student, entry in zip(students, folder.entries_of(students), strict=True)
+        if entry
+    }
+
+
+def _layers(allow_reduced: bool) -> tuple[str, ...]:
+    if not CAN_FORK:
+        raise ExamError(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To write a quiz, {USE_LINUX}")
+    try:
+        return usable_layers(confinement.probe(), allow_reduced)
+    except UsageError as error:
+        raise ExamError(str(error)) from None
+
+
+def _draw_all(jobs: Sequence[Job], seed: str, out: Output, layers: Sequence[str], workers: int) -> dict[Student, str]:
+    """Store each result as soon as it arrives. Return the students whose code this machine failed to run, and why."""
+    processes, threads, failed = Processes(sandboxed.close), ThreadPoolExecutor(workers), {}
+    with stoppable(), progress_bar(len(jobs), "done") as bar:
+        try:
+            pending = {threads.submit(_draw, job, processes, seed, layers): job for job in jobs}
+            for future in as_completed(pending):
+                job, result = pending[future], future.result()
+                if "machine" in result["drawn"]:
+                    failed[job.student] = result["drawn"]["machine"]
+                else:
+                    job.result = result | {"fingerprint": job.fingerprint}
+                    out.write(job.file, json.dumps(job.result))
+                bar.update()
+        except KeyboardInterrupt:
+            print("\nThe finished hand-ins are kept. Run the same command again to continue.", file=sys.stderr)
+            raise
+        finally:
+            threads.shutdown(wait=False, cancel_futures=True)
+            processes.stop()
+            threads.shutdown()
+    return failed
+
+
+def _own_seed(seed: str, key: str) -> str:
+    return hashlib.sha256(json.dumps([seed, key]).encode()).hexdigest()
+
+
+def _draw(job: Job, processes: Processes, seed: str, layers: Sequence[str]) -> Data:
+    """Return the result of the first version that yields a full sheet, or else of the one with the most questions."""
+    own_seed, results = _own_seed(seed, job.key), list[Data]()
+    for version in job.versions:
+        drawn: Data = {"build": job.build, "problem": version.problem, "questions": []}
+        if version.code:
+            try:
+                drawn = processes.call(sandboxed.draw_in_sandbox, version.code, own_seed, layers)
+            except (CallError, DiedError) as error:
+                drawn = {"machine": str(error) or "the worker process died"}
+        results.append({"drawn": drawn, "files": version.code.files if version.code else {}, "hand_in": version.name})
+        if not drawn.get("problem"):
+            return results[-1]
+    return max(results, key=lambda result: len(result["drawn"]["questions"]))
+
+
+def _remarks(
+    jobs: Sequence[Job], missing: Mapping[Student, list[str]], renewed: Sequence[str], failed: Mapping[Student, str]
+) -> Iterator[str]:
+    """Yield a line on each student who needs the lecturer's attention, and on what to do."""
+    for job in jobs:
+        if len(job.versions) > 1 and job.result:
+            names = some(visible(version.name, 120) for version in job.versions)
+            yield (
+                f"{job.student.called} handed in {names}; the quiz uses {visible(job.result['hand_in'], 120)}. If "
+                "another one was graded, remove this one and choose a new folder."
+            )
+        if lacking := missing.get(job.student, []).count(job.build):
+            problem = job.result["drawn"]["problem"] if job.result else "no hand-in was found"
+            most = BUILDS[job.build].questions
+            yield (
+                f"{job.student.called}: no full sheet on {job.build} ({most - lacking} of {most} questions): "
+                f"{visible(' '.join(problem.split()), 400)}"
+            )
+    if any(missing.values()):
+        yield (
+            "If a late or corrected hand-in arrives before the quiz, run this command again with it. Otherwise, hold "
+            "an oral defence: `grade` will ask for its points, and keeps the mark provisional until then."
+        )
+    for name in renewed:
+        yield f"{name}: the quiz has gained questions and has a new code, so destroy any earlier printout."
+    for student, why in failed.items():
+        yield (
+            f"{student.called}: no questions yet, because this machine failed ({visible(why, 400)}). Fix that and run "
+            "this command again."
+        )

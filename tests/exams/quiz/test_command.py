@@ -1,0 +1,220 @@
+"""`exam quiz` from the hand-ins to the marks, through the real sandbox."""
+
+import csv
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+from dslab.commands.main import main
+from dslab.exams.quiz import command
+from dslab.sandbox import confinement
+from dslab.sandbox.toolchains import installed
+from tests.exams.quiz.classes import (
+    QUORUM,
+    RAFT,
+    SEED,
+    STORE,
+    exams,
+    hand_in,
+    needs_sandbox,
+    notebook,
+    parts,
+    quiz,
+    write,
+)
+
+pytestmark = [pytest.mark.slow, needs_sandbox]
+HEAD, SERVER = STORE[: STORE.index("class Store")], STORE[STORE.index("class Store") :]
+
+
+def store_that(line):
+    return f"from dslab import Node\nclass Store(Node):\n    def on_client_request(self, sender, m):\n        {line}\n"
+
+
+def line_on(login, said):
+    (line,) = (line for line in said.splitlines() if line.startswith(f"{login}: "))
+    return line
+
+
+@pytest.fixture
+def runs(monkeypatch):
+    """The students whose hand-ins are looked at, in order."""
+    logins, draw = [], command._draw
+    monkeypatch.setattr(command, "_draw", lambda job, *rest: logins.append(job.student.login) or draw(job, *rest))
+    return logins
+
+
+def test_a_store_gets_a_quiz_that_grade_marks(tmp_path, capsys):
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna", "ben"], "--course", "Systems 2") == 0
+    assert "0 of 2 questions): no hand-in was found" in line_on("ben", capsys.readouterr().err)
+    exam = exams(tmp_path)["anna"]
+    assert (parts(exam), exam["minutes"]) == ([3, 3], 20)
+    assert "Systems 2" in (tmp_path / "quiz/print.html").read_text("utf-8")
+
+    keys = [part["key"][0] for question in exam["questions"] for part in question["solution"]["parts"]]
+    keys[0] = "99"
+    with (tmp_path / "quiz/answers.csv").open(encoding="utf-8-sig", newline="") as file:
+        rows = list(csv.DictReader(file))
+    rows[0].update(zip([name for name, cell in rows[0].items() if not cell], keys, strict=False))
+    write(tmp_path, {"typed.csv": "\n".join(map(",".join, [rows[0], *(row.values() for row in rows)]))})
+    assert (
+        main(["grade", *map(str, [tmp_path / "typed.csv", "--assignment", tmp_path / "quiz", "--out", tmp_path / "R"])])
+        == 0
+    )
+    anna = json.loads((tmp_path / "R/results.json").read_bytes())["hand_ins"][0]
+    assert anna["points"] == pytest.approx(anna["max_points"] * 5 / 6)
+    assert "provisional: ben" in capsys.readouterr().out
+
+
+def test_odd_hand_ins_get_a_line_each_and_change_nobody_elses_quiz(tmp_path, capsys):
+    odd = {
+        "empty": ("", "empty"),
+        "raising": (store_that("1 / 0"), "ZeroDivisionError"),
+        "typo": ("class Store(:", "SyntaxError"),
+        "endless": (store_that("while True: pass"), "endless loop"),
+        "exiting": (store_that("import os; os._exit(0)"), "process"),
+        "long": (STORE + "".join(f"x{number} = 1\n" for number in range(5000)), "lines"),
+        "program": ("%%program Store.py\nwhile True: pass", "no full sheet"),
+    }
+    hand_in(tmp_path / "in", {login: answer for login, (answer, _) in odd.items()} | {"zoe": STORE})
+    assert quiz(tmp_path, [*odd, "zoe"], "--seed", SEED, "--workers", 1) == 0
+    said = capsys.readouterr().err
+    for login, (_, words) in odd.items():
+        assert words in line_on(login, said) and parts(exams(tmp_path)[login]) == [0, 0]
+    assert "oral defence" in said and "zoe" not in said and "Traceback" not in said
+    hand_in(tmp_path / "alone/in", {"zoe": STORE})
+    assert quiz(tmp_path / "alone", ["zoe"], "--seed", SEED) == 0
+    assert exams(tmp_path)["zoe"] == exams(tmp_path / "alone")["zoe"]
+    print(said)
+
+
+def test_code_in_several_cells_and_files_yields_a_full_sheet(tmp_path):
+    program = (Path(__file__).parents[2] / "builds/quorum/right_log.py").read_text("utf-8").partition("\n")[2]
+    files = {
+        "anna/q.ipynb": notebook(SERVER, above=[HEAD]),
+        "ben/q.ipynb": notebook(HEAD, below=[SERVER]),
+        "cem/q.ipynb": notebook("from mine.server import Store"),
+        "cem/mine/server.py": f"from mine.wire import *\n{SERVER}",
+        "cem/mine/wire.py": HEAD,
+        "dora/q.ipynb": notebook('Store = folder("node")'),
+        "dora/node/main.py": "import server\n",
+        "dora/node/server.py": program.replace('__name__ == "__main__"', "True"),
+    }
+    write(tmp_path / "in", files)
+    assert quiz(tmp_path, ["anna", "ben", "cem", "dora"], "--seed", SEED) == 0
+    for exam, file in zip(
+        exams(tmp_path).values(), ["answer.py", "cell-1.py", "mine/server.py", "server.py"], strict=True
+    ):
+        assert parts(exam) == [3, 3]
+        assert file in {part["change"]["file"] for question in exam["questions"] for part in question["parts"]}
+
+
+def test_repeating_adds_late_work_and_extra_time_and_runs_nothing_twice(tmp_path, runs, capsys):
+    hand_in(tmp_path / "in", {"anna": STORE, "cem": store_that("1 / 0")})
+    assert quiz(tmp_path, ["anna", "ben", "cem"]) == 0
+    first = exams(tmp_path)
+    runs.clear()
+    hand_in(tmp_path / "in", {"anna": f"changed = True\n{STORE}", "ben": STORE, "dora": ""})
+    assert quiz(tmp_path, ["anna", "ben", "cem", "dora"]) == 0
+    assert "ben: the quiz has gained questions" in capsys.readouterr().err
+    assert quiz(tmp_path, ["ben"], "--minutes", 25) == 0
+    assert capsys.readouterr().err == ""
+    now = exams(tmp_path)
+    assert sorted(runs) == ["ben", "dora"]
+    assert (now["anna"], now["cem"]) == (first["anna"], first["cem"])
+    assert parts(now["ben"]) == [3, 3] and now["ben"]["questions"] != now["anna"]["questions"]
+    assert [exam["minutes"] for exam in now.values()] == [20, 25, 20, 20]
+
+
+def test_a_late_build_joins_the_one_that_was_drawn_before(tmp_path, runs):
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna"], "--builds", RAFT, QUORUM) == 0
+    first = exams(tmp_path)["anna"]
+    (tmp_path / "in").rename(tmp_path / "gone")
+    hand_in(
+        tmp_path / "in", {"anna": (Path(__file__).parents[2] / "builds/raft/right_figure_two.py").read_text()}, RAFT
+    )
+    assert quiz(tmp_path, ["anna"]) == 0
+    now = exams(tmp_path)["anna"]
+    assert (parts(first), parts(now), runs) == ([0, 0, 0, 3, 3], [3] * 5, ["anna"] * 2)
+    assert now["questions"][3:] == first["questions"][3:]
+
+
+def test_ctrl_c_keeps_the_seed_and_what_is_finished(tmp_path, runs, monkeypatch, capsys):
+    def interrupt(bar):
+        raise KeyboardInterrupt
+
+    hand_in(tmp_path / "in", {"anna": STORE, "ben": STORE})
+    with monkeypatch.context() as patch:
+        patch.setattr("tqdm.tqdm.update", interrupt)
+        assert quiz(tmp_path, ["anna", "ben"], "--workers", 1) == 130
+    assert "same command again" in capsys.readouterr().err
+    seed = command.Folder(tmp_path / "quiz").seed
+    runs.clear()
+    assert quiz(tmp_path, ["anna", "ben"]) == 0
+    assert runs == ["ben"] and command.Folder(tmp_path / "quiz").seed == seed
+    assert [parts(exam) for exam in exams(tmp_path).values()] == [[3, 3]] * 2
+
+
+SPY = """
+import gc, os, sys
+def texts():
+    yield repr([sys.argv, dict(os.environ)])
+    yield from (value for holder in gc.get_objects() for value in gc.get_referents(holder) if type(value) is str)
+    processes = [f"/proc/{{pid}}/{{name}}" for pid in ("self", os.getppid(), {pid}) for name in ("cmdline", "environ")]
+    for path in {paths!r} + processes:
+        try:
+            yield open(path, errors="replace").read()
+        except OSError:
+            pass
+def sees(backwards):
+    return any(backwards in text[::-1] for text in texts())
+planted = "planted" + str(1)
+raise RuntimeError(f"sees {{[sees(secret) for secret in {secrets!r}]}}")
+"""
+
+
+def test_a_hand_in_can_read_neither_the_seed_nor_a_key(tmp_path, monkeypatch, capsys):
+    """The spy has each secret spelt backwards, so that it does not find its own text. It must find the planted one."""
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna"], "--seed", SEED) == 0
+    own_seed = command._own_seed(SEED, command.digest("spy", QUORUM))
+    secrets = ["planted1", SEED, own_seed, exams(tmp_path)["anna"]["code"]]
+    paths = [str(path) for path in (tmp_path / "quiz/keys").rglob("*") if path.is_file()]
+    spy = SPY.format(paths=paths, pid=os.getpid(), secrets=[secret[::-1] for secret in secrets])
+    hand_in(tmp_path / "in", {"spy": spy})
+    monkeypatch.setenv("QUIZ_SEED", SEED)
+    assert quiz(tmp_path, ["anna", "spy"], "--seed", SEED) == 0
+    assert "sees [True, False, False, False]" in line_on("spy", capsys.readouterr().err)
+
+
+def test_a_machine_that_cannot_isolate_runs_nothing(tmp_path, monkeypatch, runs, capsys):
+    layers = [layer._replace(works=False) for layer in confinement.probe()]
+    monkeypatch.setattr(confinement, "probe", lambda: layers)
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna"]) == 2
+    assert "cannot be isolated" in capsys.readouterr().err
+    assert not runs and not (tmp_path / "quiz/keys").exists()
+
+
+def test_a_missing_compiler_is_not_the_students_fault(tmp_path, monkeypatch, capsys):
+    hand_in(tmp_path / "in", {"anna": "%%program Store.rs\nfn main() {}", "ben": ""})
+    monkeypatch.setenv("PATH", str(tmp_path))
+    if installed.__wrapped__().find("rustc"):
+        pytest.skip("the grader finds Rust without PATH")
+    assert quiz(tmp_path, ["anna", "ben"]) == 1
+    assert "this machine failed" in line_on("anna", capsys.readouterr().err)
+    assert list(exams(tmp_path)) == ["ben"]
+
+
+def test_a_folder_with_another_seed_is_refused_before_any_code_runs(tmp_path, runs, capsys):
+    hand_in(tmp_path / "in", {"anna": ""})
+    assert quiz(tmp_path, ["anna"]) == 2
+    assert "nobody in the class list has handed in" in capsys.readouterr().err
+    assert quiz(tmp_path, ["anna"], "--builds", QUORUM) == 0
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna"], "--seed", SEED) == quiz(tmp_path, ["anna"], "--builds", RAFT) == 2
+    assert runs == ["anna"]
