@@ -24,7 +24,7 @@ Request = dict[str, Any]  # an entry of `Trace.history`
 
 def control_cases(cases: Iterable[Case]) -> list[Case]:
     """Returns each case that makes a request, without its faults. Cases that are then the same appear once."""
-    controls = {}
+    controls: dict[str, Case] = {}
     for case in cases:
         schedule = [action for action in case.schedule if action["do"] in NO_FAULTS and action["at"] <= case.until]
         if any(action["do"] == "request" for action in schedule):

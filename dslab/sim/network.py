@@ -38,7 +38,7 @@ def _drop_numpy(frozen: Any) -> None:
 
 
 def _check_ms(distribution: object, name: str, value: Any, *, may_be_zero: bool) -> None:
-    if not isinstance(value, Real) or not 0 <= value < math.inf or value == 0 and not may_be_zero:
+    if not isinstance(value, Real) or not 0 <= float(value) < math.inf or value == 0 and not may_be_zero:
         wanted = ", 0 or more" if may_be_zero else " above 0; for a constant latency, write Network(latency=ms)"
         raise ScheduleError(f"{distribution!r}: {name} must be a number of ms{wanted}")
 

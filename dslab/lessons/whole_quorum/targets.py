@@ -40,8 +40,8 @@ def _one_is_far(d: Director) -> None:
            f"{b}.", "")
     d.change([*d.links([far]), *d.links(None, [far])], latency=FAR_MS)
     keys = [d.key() for _ in range(4)]
-    for ask, server in [(d.write, a), (d.read, b), (d.write, b), (d.read, a)] * 2:
-        d.wait(*[ask(server, key) for key in keys])
+    for writes, server in [(True, a), (False, b), (True, b), (False, a)] * 2:
+        d.wait(*[d.write(server, key) if writes else d.read(server, key) for key in keys])
         d.sleep(7)
 
 
