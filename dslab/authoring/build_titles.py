@@ -10,6 +10,7 @@ from string import ascii_lowercase
 from dslab.authoring.cells import Source
 from dslab.authoring.course import Course
 from dslab.authoring.folders import notebook_name
+from dslab.authoring.quiz import quizzed_notebooks
 from dslab.authoring.settings import Settings
 from dslab.sim.wording import listed
 
@@ -42,8 +43,12 @@ def with_build_title(source: Source, course: Course) -> Source:
         build = next(table for table in course.settings.tables("build") if source.name in table.names("notebooks"))
         text = re.sub(r"(?m)^# ", f"# {label}: ", text, count=1)
         notice = f"**{label} is graded.** {_describe_points(source, build)}"
-        if share := _unscaled_share(course):
+        if share := _unscaled_share(course, "builds"):
             notice += f" All build work together gives {share:g}% of your final mark."
+        if source.name in quizzed_notebooks(course):
+            share = _unscaled_share(course, "quiz")
+            worth = f", which is worth another {share:g}%," if share else ""
+            notice += f" A supervised quiz{worth} will ask about the code that you hand in here."
     first = replace(source.cells[0], text=text.replace(PLACEHOLDER, notice))
     return replace(source, cells=(first, *source.cells[1:]))
 
@@ -64,16 +69,17 @@ def _describe_points(source: Source, build: Settings) -> str:
     return f"Only the {counted.points:g} points of {listed(titles)} count towards {mark}."
 
 
-def _unscaled_share(course: Course) -> float:
-    """Return the builds' per cent in [weights], or 0 if `Schedule`, which reads every section, may rescale it."""
+def _unscaled_share(course: Course, work: str) -> float:
+    """Return the work's per cent in [weights], or 0 if `Schedule`, which reads every section, may rescale it."""
     notebooks = {notebook_name(path) for path in course.sources}
     taught = {part.section for part in course.parts.values() if not part.elective}
     covers = {table.keys["name"]: table.keys.get("covers") for table in course.settings.tables("section")}
     is_present = {"builds": True, "exercises": bool(taught), "project": "08-design-project" in notebooks}
+    is_present["quiz"] = bool(quizzed_notebooks(course))
     for kind, exam, last_section in (("midterm", "09-midterm", "03"), ("final", "10-final", "99")):
         usual = [section for section in taught if section[:2] <= last_section]
         covered = stated if isinstance(stated := covers.get(exam), list) else usual
         is_present[kind] = exam in notebooks and any(section in covered for section in taught)
     weights = course.settings.table("weights")
     total = sum(weights.get(kind, float, 0) for kind, present in is_present.items() if present)
-    return float(weights.get("builds", float, 0)) if math.isclose(total, 100) else 0
+    return float(weights.get(work, float, 0)) if math.isclose(total, 100) else 0

@@ -13,6 +13,7 @@ from dslab.authoring.expected import expected_problems, expected_reading, proble
 from dslab.authoring.folders import LESSON, is_workshop, notebook_name
 from dslab.authoring.omissions import needs_of
 from dslab.authoring.parts import Part, parts_of
+from dslab.authoring.quiz import quizzed_notebooks
 from dslab.authoring.settings import Settings, read_settings
 from dslab.authoring.source import read_source
 from dslab.authoring.weights import read_builds, read_hours, read_minimum, read_minutes, read_weights, rescale
@@ -39,6 +40,7 @@ class Work:
 
     Attributes:
         kind: its key in [weights].
+        notebooks: none for the quiz.
         week: in which it is due, counted from 1; None in a course without weeks.
         only: as in `weights.Build`.
     """
@@ -58,6 +60,7 @@ class Schedule:
         week_of: the week of each part's number, and the first week of each notebook that has one.
         weights, rescaled: the per cent of each kind of work that is marked, and whether course.toml has others.
         minimum: the per cent that a student needs in a marked exam to pass the course.
+        quizzed, quiz_when: the workshops that the quiz asks about, and the lecturer's words for its day and time.
         workshops: their names, under the headings by which students find them.
     """
 
@@ -79,6 +82,9 @@ class Schedule:
             self._place_other_notebooks()
         self.work = list(self._work())
         self._move_deadlines()
+        self.quizzed = quizzed_notebooks(course)
+        self.quiz_when = course.settings.table("quiz").get("when", str, "")
+        self._place_quiz(course.settings.table("quiz"))
         kinds = {work.kind for work in self.work}
         stated = {kind: weight for kind, weight in read_weights(course).items() if weight and kind in kinds}
         self.weights = rescale(stated)
@@ -97,12 +103,27 @@ class Schedule:
     def served_outcomes(self) -> dict[int, list[str]]:
         """Return for each outcome the numbers of the required parts, and the names of other work, that serve it."""
         tables = {part.number: read_settings(part.folder / "part.toml") for part in self.required if part.folder}
-        tables |= {work.name: self.course.catalogue.table(work.notebooks[-1]) for work in self.work}
+        tables |= {work.name: self.course.catalogue.table(work.notebooks[-1]) for work in self.work if work.notebooks}
         served: dict[int, list[str]] = {}
         for name, table in tables.items():
             if outcome := table.get("outcome", int):
                 served.setdefault(outcome, []).append(name)
         return served
+
+    def quizzed_due(self) -> int:
+        """Return the week in which the last build that the quiz asks about is due; 0 in a course without weeks."""
+        return max((work.week or 0 for work in self.work if set(work.notebooks) & set(self.quizzed)), default=0)
+
+    def _place_quiz(self, table: Settings) -> None:
+        """Add the quiz, if the course has one. Unless `week` says otherwise, it follows the builds' last deadline."""
+        table.allow("week", "when")
+        if not self.quizzed:
+            return
+        last = len(self.weeks)
+        week = table.get("week", int, min(self.quizzed_due() + 1, last))
+        if "week" in table.keys and not 1 <= week <= last:
+            raise table.error("week", f"the course has no week {week}: choose one that it has, or remove `week`")
+        self.work.append(Work("Quiz", "quiz", [], week or None))
 
     def _known_notebooks(self) -> list[str]:
         return [*self.notebooks, *map(notebook_name, self.course.omitted)]
@@ -231,6 +252,12 @@ def _early_exams(schedule: Schedule) -> Iterator[BuildError]:
             if late:
                 yield schedule.tables[week - 1].error(exam, f"the {KINDS[exam]} in week {week} comes before "
                                                       f"{listed(late)}, which it covers: move it, or set its `covers`")
+    due = schedule.quizzed_due()
+    for quiz in schedule.work:
+        if quiz.kind == "quiz" and quiz.week and quiz.week <= due:
+            yield schedule.course.settings.table("quiz").error(
+                "week", f"the quiz in week {quiz.week} asks about a build that is not due until the end of week {due}: "
+                "move the quiz or the deadline")
 
 
 def _late_prerequisites(schedule: Schedule) -> Iterator[BuildError]:

@@ -10,6 +10,7 @@ from dslab.authoring.build_titles import build_labels
 from dslab.authoring.cells import BuildError
 from dslab.authoring.course import place_of, read_course
 from dslab.authoring.folders import notebook_name
+from dslab.authoring.quiz import QUIZ_MINUTES, with_rule_on_models
 from dslab.authoring.schedule import FINAL, MIDTERM, PROJECT, Schedule, Work, dropped_subjects, topics_of
 from dslab.authoring.settings import read_settings, suggestion
 from dslab.authoring.source import read_source
@@ -61,7 +62,7 @@ def teaching_page_of(folder: Path) -> str | None:
             opened = 0
     if opened:
         raise BuildError(path, opened, f"this table has no end: put a line {_END} below it")
-    return "\n".join(lines)
+    return with_rule_on_models("\n".join(lines), bool(page.schedule.quizzed))
 
 
 def _table(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -168,9 +169,20 @@ class _Page:
             sections = dict.fromkeys(part.path.name[:2] for part in self.schedule.covered_by(exam.notebooks[0]))
             lines.append(f"The {self._link(exam.notebooks[0], exam.kind)} draws on the required parts of "
                          f"{listed(sections)}.")
+        lines += map(self._quiz, self._work("quiz"))
         if rows:
             lines += ["", _table(["week", "parts", "longer work", "due at its end", "optional"], rows)]
         return "\n".join(lines)
+
+    def _quiz(self, quiz: Work) -> str:
+        labels, names = build_labels(self.course), self.schedule.quizzed
+        when = f"in week {quiz.week}" if quiz.week else "after the builds are due"
+        if self.schedule.quiz_when:
+            when += f" ({self.schedule.quiz_when})"
+        minutes = sum(QUIZ_MINUTES[name] for name in names)
+        return (f"The supervised quiz takes place {when} and lasts {minutes} minutes, unless your lecturer sets "
+                "another duration. It asks about the code that you hand in for "
+                f"{listed(self._link(name, labels[name]) for name in names)}, where you can also practise for it.")
 
     def weights(self) -> str:
         rows = []
@@ -226,7 +238,7 @@ class _Page:
                           exercises + rest))
         if self._work("project"):
             items.append(("project", "for each member of a team", rates["project"]))
-        exams = [exam.kind for exam in self._work("midterm", "final")]
+        exams = [exam.kind for exam in self._work("midterm") + self._work("quiz") + self._work("final")]
         items.append(("exams", f"{listed(exams)}, with revision", sum(rates[exam] for exam in exams)))
         rows = [[name, text, str(max(1, round(hours)))] for name, text, hours in items if hours]
         total = sum(int(row[2]) for row in rows)

@@ -13,7 +13,8 @@ from dslab.authoring.source import read_source
 from dslab.marks.platforms.headings import key
 
 _WEIGHTS = {"exercises": 10, "builds": 25, "project": 20, "midterm": 15, "final": 30}
-_HOURS = {"lectures": 2, "project": 28, "midterm": 7.5, "final": 8.5}
+_KINDS = ("exercises", "builds", "quiz", "project", "midterm", "final")  # only a course that asks for it has a quiz
+_HOURS = {"lectures": 2, "quiz": 3, "project": 28, "midterm": 7.5, "final": 8.5}
 _FIXED_HOURS = ("lesson", "notes", "build")  # computed, unless course.toml has them
 _MINUTES = {"slide": 1.75, "hundred_words": 1, "lab": 3, "exercise": 1, "proof": 10, "mark": 2.1, "paper_page": 10,
             "written_page": 90}
@@ -39,13 +40,14 @@ def read_builds(course: Course) -> list[Build]:
     """Return every [[build]], even if the course has none of its notebooks."""
     paths = {notebook_name(path): path for path in course.sources + course.omitted}
     workshops = [name for name, path in paths.items() if is_workshop(path)]
+    kinds = [*_WEIGHTS, *read_weights(course)]
     builds: list[Build] = []
     for table in course.settings.tables("build"):
         table.allow("name", "notebooks", "only")
         name, notebooks = table.get("name", str, ""), table.names("notebooks", workshops, "workshop")
         if not key(name) or not notebooks:
             raise table.error("build", "this build is incomplete: give it a `name`, and its workshops as `notebooks`")
-        if name in workshops or key(name) in map(key, [*_WEIGHTS, *(paths.keys() - workshops),
+        if name in workshops or key(name) in map(key, [*kinds, *(paths.keys() - workshops),
                                                        *(build.name for build in builds)]):
             raise table.error("name", f'other work is called "{name}" too: give the build another name')
         for build in builds:
@@ -68,7 +70,7 @@ def read_builds(course: Course) -> list[Build]:
 def read_weights(course: Course) -> dict[str, float]:
     """Return the weight of each kind of work as it is written. A course without [weights] has the usual ones."""
     table = course.settings.table("weights")
-    return _numbers(table, _WEIGHTS, least=1) or dict(_WEIGHTS)
+    return _numbers(table, _KINDS, least=1) or dict(_WEIGHTS)
 
 
 def read_minimum(course: Course) -> dict[str, float]:

@@ -35,7 +35,7 @@ def new_file(folder: Path | None) -> str:
                           f'"python -m dslab build" has written {COURSE_DATA.as_posix()}')
     if not schedule["weights"]:
         raise OutputError("this course marks nothing: in course.toml, require some work and give it a weight")
-    marked = [work for work in schedule["work"] if work["kind"] in schedule["weights"]]
+    marked = [work for kind in schedule["weights"] for work in schedule["work"] if work["kind"] == kind]
     lines = []
     if schedule["rescaled"]:
         lines += ["# The weights that course.toml gives this work were scaled to a sum of 100, and rounded.", ""]

@@ -34,7 +34,7 @@ from dslab.week.summary import print_summary
 from dslab.week.trust import lies_in, refuse_handed_in, refuse_unpacked
 
 _SEMESTER = Path("semester.toml")
-_OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final": "`grade`"}
+_OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final": "`grade`", "quiz": "`grade`"}
 
 
 def _parser() -> Parser:

@@ -111,6 +111,7 @@ def check_weights(folder, sections, workshops):
     assert [work["name"] for work in plan["work"] if work.get("group") == "Exercises"] == marked
     stages = {part["reports"].removeprefix("reports/") for work in plan["work"] for part in work.get("part", ())}
     assert stages == {name for build in tomllib.loads(TEXT)["build"] for name in build["notebooks"]} & set(workshops)
+    assert ("quiz" in weights) == bool({"whole-raft", "whole-quorum"} & set(workshops))
     assert ("project" in weights) == ({"name": "08-design-project"} in sections)
     for kind in ("midterm", "final"):
         assert (kind in weights) == bool(read_syllabus(folder).sections(kind))

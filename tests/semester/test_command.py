@@ -130,10 +130,10 @@ def test_the_new_file_is_the_module_and_runs_at_once():
     text = Path("semester.toml").read_text("utf-8")
     plan = tomllib.loads(text)
     assert {one["name"]: one["weight"] for one in plan["group"] + plan["work"] if "weight" in one} == {
-        "Exercises": 10, "Builds": 25, "Project": 20, "Midterm": 15, "Final": 30}
+        "Exercises": 10, "Builds": 15, "Quiz": 10, "Project": 20, "Midterm": 15, "Final": 30}
     folders = re.findall(r'(?m)^reports = "(.*)"', text)
     for folder in folders:
-        assert list((ROOT / "notebooks").rglob(f"*{Path(folder).name}.ipynb"))
+        assert folder == "reports/quiz" or list((ROOT / "notebooks").rglob(f"*{Path(folder).name}.ipynb"))
         assert Path(folder).is_dir()
     assert main(["--out", "OUT"]) == 0 and {row["status"] for row in table()} == {"provisional"}
     for folder in folders:

@@ -95,6 +95,9 @@ def _notebooks(contents: Contents) -> Iterator[str]:
 def _marked_work(contents: Contents) -> Iterator[str]:
     for kind, weight in contents.schedule["weights"].items():
         pieces = [work for work in contents.schedule["work"] if work["kind"] == kind]
+        if kind == "quiz":
+            yield f"- **Supervised quiz on your own code: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
+            continue
         if kind in _EXAMS:
             yield f"- **{kind.capitalize()} exam: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
             if least := contents.schedule.get("minimum", {}).get(kind):
