@@ -58,7 +58,7 @@ _CONDITIONS = {
 }
 _CONDITION_IN_BRACKETS = r"(?<=\bif \().+?(?=\) [a-z{]|\)$)"
 _LOOP = re.compile(r"(?:while|until|loop)\b(.*)|for\b((?:(?!\b(?:range|in|of)\b).)*)\{$")
-_DECLARATION = re.compile(r"(?:import|from|require|class|package|use|shows)\b|[@#%]")
+_DECLARATION = re.compile(r"(?:import|from|require|class|package|use|shows)\b|[#%]")
 _OPENS_BLOCK = re.compile(r"^(?:def|if|elsif|unless|case|when|in|for)\b|(?:[:,{|]|\bdo)$")
 _STATEMENT = re.compile(r"[=(]|^(?:return|del|continue|next)\b|\+\+|<-")
 

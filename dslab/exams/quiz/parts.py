@@ -150,15 +150,20 @@ def choose_parts(survey: Survey, first_loads: int) -> list[list[Part]]:
 def _shuffled_lines(files: dict[str, str], random: Random) -> list[list[Change]]:
     """Returns each line's changes with the coarse ones first. Lines with many changes tend to come first.
 
-    Lines that differ only in their numbers take turns, so copies of a decoy cannot use up the survey.
+    Three or more lines that differ only in their numbers are left out, since each could name its own row.
     """
-    ranked, copies = [], Counter[str]()
     lines = [changes for name, text in files.items() for changes in changes_by_line(name, text)]
-    for changes in random.sample(lines, len(lines)):
+    shapes = Counter(map(_shape, {changes[0].old.strip() for changes in lines}))
+    ranked = []
+    for changes in lines:
         changes = sorted(random.sample(changes, len(changes)), key=lambda change: not change.is_coarse)
-        copies[shape := re.sub(r"[\d\s]", "", changes[0].old)] += 1
-        ranked.append((copies[shape], random.expovariate(len(changes)), changes[:CHANGES_PER_LINE]))
-    return [changes for *_, changes in sorted(ranked)]
+        if shapes[_shape(changes[0].old)] < 3:
+            ranked.append((random.expovariate(len(changes)), changes[:CHANGES_PER_LINE]))
+    return [changes for _, changes in sorted(ranked)]
+
+
+def _shape(line: str) -> str:
+    return re.sub(r"[\d\s]", "", line)
 
 
 def _overlap(part: Part, other: Part) -> bool:

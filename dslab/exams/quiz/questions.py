@@ -21,6 +21,7 @@ QUESTIONS = {RAFT: 3, STORE: 2}
 FIRST_LOADS = {RAFT: 90, STORE: 50}  # changes that are surveyed before any part is drawn
 ATTEMPTS = 4  # for each table
 MOST_LINES = 1_500  # that are not blank
+_NO_TABLE = "its servers do not complete the usual steps within a short table that is independent of timing"
 
 Drawn = dict[str, Any]
 
@@ -58,9 +59,6 @@ def draw_questions(build: str, files: dict[str, str], load: Load, seed: str) -> 
         reason = "too few of its lines affect the protocol" if len(tables) == QUESTIONS[build] else _NO_TABLE
         problem = f"The code yields only {len(questions)} of {QUESTIONS[build]} questions, because {reason}."
     return {"build": build, "problem": problem, "questions": questions}
-
-
-_NO_TABLE = "its servers do not complete the usual steps within a short table that is independent of timing"
 
 
 def _prepare(build: str, files: dict[str, str], load: Load, seed: str) -> tuple[list[Played], list[Trial]]:
@@ -147,7 +145,7 @@ def _rows(inputs: tuple[Input, ...], outputs: list[Output]) -> list[dict[str, An
 def _with_short_names(tables: list[Any], source: str) -> list[Any]:
     """Calls the random values of the first table R1, R2, ... in rising order, since their order can break a tie."""
     text = json.dumps(tables)
-    printed = sorted(set(RANDOM_NAME.findall(json.dumps(tables[0]))))
+    printed = sorted({name for name in RANDOM_NAME.findall(json.dumps(tables[0])) if name not in source})
     if all(map(str.isdigit, printed)):
         printed.sort(key=int)
     names = [name for name in dict.fromkeys(printed + RANDOM_NAME.findall(text)) if name not in source]

@@ -1,4 +1,4 @@
-"""Replays a few inputs on one server that starts with an empty disk, and compares what it does with two texts.
+"""Replays a few inputs on one server that starts with an empty disk, and compares the original with a changed version.
 
 Such a table has no hidden state, so the code and the table decide every key.
 """
@@ -13,8 +13,8 @@ from contextlib import suppress
 from enum import Enum
 from typing import Any, NamedTuple
 
-from dslab.check.grading_mode import is_in_grader
 from dslab.lessons.whole_quorum import system as quorum
+from dslab.lessons.whole_quorum.director import START_MS
 from dslab.lessons.whole_raft import cluster as raft
 from dslab.programs.bodies import Speaker, as_body
 from dslab.sim import Client, Network, Simulation, System
@@ -28,7 +28,7 @@ _CLOCK_OR_CHANCE = re.compile(rf"{RANDOM_NAME.pattern}|\d{{5,}}|\d+\.\d+")
 
 
 class Input(NamedTuple):
-    """What happens to the server in one row: it "gets" a message, "waits" for a timer, or "restarts".
+    """What happens to the server in one row: it "gets" a message or "waits" for a timer.
 
     Attributes:
         answers: the text of the message that the server must have sent to `source` before, if this is a reply.
@@ -48,7 +48,7 @@ class Output(NamedTuple):
 
 
 class Table(NamedTuple):
-    """The inputs of one server. Each row lasts `row_ms`, unless the server waits or restarts in it."""
+    """The inputs of one server. Each row lasts `row_ms`, unless the server waits in it."""
 
     build: str
     nodes: int
@@ -83,21 +83,24 @@ def text_of(message: Any) -> str:
 
 def replay(answer: Any, table: Table) -> list[Output]:
     """Returns what the server does in each row. If it fails, the list ends with `FAILS`."""
-    outputs, start_ms = [], 50 if quorum.is_program(answer) else 0.5
+    outputs, is_program = [], quorum.is_program(answer)
+    # Only a class that was loaded into this process has new message classes. A sandbox converts the old ones itself.
+    is_local = isinstance(answer, type) and _loaded(answer) is answer
     with suppress(Exception):  # whatever the student's code or its process does
         whole = cluster_of(table.build, answer, table.nodes)
         classes = dict.fromkeys(whole.servers, _Peer) | {table.server: whole.classes[table.server]}
         system = System(classes, clients=quorum.CLIENTS, client=_Client, network=Network(latency=0.01))
         system.client_network = system.network
         with Simulation(system, table.seed, budget=MOST_EVENTS) as simulation:
-            simulation.run(start_ms)
+            simulation.run(START_MS if is_program else 0.5)
             for row in table.inputs:
-                outputs.append(_play_row(simulation, table, row, start_ms))
+                message = _with_loaded_classes(row.message) if is_local else row.message
+                outputs.append(_play_row(simulation, table, row._replace(message=message)))
         return outputs
     return [*outputs[: len(table.inputs) - 1], FAILS]
 
 
-def _play_row(simulation: Simulation, table: Table, row: Input, start_ms: float) -> Output:
+def _play_row(simulation: Simulation, table: Table, row: Input) -> Output:
     recorder = simulation.recorder
     assert recorder is not None
     seen, now = len(recorder.messages), simulation.now_us / 1000
@@ -106,14 +109,9 @@ def _play_row(simulation: Simulation, table: Table, row: Input, start_ms: float)
         return [record for record in recorder.messages[seen:] if record[0] == table.server != record[1]]
 
     if row.do == "gets":
-        message = row.message if is_in_grader() else _with_loaded_classes(row.message)
-        simulation._transmit(simulation.hosts[row.source].link(table.server), message, None)
-    elif row.do == "waits":
-        simulation.run(now + LONGEST_WAIT_MS, lambda _: bool(sent()))
+        simulation._transmit(simulation.hosts[row.source].link(table.server), row.message, None)
     else:
-        for verb in ("crash", "restart"):
-            simulation.plan({"at": now, "do": verb, "node": table.server})
-        simulation.run(now + start_ms)
+        simulation.run(now + LONGEST_WAIT_MS, lambda _: bool(sent()))
     simulation.run(simulation.now_us / 1000 + table.row_ms)
     texts = sorted((target, text_of(message)) for _, target, message, *_ in sent())
     return Output(tuple(texts), _named_values(recorder.shown[table.server]) if table.build == RAFT else {})
@@ -124,18 +122,22 @@ def _named_values(shown: dict[str, Any]) -> dict[str, str]:
     return {name: str(shown[name]) for name in raft.NAMED} | {"log": f"[{log}]"}
 
 
+def _loaded(kind: type) -> Any:
+    """Returns the class that now has this module and name, or None."""
+    return getattr(sys.modules.get(kind.__module__), kind.__name__, None)
+
+
 def _with_loaded_classes(value: Any) -> Any:
-    """Rebuilds a recorded value from the classes that now have the same module and name, so that `==` works."""
-    kind: Any = type(value)
-    loaded = getattr(sys.modules.get(kind.__module__), kind.__name__, kind)
+    """Rebuilds a recorded value from the classes that are loaded now, so that `==` and `isinstance` work."""
+    kind = _loaded(type(value)) or type(value)
     if isinstance(value, Enum):
-        return loaded[value.name]
+        return kind[value.name]
     if (found := parts(value)) is None:
         return value
     items = [_with_loaded_classes(part) for part in found]
     if is_record(kind):
-        return with_attributes(loaded, zip(attributes(value), items))
-    return tuple.__new__(loaded, items) if isinstance(value, tuple) else rebuilt(value, items)
+        return with_attributes(kind, zip(attributes(value), items))
+    return tuple.__new__(kind, items) if isinstance(value, tuple) else rebuilt(value, items)
 
 
 def is_possible(inputs: Sequence[Input], outputs: Sequence[Output]) -> bool:
