@@ -6,7 +6,9 @@ A table's cell is instead a list of lines, each a pair of our words and the stud
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
+from itertools import takewhile
 from typing import Any, NamedTuple
 
 from dslab.exams.compose import SCHEMA, digest
@@ -39,20 +41,23 @@ RULES = (
     f"comments, is included. A question is worth {POINTS} points, which its parts share equally. A wrong answer costs "
     "no more than a missing one."
 )
+_WORD = re.compile(r"\w+|[<>=!&|]+|.")
 _SETTING = (
     "{situation}. Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input "
-    "that it receives, in order, and how it responds. Almost no time passes, except where it waits. Messages that it "
-    "sends to itself arrive at once and are not shown. Any values R1, R2, … stand for random ones, in increasing order."
+    "that it receives, in order, and how it responds. A row lasts {row_ms:g} ms, unless the server waits or restarts "
+    "in it. Messages that it sends to itself arrive at once and are not shown."
 )
 _VALUES = (
-    "The last column shows the new value whenever `role`, `term`, `voted_for`, `log` or `commit_index` changes. "
-    "A log entry is shown as `term:write`, or as `term:-` if it contains no write."
+    "The last column shows every change to `role`, `term`, `voted_for`, `log` and `commit_index`. It shows a log entry "
+    "as its term and its writes, such as `2:x=1`, or as `2:-` if it contains no write."
 )
+_RANDOM = "R1, R2, … stand for long random values, in increasing order."
 _TASK = (
     "Each part below changes one line of the original code. Server {server} starts afresh with that change alone and "
     "receives exactly the same inputs. Which is the first row in which it {differs}? Write 0 if there is no such row. "
-    "The order of the messages within a row does not matter. If it waits and no timer makes it send, that row differs."
+    "The order of the messages within a row does not matter."
 )
+_WAITS = "If the server waits and no timer makes it send, that row differs."
 
 
 def quiz_for(
@@ -163,7 +168,11 @@ def _question(question: Drawn, build: str) -> Data:
         head.append("New values")
         cells = [[*cell, _values(row) or [("none", "")]] for cell, row in zip(cells, rows, strict=True)]
         setting, differs = f"{setting} {_VALUES}", f"{differs} or ends up with different values"
+    if re.search(r"\bR1\b", str(rows)):
+        setting += f" {_RANDOM}"
     task = _TASK.format(server=question["server"], differs=differs)
+    if any(row["do"] == "waits" for row in rows):
+        task += f" {_WAITS}"
     return {
         "template": f"{build}/{question['situation'].lower().replace(' ', '_')}",
         "story": [{"text": setting}, {"head": head, "cells": cells, "differs": 0}, {"text": task}],
@@ -186,13 +195,9 @@ def _missing_question(drawn: Drawn) -> Data:
 
 
 def _part(part: Drawn) -> Data:
-    change = {
-        "file": visible(part["file"]),
-        "line": part["line"],
-        "old": _code(part["old"]).strip(),
-        "new": _code(part["new"]).strip(),
-    }
-    prompt = f"Line {part['line']} is {'changed' if change['new'] else 'left out'}."
+    old, new = _code(part["old"]).strip(), _code(part["new"]).strip()
+    change = {"file": visible(part["file"]), "line": part["line"], "old": old, "new": new, "same": _same_ends(old, new)}
+    prompt = f"Line {part['line']} is {'changed' if new else 'left out'}."
     return {
         "form": "number",
         "prompt": prompt,
@@ -200,6 +205,17 @@ def _part(part: Drawn) -> Data:
         "options": [],
         "change": change,
     }
+
+
+def _same_ends(old: str, new: str) -> list[int]:
+    """Return how many characters two lines share at the start and at the end, in whole words and operators."""
+
+    def shared(first: str, second: str) -> int:
+        pairs = zip(_WORD.findall(first), _WORD.findall(second), strict=False)
+        return sum(len(word) for word, _ in takewhile(lambda pair: pair[0] == pair[1], pairs))
+
+    start = shared(old, new)
+    return [start, shared(old[start:][::-1], new[start:][::-1])]
 
 
 def _solution(question: Drawn, part: Drawn) -> Data:
@@ -212,9 +228,9 @@ def _solution(question: Drawn, part: Drawn) -> Data:
 def _input(rows: Sequence[Drawn], index: int) -> Cell:
     row = rows[index]
     if row["do"] == "waits":
-        return [("It waits until a timer makes it send.", "")]
+        return [("No input. The server waits until a timer makes it send.", "")]
     if row["do"] == "restarts":
-        return [("It crashes and restarts.", "")]
+        return [("The server crashes and restarts.", "")]
     first = [other.get("message") for other in rows].index(row["message"])
     if first < index:
         return [(f"From {row['source']}: the same message as in row {first + 1}", "")]

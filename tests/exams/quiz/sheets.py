@@ -39,7 +39,7 @@ def drawn(build, count=None, message="Vote(term=1)", line="self.term = m.term", 
         parts.append(
             {"file": file, "line": number, "old": old, "new": new, "key": key, "kind": "plain", "rows": changed}
         )
-    question = {"situation": "A vote", "server": "n1", "nodes": 3, "rows": rows, "parts": parts}
+    question = {"situation": "A vote", "server": "n1", "nodes": 3, "row_ms": 0.5, "rows": rows, "parts": parts}
     full = BUILDS[build].questions
     count = full if count is None else count
     problem = "it never elects a leader" if count < full else ""

@@ -102,10 +102,16 @@ def test_student_files_do_not_depend_on_keys(tmp_path):
 
 @pytest.mark.parametrize("name", ["pages/ben.html", "print.html", "notebooks/ben.ipynb", "keys/tutors/ben.html"])
 def test_sheet_quotes_both_lines_and_lists_the_code_without_comments(folder, name):
-    text = html.unescape(text_of(f"Q/{name}"))
+    text = html.unescape(re.sub("</?u>", "", text_of(f"Q/{name}")))
     assert re.search(r"Original.{0,20}if m\.term > self\.term:.{0,40}Changed.{0,20}if m\.term >= ", text, re.DOTALL)
     assert "def on_vote(self, sender, m):" in text
     assert "gives the answer away" not in text
+
+
+def test_what_a_change_replaces_is_underlined():
+    page = pages.practice_questions(quiz_for("", [drawn(RAFT, 1)], complete=False))
+    underlined = list(map(html.unescape, re.findall("<u>(.*?)</u>", page)))
+    assert underlined == [">", ">=", "", " + 1", "self.send(sender, Ack(self.term))"]
 
 
 def test_code_without_questions_is_listed_only_for_the_tutor(tmp_path):
