@@ -72,9 +72,9 @@ class ClassWork:
         return [version for version in versions if version.rank == max(other.rank for other in versions)]
 
     def _add(self, assignment: Assignment, found: Sequence[Found], turn: int) -> None:
-        about = [{"name": name, **known} for name, known in described(found).items()]
-        sources, claims = origins(about), defaultdict(list)
-        matches = {hand_in["name"]: self._match(hand_in, sources[hand_in["name"]]) for hand_in in about}
+        about = {name: {"name": name, **known} for name, known in described(found).items()}
+        sources, claims = origins(list(about.values())), defaultdict(list)
+        matches = {name: self._match(about[name], sources[name]) for name in about}
         for name, code, problem, is_readable in _answers(assignment, found):
             match, time = matches[name], sources[name].time
             if not match.rows or not match.clear:
@@ -120,7 +120,7 @@ def _answers(assignment: Assignment, found: Sequence[Found]) -> Iterator[tuple[s
                 modules = modules_of(assignment, notebook, merged)
             yield hand_in.name, code_of(assignment, merged, folders, modules), "", True
         except (HandInError, MachineError) as error:
-            yield hand_in.name, None, f"{hand_in.name}: {error}", is_readable
+            yield hand_in.name, None, f"{str(error).rstrip('.')} (hand-in: {hand_in.name})", is_readable
 
 
 def _is_other_work(found: Found, build: str) -> bool:

@@ -75,7 +75,7 @@ def test_odd_hand_ins_get_a_line_each_and_change_nobody_elses_quiz(tmp_path, cap
         "raising": (store_that("1 / 0"), "ZeroDivisionError"),
         "typo": ("class Store(:", "SyntaxError"),
         "endless": (store_that("while True: pass"), "endless loop"),
-        "exiting": (store_that("import os; os._exit(0)"), "process"),
+        "exiting": ("import os\nos._exit(0)", "process"),
         "long": (STORE + "".join(f"x{number} = 1\n" for number in range(5000)), "lines"),
         "program": ("%%program Store.py\nwhile True: pass", "no full sheet"),
     }
@@ -88,7 +88,6 @@ def test_odd_hand_ins_get_a_line_each_and_change_nobody_elses_quiz(tmp_path, cap
     hand_in(tmp_path / "alone/in", {"zoe": STORE})
     assert quiz(tmp_path / "alone", ["zoe"], "--seed", SEED) == 0
     assert exams(tmp_path)["zoe"] == exams(tmp_path / "alone")["zoe"]
-    print(said)
 
 
 def test_code_in_several_cells_and_files_yields_a_full_sheet(tmp_path):
@@ -196,7 +195,7 @@ def test_a_machine_that_cannot_isolate_runs_nothing(tmp_path, monkeypatch, runs,
     monkeypatch.setattr(confinement, "probe", lambda: layers)
     hand_in(tmp_path / "in", {"anna": STORE})
     assert quiz(tmp_path, ["anna"]) == 2
-    assert "cannot be isolated" in capsys.readouterr().err
+    assert "no private file tree" in capsys.readouterr().err
     assert not runs and not (tmp_path / "quiz/keys").exists()
 
 
