@@ -88,13 +88,11 @@ def write_class(
             if job.result and job.student in drawn:
                 drawn[job.student].append((job.result["drawn"], job.result["files"]))
         cover = {name: text for name in FIELDS if (text := getattr(options, name)) is not None}
-        added = (
+        if drawn:
             write_quizzes(
                 folder, out, folder.seed, builds, drawn, minutes=options.minutes, cover=cover, syllabus=syllabus
             )
-            if drawn
-            else []
-        )
+        added = [student.called for student in drawn if student not in before]
         after = _missing(folder, students)
         renewed = [student.called for student in before if before[student] != after[student]]
         if (added or renewed) and paper.is_typed_into(out):
@@ -127,9 +125,12 @@ def _jobs(
         for student, entry in zip(students, entries, strict=True)
         for build in builds
     ]
+    has_quiz = dict(zip(students, entries, strict=True))
     for job in jobs:
         with suppress(OSError, ValueError):
             job.result = json.loads((folder.path / job.file).read_bytes())
+        if job.has_new_code and not has_quiz[job.student]:
+            job.result = {}  # a stopped run drew it from an earlier hand-in
     return builds, jobs
 
 
@@ -185,7 +186,7 @@ def _draw_all(jobs: Sequence[Job], seed: str, out: Output, layers: Sequence[str]
                 if "machine" in result["drawn"]:
                     failed[job.student] = result["drawn"]["machine"]
                 else:
-                    job.result = result | {"fingerprint": job.fingerprint}
+                    job.result = result
                     out.write(job.file, json.dumps(job.result))
                 bar.update()
         except KeyboardInterrupt:
@@ -205,17 +206,22 @@ def _own_seed(seed: str, key: str) -> str:
 def _draw(job: Job, processes: Processes, seed: str, layers: Sequence[str]) -> Data:
     """Return the result of the first version that yields a full sheet, or else of the one with the most questions."""
     own_seed, results = _own_seed(seed, job.key), list[Data]()
+    fingerprint = job.fingerprint
     for version in job.versions:
         drawn: Data = {"build": job.build, "problem": version.problem, "questions": []}
         if version.code:
             try:
                 drawn = processes.call(sandboxed.draw_in_sandbox, version.code, own_seed, layers)
             except (CallError, DiedError) as error:
-                drawn = {"machine": str(error) or "the worker process died"}
-        results.append({"drawn": drawn, "files": version.code.files if version.code else {}, "hand_in": version.name})
+                drawn["problem"] = f"drawing the questions stopped with {str(error) or 'the death of its process'}"
+                fingerprint = ""  # the next run tries again
+        files = version.code.files if version.code else {}
+        results.append({"drawn": drawn, "files": files, "hand_in": version.name, "fingerprint": fingerprint})
         if not drawn.get("problem"):
             return results[-1]
-    return max(results, key=lambda result: len(result["drawn"]["questions"]))
+    # A worse hand-in must not replace the questions of an existing quiz.
+    best = max(filter(None, [*results, job.result]), key=lambda result: len(result["drawn"]["questions"]))
+    return best | {"fingerprint": fingerprint}
 
 
 def _remarks(

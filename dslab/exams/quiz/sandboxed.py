@@ -98,7 +98,10 @@ def _node_class(code: Code, files: Mapping[str, str]) -> Iterator[Any]:
     _session.modules(code.modules(files), {})
     _session.own([files[cell] for cell in code.cells if cell != code.answer])
     try:
-        _session.setup("setup", code.setup)
+        try:
+            _session.setup("setup", code.setup)
+        except (OSError, RuntimeError) as error:  # none of the student's code has run yet
+            raise _Abandoned({"machine": str(error)}) from None
         try:
             _session.answer("answer", files[code.answer], names=[name], classes=[name])
         except Exception as error:

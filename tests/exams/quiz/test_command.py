@@ -24,6 +24,7 @@ from tests.exams.quiz.classes import (
     quiz,
     write,
 )
+from tests.exams.quiz.sheets import drawn
 
 pytestmark = [pytest.mark.slow, needs_sandbox]
 HEAD, SERVER = STORE[: STORE.index("class Store")], STORE[STORE.index("class Store") :]
@@ -140,6 +141,28 @@ def test_a_late_build_joins_the_one_that_was_drawn_before(tmp_path, runs):
     now = exams(tmp_path)["anna"]
     assert (parts(first), parts(now), runs) == ([0, 0, 0, 3, 3], [3] * 5, ["anna"] * 2)
     assert now["questions"][3:] == first["questions"][3:]
+
+
+def test_a_failure_of_the_generator_is_named_and_tried_again(tmp_path, runs, monkeypatch, capsys):
+    def fail(*_):
+        raise command.CallError("KeyError: 'log'")
+
+    monkeypatch.setattr(command.Processes, "call", fail)
+    hand_in(tmp_path / "in", {"anna": STORE})
+    assert quiz(tmp_path, ["anna"]) == 0
+    assert "KeyError" in line_on("anna", capsys.readouterr().err)
+    assert quiz(tmp_path, ["anna"]) == 0
+    assert runs == ["anna"] * 2 and parts(exams(tmp_path)["anna"]) == [0, 0]
+
+
+def test_a_worse_hand_in_keeps_no_later_build_out(tmp_path, monkeypatch):
+    monkeypatch.setattr(
+        command.Processes, "call", lambda _, __, code, *___: drawn(code.build, int(code.files["answer.py"]))[0]
+    )
+    for build, questions in [(RAFT, "2"), (RAFT, "1"), (QUORUM, "2")]:
+        hand_in(tmp_path / "in", {"anna": questions}, build)
+        assert quiz(tmp_path, ["anna"], "--builds", RAFT, QUORUM) == 0
+    assert parts(exams(tmp_path)["anna"]) == [3, 3, 0, 3, 3]
 
 
 def test_ctrl_c_keeps_the_seed_and_what_is_finished(tmp_path, runs, monkeypatch, capsys):
