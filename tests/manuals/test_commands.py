@@ -27,6 +27,7 @@ from dslab.project.markings import MARKINGS, THIRD
 from tests.authoring import test_readme as authors_page
 from tests.commands.test_check_command import STALE
 from tests.exams.many_exams import sat
+from tests.exams.quiz import classes
 from tests.grading import test_manual as five_steps
 from tests.manuals import test_adapting as recipes
 from tests.manuals.pages import COMMAND_REFERENCE, PAGES, TUTORIAL, blocks, commands, spans
@@ -122,7 +123,7 @@ def test_what_cannot_run_here_is_understood(command, monkeypatch):
 def test_every_option_in_a_sentence_exists(capsys):
     """In the help of the command that stands before it, or else of any command."""
     helped = dict.fromkeys(NAMES, frozenset())
-    for name, *more in map(str.split, [*NAMES, "release --course=X", "exam final", "maelstrom test"]):
+    for name, *more in map(str.split, [*NAMES, "release --course=X", "exam final", "exam quiz", "maelstrom test"]):
         assert exit_status([name, *more, "--help"]) == 0
         helped[name] |= set(re.findall(r"--[a-z][a-z-]+", capsys.readouterr().out))
     for page in PAGES.keys() - {COMMAND_REFERENCE}:
@@ -211,6 +212,22 @@ def test_exams_from_the_class_list_to_the_gradebook():
     Path("CLASS.csv").rename("class.csv")
     dslab("semester semester.toml --out MARKS")
     assert ",100.00,final," in Path("MARKS/marks.csv").read_text("utf-8")
+
+
+@pytest.mark.slow
+@classes.needs_sandbox
+def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
+    write("CLASS.csv", "Username,Name\nb,Student B\n")
+    classes.hand_in("RAFT", {"b": "raise ValueError"}, classes.RAFT)
+    classes.hand_in("QUORUM", {"b": classes.STORE})
+    dslab("exam quiz --students CLASS.csv --hand-ins RAFT QUORUM --out QUIZ")
+    keys = [row[-1] for row in csv.reader(Path("QUIZ/keys/keys.csv").read_text("utf-8").splitlines()[1:])]
+    write("ANSWERS.csv", f"student,Q4a,Q4b,Q4c,Q5a,Q5b,Q5c\nb,{','.join(keys)}\n")
+    dslab("grade ANSWERS.csv --assignment QUIZ --out REPORTS")
+    said = "".join(capsys.readouterr())
+    assert "b: 12 of 30" in said
+    for line in ("b: no full sheet on whole-raft (0 of 3 questions)", "No full sheet, so the mark is provisional: b."):
+        assert line in said and line in PAGES["dslab/docs/exams.md"]
 
 
 @pytest.mark.slow
