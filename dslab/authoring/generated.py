@@ -23,7 +23,7 @@ FILES: dict[Path, Callable[[Path], str | None]] = {
     CELLS: originals_of, NOTES: notes_of}
 _MADE_FROM = {GLOSSARY: "the definition in its part's lesson.py",
               Path("README.md"): "course.toml or a part.toml, from which the tables are made,"}
-_SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\(")
+_SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\((?!.whole-)")
 
 
 def record_numbers(course: Course) -> list[str]:

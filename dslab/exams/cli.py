@@ -31,6 +31,7 @@ from dslab.marks.platforms.class_list import Student, is_group_worksheet, read_c
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.text import SPELLING, some, visible
 from dslab.outputs import OutputError, marked, write_file
+from dslab.places import ROOT
 
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
 _LONGEST_LINE = 300  # characters of a text on the cover
@@ -103,7 +104,8 @@ def _parser() -> Parser:
     problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
     problems.set_defaults(run=_list_problems)
     practice = kinds.add_parser("practice", help="a page that explains each answer at once")
-    practice.add_argument("on", nargs="?", metavar="ON", help="midterm, final, workshops or a topic")
+    practice.add_argument("on", nargs="?", metavar="ON", help="midterm, final, workshops, a topic, or for the quiz on "
+                          "your own code, whole-raft or whole-quorum")
     practice.add_argument("--seed", metavar="S", help="gives the same questions again (default: new ones)")
     practice.add_argument("--out", type=Path, metavar="FILE.html", help="default: a new file here")
     practice.set_defaults(run=_practise)
@@ -292,13 +294,27 @@ def _list_problems(options: argparse.Namespace) -> int:
     return 0
 
 
+def _practice_quiz(build: str, seed: str, syllabus: Syllabus) -> Data:
+    from dslab.exams.quiz.practice import try_quiz  # it loads the widgets
+
+    here = Path(f"{build}.ipynb")
+    path = here.absolute() if here.is_file() else (syllabus.folder or ROOT / "notebooks") / "workshops" / here
+    with tqdm(bar_format="{desc}", file=sys.stderr, disable=None, leave=False) as bar:
+        verdict, exam = try_quiz(build, path, seed, bar.set_description_str)
+    if exam is None:
+        raise ExamError(verdict)
+    print(verdict)
+    return exam
+
+
 def _practise(options: argparse.Namespace) -> int:
     nearby = filter(_is_built, [Path.cwd() / "notebooks", course_folder(Path.cwd())])  # a student's course folder
     syllabus = _syllabus(options.notebooks or next(nearby, None))
     options.on = options.on or ("midterm" if syllabus.has_exam("midterm") else "final")
     seed = options.seed or str(secrets.randbelow(10**6))
     try:
-        exam = practice_exam(options.on, seed, syllabus=syllabus)
+        exam = (_practice_quiz(options.on, seed, syllabus) if options.on in BUILDS else
+                practice_exam(options.on, seed, syllabus=syllabus))
     except ValueError as error:
         raise ExamError(str(error)) from None
     options.out = options.out or Path(f"practice-{options.on}-{exam['code'][:6]}.html")

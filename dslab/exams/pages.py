@@ -147,7 +147,8 @@ def practice_body(exam: Data, lessons: Mapping[str, Data] | None = None) -> str:
     """Render practice with all its views. `lessons` has the topics to offer, with the links to their lessons."""
     lessons = lessons or {}
     topics = {}
-    for name in [*lessons, *(question["template"].partition("/")[0] for question in exam["questions"])]:
+    asked = [] if "listings" in exam else [question["template"].partition("/")[0] for question in exam["questions"]]
+    for name in [*lessons, *asked]:
         topic = topic_of(name)
         part = f"part {topic.part}" if topic.part[0].isdigit() else f"workshop {topic.part}"
         topics[name] = {"title": topic.title, "part": part, "lesson": part, **lessons.get(name, {})}
@@ -158,7 +159,8 @@ def practice_body(exam: Data, lessons: Mapping[str, Data] | None = None) -> str:
 def practice_page(exam: Data) -> str:
     """The same as a page."""
     program = practice_script() + 'new Practice(document.querySelector(".dslab-practice"));\n'
-    return page(exam["title"], practice_body(exam), more_style=practice_style(), program=program)
+    more_style = (quiz_style() if "listings" in exam else "") + practice_style()
+    return page(exam["title"], practice_body(exam), more_style=more_style, program=program)
 
 
 def review_page(exam: Data, marked: Sequence[Data], points: str, *, appeal: bool = False) -> str:

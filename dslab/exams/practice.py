@@ -11,6 +11,7 @@ from urllib.parse import quote
 import anywidget
 import traitlets
 
+from dslab.check.exercises.own_work import BUILDS
 from dslab.contents import course_folder
 from dslab.exams import notebook, pages, scores
 from dslab.exams.compose import PLANS, plan_for, practice_exam, practice_question, topics_in
@@ -137,16 +138,21 @@ def show_topics(kind: str) -> Overview:
     return Overview(overview(kind, _syllabus()))
 
 
-def practice(kind: str = "midterm", seed: int | str | None = None) -> Practice | None:
+def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.AnyWidget | None:
     """Practise one question at a time, with explanations and scores. If your course has none, a note says so.
 
     Args:
-        kind: "midterm", "final", "workshops", or one topic, such as "raft_votes".
+        kind: "midterm", "final", "workshops", or one topic, such as "raft_votes". In the notebook of that name,
+            "whole-raft" or "whole-quorum" gives a quiz on your own saved code.
         seed: the same seed gives the same questions. Without one, each call gives new ones.
 
     Raises:
         ValueError: there is no such kind; the text lists them.
     """
+    if kind in BUILDS:
+        from dslab.exams.quiz.practice import practise_quiz  # which imports this module
+
+        return practise_quiz(kind, seed)
     syllabus = _syllabus()
     without = _unavailable()
     if kind in PLANS and any(topic in without for topic in plan_for(kind, syllabus).topics):

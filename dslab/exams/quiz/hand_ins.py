@@ -9,9 +9,10 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from dslab.check.exercises.modules import Modules, answer_cells, as_python, read_file
-from dslab.grading.reading.assignment import read_assignment
+from dslab.contents import CELLS, read_data
+from dslab.grading.reading.assignment import assignment_of, read_assignment
 from dslab.grading.reading.cell_code import names_in
-from dslab.grading.reading.hand_in_file import HandInError, read_notebook
+from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
 from dslab.grading.reading.module_files import modules_of
 from dslab.grading.reading.program_answers import Folders, described, folders_of, names_program, source_of
 from dslab.grading.reading.program_folders import from_disk
@@ -59,6 +60,14 @@ def read_builds(folder: Path | None = None) -> dict[str, Assignment]:
     folders = [folder] if folder else [PACKAGE / "notebooks", ROOT / "notebooks"]
     paths = [place / "workshops" / f"{build}.ipynb" for place in folders for build in SERVERS]
     return {path.stem: read_assignment(path) for path in paths if path.is_file()}
+
+
+def original_build(build: str, folder: Path) -> Assignment:
+    """Return a build as it was given out, for a student's folder in which the notebook itself has been answered."""
+    cells = [cell | {"cell_type": "code"} for cell in read_data(folder, CELLS).get(build, ()) if "source" in cell]
+    if not cells:
+        raise HandInError(f"this course has no {build} notebook")
+    return assignment_of(hand_in_of({"nbformat": 4, "metadata": {"dslab": {"name": build}}, "cells": cells}), build)
 
 
 def code_of(assignment: Assignment, merged: Merged, folders: Folders, modules: Modules) -> Code:

@@ -3,6 +3,7 @@ import { reachPython } from "../../widgets/static/shared/kernel.js";
 import { holdControlKeys, linkToNotebook, scrollToTop, watchTheme } from "../../widgets/static/shared/host.js";
 import { all } from "./exam.js";
 import { Questions } from "./questions.js";
+import { attachListings } from "./quiz.js";
 import { remembered, Scores, WEAK_BELOW } from "./scores.js";
 
 /** @typedef {{send: (message: object) => void, link: (anchor: HTMLAnchorElement, path: string, fragment: string) => void}} Host */
@@ -16,6 +17,7 @@ export class Practice {
     this.root = root;
     this.host = host;
     this.topics = JSON.parse(root.dataset.topics);
+    this.isQuiz = root.dataset.kind === "quiz"; // on the student's own code, so it has no topics, lessons or scores
     this.scores = new Scores();
     this.blank = this.box("set").innerHTML;
     const { code } = root.querySelector("form").dataset;
@@ -28,6 +30,7 @@ export class Practice {
     this.ended = "";
     root.classList.toggle("standalone", !host);
     root.addEventListener("click", ({ target }) => this.act(target));
+    attachListings(root);
     this.timer = setInterval(() => this.questions.timed?.tick(), 1000);
     const { view } = this.place.get();
     this.fill("set", this.blank);
@@ -127,10 +130,12 @@ export class Practice {
     const box = this.box(view);
     box.innerHTML = html;
     this.questions[view] = new Questions(box.querySelector("form"), view === "timed", (question, topic, percent) => {
+      if (this.isQuiz) return;
       this.scores.add(question, topic, percent);
       this.save();
       this.drawScores();
     });
+    if (this.isQuiz) return;
     for (const section of all(box, "section")) section.querySelector(".lesson a").replaceWith(this.link(section.dataset.topic, "lesson"));
   }
 
@@ -168,7 +173,8 @@ export function render({ model, el }) {
   el.innerHTML = model.get("body");
   holdControlKeys(el);
   const stopTheme = watchTheme(el.firstElementChild, null, () => {});
-  const python = reachPython(model, (sentence) => queueMicrotask(() => {
+  const isQuiz = el.firstElementChild.dataset.kind === "quiz"; // its cell has drawn all its questions
+  const python = isQuiz ? undefined : reachPython(model, (sentence) => queueMicrotask(() => {
     practice.ended = `${sentence} Until then, you get no new questions.`;
     practice.say(practice.ended);
   }), () => {
