@@ -468,3 +468,19 @@ Lab(cluster(Store, nodes=3, clients=2), until=900, picture="Lanes", title="Your 
 # - Lynch and Shvartsman, "Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts" (1997). It
 #   has the rule for several writers.
 # - Pillai and others, "All File Systems Are Not Created Equal" (2014). It shows what real disks keep after a crash.
+
+# %% [markdown] name="whole-quorum-quiz-task" tags=["explain"]
+# ## Practise the quiz on your own code
+#
+# If [your course's plan](../README.md#the-weeks) has a quiz, it asks about the code that you hand in here. Each
+# question shows what one of your servers does with a few inputs. It then changes one line of your code, and asks where
+# the server first behaves differently. You prepare by understanding what each line is for.
+#
+# Once your code passes the checks, **save this notebook and your files**, and run the next cell. It draws new
+# questions each time, and tells you whether your code yields a *full sheet* of two questions. Find that out before
+# the deadline, while you can still change the code.
+
+# %% name="whole-quorum-quiz" tags=["experiment"] fold="Practice for the quiz"
+from dslab import practice
+
+practice("whole-quorum")

@@ -503,3 +503,19 @@ Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 #   and 8, and §8.
 # - Ongaro, "Consensus: Bridging Theory and Practice" (2014), §6.4 on reads without the log, and §9.6 on pre-vote.
 # - Gjengset, "Students' Guide to Raft" (2016), on the mistakes that students make most often.
+
+# %% [markdown] name="whole-raft-quiz-task" tags=["explain"]
+# ## Practise the quiz on your own code
+#
+# If [your course's plan](../README.md#the-weeks) has a quiz, it asks about the code that you hand in here. Each
+# question shows what one of your servers does with a few inputs. It then changes one line of your code, and asks where
+# the server first behaves differently. You prepare by understanding what each line is for.
+#
+# Once your code passes the checks, **save this notebook and your files**, and run the next cell. It draws new
+# questions each time, and tells you whether your code yields a *full sheet* of three questions. Find that out before
+# the deadline, while you can still change the code.
+
+# %% name="whole-raft-quiz" tags=["experiment"] fold="Practice for the quiz"
+from dslab import practice
+
+practice("whole-raft")
