@@ -135,8 +135,7 @@ def stoppable() -> Iterator[None]:
             signal.signal(number, handler)
 
 
-def usable_layers(layers: Sequence[confinement.Layer], allow_reduced: bool,
-                  is_own_sample: bool = False) -> tuple[str, ...]:
+def _layers(layers: Sequence[confinement.Layer], allow_reduced: bool, is_own_sample: bool) -> tuple[str, ...]:
     """The layers of the sandbox that work. The sample of `demo` needs none.
 
     Raises:
@@ -156,6 +155,15 @@ def usable_layers(layers: Sequence[confinement.Layer], allow_reduced: bool,
     if not working:
         print(f"hand-ins are not isolated here: {NO_ISOLATION}", file=sys.stderr)
     return working
+
+
+def layers_here(secrets: Sequence[Path], allow_reduced: bool) -> tuple[str, ...]:
+    """Returns the sandbox's layers for another command that runs hand-ins. Raises UsageError where `grade` refuses."""
+    if not CAN_FORK:
+        raise UsageError(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To run them, {USE_LINUX}")
+    if why := why_exposed(secrets):
+        raise UsageError(why)
+    return _layers(confinement.probe(), allow_reduced, is_own_sample=False)
 
 
 def _gradable_on(machine: Machine, assignment: Assignment, is_cluster: bool) -> Assignment:
@@ -201,7 +209,7 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         workers = options.workers or default_workers()
         with Cluster(options.scheduler) if options.scheduler else Here(workers) as machine:
             assignment = _gradable_on(machine, assignment, bool(options.scheduler))
-            layers = usable_layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
+            layers = _layers(machine.layers(), options.allow_reduced, getattr(options, "is_own_sample", False))
             with progress_bar(len(found)) as bar:
                 graded = grade_class(
                     assignment, found, out, machine,

@@ -22,15 +22,11 @@ from dslab.exams.quiz.hand_ins import read_builds
 from dslab.exams.quiz.matching import ClassWork, Version
 from dslab.exams.quiz.sheet import BUILDS, KIND, write_quizzes
 from dslab.exams.syllabus import Syllabus
-from dslab.grading.cli import UsageError, default_workers, progress_bar, stoppable, usable_layers
+from dslab.grading.cli import UsageError, default_workers, layers_here, progress_bar, stoppable
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
-from dslab.grading.self_grade import CAN_FORK
 from dslab.marks.platforms.class_list import Student, read_roster
 from dslab.marks.text import some, visible
 from dslab.outputs import Output
-from dslab.sandbox import confinement
-from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
-from dslab.sandbox.toolchains import why_exposed
 
 Data = dict[str, Any]
 STRAY = 4  # a build with this many times fewer answers than the other was handed in by mistake
@@ -71,8 +67,6 @@ def write_class(
     options: argparse.Namespace, students: Sequence[Student], syllabus: Syllabus
 ) -> tuple[Folder, int, list[str], int]:
     """Write the quizzes. Return their folder, how many of these students have one, who is new, and the exit status."""
-    if why := why_exposed([*options.hand_ins, options.out]):
-        raise ExamError(why)
     if absent := [place for place in options.hand_ins if not place.exists()]:
         raise ExamError(f"{absent[0]}: there is no such folder or file; check --hand-ins")
     with exams_folder(options.out, [options.students, *options.hand_ins]) as out:
@@ -80,7 +74,10 @@ def write_class(
         builds, jobs = _jobs(options, students, folder, syllabus)
         before = _missing(folder, students)
         due = [job for job in jobs if job.has_new_code and job.build in before.get(job.student, builds)]
-        layers = _layers(options.allow_reduced) if due else ()
+        try:
+            layers = layers_here([*options.hand_ins, options.out], options.allow_reduced) if due else ()
+        except UsageError as error:
+            raise ExamError(str(error)) from None
         folder.begin(out, KIND, options.seed or folder.seed or secrets.token_urlsafe(16))
         failed = _draw_all(due, folder.seed, out, layers, options.workers or default_workers()) if due else {}
         drawn = {student: list[Any]() for student in students if student in before or student not in failed}
@@ -164,15 +161,6 @@ def _missing(folder: Folder, students: Sequence[Student]) -> dict[Student, list[
         for student, entry in zip(students, folder.entries_of(students), strict=True)
         if entry
     }
-
-
-def _layers(allow_reduced: bool) -> tuple[str, ...]:
-    if not CAN_FORK:
-        raise ExamError(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To write a quiz, {USE_LINUX}")
-    try:
-        return usable_layers(confinement.probe(), allow_reduced)
-    except UsageError as error:
-        raise ExamError(str(error)) from None
 
 
 def _draw_all(jobs: Sequence[Job], seed: str, out: Output, layers: Sequence[str], workers: int) -> dict[Student, str]:
