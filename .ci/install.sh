@@ -13,6 +13,7 @@ install_debian_packages() {
     done
     has cc || packages+=(gcc libc6-dev)
     has node || packages+=(nodejs)
+    has ruby || packages+=(ruby)
     has nc.openbsd || packages+=(netcat-openbsd)
     has etcd || packages+=(etcd-server)
     has haproxy || has /usr/sbin/haproxy || packages+=(haproxy)
@@ -99,6 +100,20 @@ install_geckodriver() {
     micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge geckodriver
 }
 
+# Debian's Go is too old for the stores in tests/builds.
+install_go() {
+    local folder=$TOOLS/go
+    export PATH=$PATH:$folder/bin
+    if go version >/dev/null 2>&1; then return; fi
+    if ! has micromamba; then
+        echo "The tests in Go will be skipped until you install it, or micromamba to fetch it." >&2
+        return
+    fi
+    echo "Installing Go"
+    rm -rf "$folder"
+    micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge go-nocgo
+}
+
 # pyenv builds Python without profile-guided optimisation. conda-forge's build of the same version runs the tests sooner.
 # If this makes no .venv, the test command makes one from python3.
 install_optimised_environment() {
@@ -139,6 +154,7 @@ install_test_programs() {
     install_debian_packages
     if has npm; then "$PYTHON" -c 'from dslab.commands.test import install_packages; install_packages()'; fi
     install_geckodriver
+    install_go
     install_uv
     for version in 3.12 3.13; do    # a run has one digest on every Python
         "$PYTHON" -c "from dslab.commands.components import pythons; raise SystemExit('$version' not in pythons())" ||
