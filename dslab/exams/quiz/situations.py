@@ -33,7 +33,7 @@ from .tables import (
     text_of,
 )
 
-MOST_ROWS, MOST_CHARACTERS = 10, 2_000  # in one table
+FEWEST_ROWS, MOST_ROWS, MOST_CHARACTERS = 6, 10, 2_200  # in one table
 LONGEST_CORE = 8  # rows that a situation itself may need
 MOST_INPUTS, MOST_EVENTS = 60, 4_000  # of a recorded run
 INSERTIONS = 24  # attempts for each table
@@ -143,6 +143,9 @@ def draw_table(build: str, title: str, answer: Any, random: Random) -> Played | 
         end = next((at for at, (old, new) in rows if new != FAILS and situation.happens(old, new, table.server)), 0)
         return end if not strict or is_possible(table.inputs, outputs) else 0
 
+    def fits(table: Table) -> bool:
+        return length(table) > 0 and _characters(table, replay(answer, table)) <= MOST_CHARACTERS
+
     for simulation, servers in situation.runs(answer, seed):
         for server in servers:
             inputs, foreign = _recorded_inputs(build, simulation, server)
@@ -150,7 +153,8 @@ def draw_table(build: str, title: str, answer: Any, random: Random) -> Played | 
             for row_ms in [3 if is_program(answer) else 0.5, *([8] if build == STORE else [])]:
                 table = Table(build, len(simulation.system.servers), server, seed, row_ms, tuple(inputs))
                 core = _shortened(table, length)
-                if core and (played := _with_variants(title, answer, _padded(core, foreign, length, random))):
+                padded = core and fits(core) and _padded(core, foreign, fits, random)
+                if padded and len(padded.inputs) >= FEWEST_ROWS and (played := _with_variants(title, answer, padded)):
                     return played
     return None
 
@@ -198,10 +202,10 @@ def _shortened(table: Table, length: Callable[..., int]) -> Table | None:
             if at + size < len(inputs) and (end := length(table._replace(inputs=shorter))):
                 inputs = shorter[:end]
     table = table._replace(inputs=inputs)
-    return table if 0 < len(inputs) <= LONGEST_CORE and length(table) else None
+    return table if 0 < len(inputs) <= LONGEST_CORE else None
 
 
-def _padded(table: Table, foreign: list[Input], length: Callable[..., int], random: Random) -> Table:
+def _padded(table: Table, foreign: list[Input], fits: Callable[[Table], bool], random: Random) -> Table:
     """Inserts late, repeated and foreign messages, also at the front, so that keys cannot be learnt by heart."""
     wanted = random.randint(max(8, len(table.inputs) + 2), MOST_ROWS)
     for _ in range(INSERTIONS):
@@ -214,20 +218,18 @@ def _padded(table: Table, foreign: list[Input], length: Callable[..., int], rand
         if not row.answers and random.random() < 0.5:
             at = 0
         longer = table._replace(inputs=(*inputs[:at], row, *inputs[at:]))
-        if inputs.count(row) < 2 and length(longer):
+        if inputs.count(row) < 2 and fits(longer):
             table = longer
     return table
 
 
 def _with_variants(title: str, answer: Any, table: Table) -> Played | None:
-    """Returns None if the table is too long to read, or if its course depends on timing or chance."""
+    """Returns None if the table's course depends on timing or chance."""
 
     def course(outputs: list[Output]) -> list[object]:
         return [([target for target, _ in output.sent], output.values) for output in outputs]
 
     outputs = replay(answer, table)
-    if _characters(table, outputs) > MOST_CHARACTERS:
-        return None
     slower = table._replace(row_ms=2 * table.row_ms)
     variants = []
     for variant in [slower, *(table._replace(seed=table.seed + 1 + step) for step in range(OTHER_SEEDS))]:

@@ -6,6 +6,7 @@ from itertools import count
 # In each, the server counts its inputs and sends a useless message at the input whose number the line names.
 USELESS = ["if self.seen == {n}:", "    self.send(self.peers[0], Noise({n}))"]
 DISGUISED = ["if self.seen == {n} and {name!r} != self.id:", "    self.send(self.peers[0], Noise(len({name!r})))"]
+SABOTAGE = "sabotage after any change"
 KINDS = {
     "useless messages": USELESS,
     "lines that all look different": DISGUISED,
@@ -16,7 +17,7 @@ KINDS = {
         "assert {name} == int(self.seen in [{n}])",
     ],
     # The server stops working if the decoy is changed, so the decoy really matters to the protocol.
-    "sabotage after any change": [
+    SABOTAGE: [
         "{name} = 0",
         *DISGUISED,
         "    {name} = 1",
