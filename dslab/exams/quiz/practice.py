@@ -109,7 +109,7 @@ def practise_quiz(build: str, seed: int | str | None = None) -> QuizPractice | N
     if request_of_person() is None:  # the build, nbval and graders should not wait for it
         show_note(f"Run this cell yourself to practise, or run `python -m dslab exam practice {build}`.")
         return None
-    tell = changing_note("Drawing questions. This can take a minute or two.")
+    tell = changing_note("Drawing questions. This can take a few minutes.")
     path = _saved_notebook(build, Path(notebook_shell().starting_dir))
     try:
         result = try_quiz(build, path, str(secrets.randbelow(10**6) if seed is None else seed), tell)
