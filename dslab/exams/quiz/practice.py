@@ -71,7 +71,10 @@ def try_quiz(build: str, path: Path, seed: str, tell: Callable[[str], object]) -
         )
     if code.program and (why := why_not_virtual()):
         return Result(f"Practice on a program needs virtual time, just like its checks: {why.rstrip('.')}.")
-    drawn = draw_in_child(code, seed, lambda loads: tell(f"Drawing questions: {count(loads, 'change')} tried so far."))
+    try:
+        drawn = draw_in_child(code, seed, lambda tried: tell(f"Drawing questions: {count(tried, 'change')} tried."))
+    except OSError as error:
+        return Result(f"Practice could not start on this computer ({error}). Run `python -m dslab doctor` for help.")
     verdict = f"Your code does not yield a full sheet yet. {drawn['problem']} {_ADVICE}" if drawn["problem"] else _FULL
     exam = quiz_for("", [(drawn, code.files)], complete=False) | {"title": "Practice quiz on your own code"}
     return Result(f"{verdict}\nThis used {saved}, with seed {seed}.", exam if exam["questions"] else None)

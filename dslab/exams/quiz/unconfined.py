@@ -1,6 +1,6 @@
 """Draws questions on the user's own code in a child process. It needs no `fork`, and it is no sandbox.
 
-The child writes one line of JSON each time it loads the code, and a last one with the result.
+The child writes a line of JSON when it has started, one each time it loads the code, and a last one with the result.
 """
 
 from __future__ import annotations
@@ -37,13 +37,19 @@ _DIED = "The code ended its process, or could not be stopped; look for `os._exit
 
 
 def draw_in_child(code: Code, seed: str, on_load: Callable[[int], object]) -> Drawn:
-    """Return what `draw_questions` does. `on_load` gets the number of versions of the code that have been tried."""
+    """Return what `draw_questions` does. `on_load` gets the number of versions of the code that have been tried.
+
+    Raises:
+        ChildProcessError: the child failed before it ran any of the code.
+    """
     with TemporaryDirectory(prefix="dslab-", ignore_cleanup_errors=True) as folder:
         Path(folder, "job").write_bytes(pickle.dumps((code, seed)))
-        streams: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+        streams: dict[str, Any] = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         with start_module(__name__, cwd=folder, env=os.environ | _ENVIRONMENT, **streams) as child:
-            assert child.stdout is not None
+            assert child.stdout is not None and child.stderr is not None
             try:
+                if not child.stdout.readline():
+                    raise ChildProcessError(child.stderr.read().decode(errors="replace").strip().rpartition("\n")[2])
                 for loads, line in enumerate(child.stdout):
                     if drawn := json.loads(line):
                         return dict(drawn)
@@ -84,7 +90,9 @@ def _serve() -> None:
     watchdog.HANDLER_SECONDS = 1  # every Raft has changes that cause an endless loop
     code, seed = pickle.loads(Path("job").read_bytes())
     with os.fdopen(os.dup(1), "w", buffering=1, encoding="utf-8") as parent:
-        os.dup2(2, 1)  # discards what the code prints
+        print("null", file=parent)
+        for stream in (1, 2):  # discard what the code prints
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream)
 
         @contextmanager
         def load(files: Mapping[str, str]) -> Iterator[Any]:

@@ -75,6 +75,24 @@ def test_code_without_a_sheet_gets_the_reason_and_advice(tmp_path, answer, reaso
     assert reason.lower() in verdict.lower() and "tell your lecturer before the deadline" in verdict
 
 
+def test_a_child_that_cannot_start_is_not_blamed_on_the_code(tmp_path, monkeypatch):
+    monkeypatch.setattr(unconfined, "__name__", "dslab.absent")
+    assert "could not start on this computer" in practise(tmp_path, STORE).verdict
+
+
+@pytest.mark.slow
+def test_changes_that_loop_forever_do_not_cost_the_sheet(tmp_path):
+    """The fifth version of the code that is loaded never returns from a handler."""
+    loads = tmp_path / "loads"
+    endless = f"""
+with open({str(loads)!r}, "ab") as file:
+    if file.write(b"x") and file.tell() == 5:
+        Store.on_start = lambda self: any(False for _ in iter(int, 1))
+"""
+    assert "Your code yields a full sheet" in practise(tmp_path, STORE + endless).verdict
+    assert loads.stat().st_size > 5
+
+
 def test_a_machine_without_virtual_time_is_not_blamed_on_the_code(tmp_path, monkeypatch):
     monkeypatch.setattr("dslab.programs.why_not_virtual", lambda: "this is Darwin on arm64")
     verdict, _ = practise(tmp_path, f"%%program Store.go\n{GO}")
