@@ -66,7 +66,7 @@ class Job:
 def write_class(
     options: argparse.Namespace, students: Sequence[Student], syllabus: Syllabus
 ) -> tuple[Folder, int, list[str], int]:
-    """Write the quizzes. Return their folder, how many of these students have one, who is new, and the exit status."""
+    """Write the quizzes. Return their folder, how many were kept or added, who is new, and the exit status."""
     if absent := [place for place in options.hand_ins if not place.exists()]:
         raise ExamError(f"{absent[0]}: there is no such folder or file; check --hand-ins")
     with exams_folder(options.out, [options.students, *options.hand_ins]) as out:
@@ -100,7 +100,7 @@ def write_class(
             )
     for line in _remarks(jobs, after, renewed, failed):
         print(line, file=sys.stderr)
-    return folder, len(drawn), added, int(bool(failed))
+    return folder, len(drawn) - len(renewed), added, int(bool(failed))
 
 
 def _jobs(
