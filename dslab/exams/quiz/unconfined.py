@@ -62,7 +62,7 @@ def draw_in_child(code: Code, seed: str, on_load: Callable[[int], object]) -> Dr
 def _node_class(code: Code, files: Mapping[str, str]) -> type:
     """Run the cells by the grader's rules, in a new `__main__`."""
     student, name = Student(None, list), SERVERS[code.build]  # type: ignore[arg-type]
-    student.tripwire = Tripwire(str, ())
+    student.tripwire = Tripwire(lambda place: None)
     student.names["get_ipython"] = partial(NoShell, lambda text: exec(text, student.names), student.names)
     sys.modules["__main__"] = student.module
     student.do_modules({}, {})  # forgets the last version's modules, whose names would count as taken
