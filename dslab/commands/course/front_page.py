@@ -96,7 +96,8 @@ def _marked_work(contents: Contents) -> Iterator[str]:
     for kind, weight in contents.schedule["weights"].items():
         pieces = [work for work in contents.schedule["work"] if work["kind"] == kind]
         if kind == "quiz":
-            yield f"- **Supervised quiz on your own code: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
+            yield f"- **Quiz: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
+            yield "  - It is supervised, and asks about the code that you handed in for the builds."
             continue
         if kind in _EXAMS:
             yield f"- **{kind.capitalize()} exam: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
