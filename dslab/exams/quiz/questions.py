@@ -48,8 +48,8 @@ def draw_questions(build: str, files: dict[str, str], load: Load, seed: str) -> 
     """
     try:
         tables, trials = _prepare(build, files, load, seed)
-    except _NoSheet as problem:
-        return {"build": build, "problem": str(problem), "questions": []}
+    except _NoSheet as refusal:
+        return {"build": build, "problem": str(refusal), "questions": []}
     survey = Survey(files, load, tables, trials, Random(f"{seed}/parts"))
     chosen = choose_parts(survey, FIRST_LOADS[build])
     source = "\n".join(files.values())
