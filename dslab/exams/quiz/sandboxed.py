@@ -30,6 +30,10 @@ HAND_IN_MINUTES = 30
 class _Session(Session):
     """Limits the time of each call instead of a whole cell's, so that a slow machine draws the same questions."""
 
+    def used(self, seconds: float) -> None:
+        # The clock is read every 50 ms. A much longer step means that a busy machine made this process wait.
+        super().used(min(seconds, 0.1))
+
     def has_room(self, size: int) -> bool:
         self._cell_used = 0.0  # a reply has arrived
         return super().has_room(size)

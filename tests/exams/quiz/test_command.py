@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from dslab.commands.main import main
-from dslab.exams.quiz import command
+from dslab.exams.quiz import command, sandboxed
 from dslab.sandbox import confinement
 from dslab.sandbox.toolchains import installed
 from tests.exams.quiz.classes import (
@@ -163,6 +163,16 @@ def test_a_worse_hand_in_keeps_no_later_build_out(tmp_path, monkeypatch):
         hand_in(tmp_path / "in", {"anna": questions}, build)
         assert quiz(tmp_path, ["anna"], "--builds", RAFT, QUORUM) == 0
     assert parts(exams(tmp_path)["anna"]) == [3, 3, 0, 3, 3]
+
+
+def test_a_stall_of_the_machine_is_no_endless_loop():
+    session = sandboxed._Session()
+    session.seconds, session._budget = sandboxed.HANDLER_SECONDS, 100
+    session.used(5.0)
+    assert not session.overdue()
+    for _ in range(30):
+        session.used(0.05)
+    assert session.overdue()
 
 
 def test_ctrl_c_keeps_the_seed_and_what_is_finished(tmp_path, runs, monkeypatch, capsys):
