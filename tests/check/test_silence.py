@@ -355,3 +355,19 @@ def test_a_stub_that_only_the_run_without_faults_reaches_is_not_answered_yet(mon
     assert "not answered yet" in verify("shop", Stub, shop, cases=[CUT_OFF])
     judge_search("shop", Stub, lambda answer: search(store(answer), runs=0, cases=[CUT_OFF]))
     assert "not answered yet" in capsys.readouterr().out
+
+
+def test_a_check_that_requires_no_replies_passes_an_answer_whose_stub_its_cases_never_reach():
+    class Stub(Node):
+        def on_client_request(self, sender, m):
+            raise NotImplementedError
+
+    assert "not answered yet" not in verify("shop", Stub, shop, cases=[CUT_OFF])
+
+
+def test_a_silent_answer_that_misses_a_goal_is_told_so():
+    def never(cluster):
+        return False
+
+    with pytest.raises(CheckFailed, match="none reached"):
+        judge_search("shop", Deaf, lambda answer: search(store(answer, eventually=[never]), runs=1))

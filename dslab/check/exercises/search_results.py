@@ -16,7 +16,7 @@ def failure_of(name: str, result: Any) -> CheckFailed:
     """
     verdict = result.verdict
     names_error = verdict and (verdict.name == NO_HANDLER_FAILS or getattr(result, "silence", ""))
-    if names_error and "NotImplementedError" in verdict.violation.text:
+    if names_error and verdict.violation and "NotImplementedError" in verdict.violation.text:
         raise NotImplementedError
     case = None if result.result == "undecided" else result.case  # such a run may never end
     start = max(0, (verdict.time_us or 0) // 1000 - 20) if verdict and verdict.kind == "always" else 0

@@ -54,7 +54,7 @@ def try_without_faults(
 
     Raises:
         CheckFailed: a request goes unanswered, and the check requires replies.
-        NotImplementedError: only this run has reached the stub.
+        NotImplementedError: such a request has reached the stub.
     """
     is_like_silent = like is not None and _is_silent(like, cases)
     # In any other case, an unanswered request has already failed the check.
@@ -62,9 +62,9 @@ def try_without_faults(
     if not (controls := control_cases(lenient)):
         return
     silence = next(filter(None, (find_silence(build(control), control) for control in controls)), None)
-    if sentence_of(silence).endswith("NotImplementedError."):
-        raise NotImplementedError
     if judge_silence(sentence_of(silence)) and silence:
+        if sentence_of(silence).endswith("NotImplementedError."):
+            raise NotImplementedError
         system = build(silence.case)
         shown = silence.case._replace(until=silence.case.until + system.patience)
         raise wrong_answer(
