@@ -19,11 +19,15 @@ LANGUAGES = {
     ".go": "go",
     ".js": "javascript",
     ".mjs": "javascript",
+    ".cjs": "javascript",
     ".rb": "ruby",
     ".java": "java",
     ".rs": "rust",
     ".c": "c",
+    ".h": "c",
     ".cpp": "cpp",
+    ".cc": "cpp",
+    ".hpp": "cpp",
 }
 LONGEST_LINE = 130
 

@@ -47,7 +47,7 @@ def draw_questions(build: str, files: dict[str, str], load: Load, seed: str) -> 
         `key` and `kind`, and the changed server's `rows` up to the key.
     """
     try:
-        tables, trials = _prepare(build, files, load, seed)
+        tables, errors, trials = _prepare(build, files, load, seed)
     except _NoSheet as refusal:
         return {"build": build, "problem": str(refusal), "questions": []}
     survey = Survey(files, load, tables, trials, Random(f"{seed}/parts"))
@@ -57,12 +57,16 @@ def draw_questions(build: str, files: dict[str, str], load: Load, seed: str) -> 
     problem = ""
     if len(questions) < QUESTIONS[build]:
         reason = "too few of its lines affect the protocol" if len(tables) == QUESTIONS[build] else _NO_TABLE
+        if errors and len(tables) < QUESTIONS[build]:
+            reason = f"it fails in some runs: {_summary(errors[0])}"
         problem = f"The code yields only {len(questions)} of {QUESTIONS[build]} questions, because {reason}."
     return {"build": build, "problem": problem, "questions": questions}
 
 
-def _prepare(build: str, files: dict[str, str], load: Load, seed: str) -> tuple[list[Played], list[Trial]]:
-    """Returns the tables, and the trials that the unchanged code passes."""
+def _prepare(
+    build: str, files: dict[str, str], load: Load, seed: str
+) -> tuple[list[Played], list[Exception], list[Trial]]:
+    """Returns the tables, the errors of the runs that failed, and the trials that the unchanged code passes."""
     lines = sum(bool(line.strip()) for text in files.values() for line in text.split("\n"))
     if not lines:
         raise _NoSheet("The answer is empty.")
@@ -74,15 +78,18 @@ def _prepare(build: str, files: dict[str, str], load: Load, seed: str) -> tuple[
             if is_program(answer) and not is_grading() and (reason := why_not_virtual()):
                 raise _NoSheet(f"Questions on a program need virtual time: {reason.rstrip('.')}.")
             stage = "fails when it runs"
-            tables = _draw_tables(build, answer, seed)
-            return tables, [trial for trial in TRIALS[build] if _passes(trial, answer)]
+            tables, errors = _draw_tables(build, answer, seed)
+            return tables, errors, [trial for trial in TRIALS[build] if _passes(trial, answer)]
     except _NoSheet:
         raise
     except Exception as error:
         if isinstance(error.__cause__ or error, NotImplementedError):
             raise _NoSheet("The build is not answered: its code still raises NotImplementedError.") from None
-        said = shorten(str(error).strip().split("\n")[0], 240) or type(error).__name__
-        raise _NoSheet(f"The code {stage}: {said.rstrip('.')}.") from None
+        raise _NoSheet(f"The code {stage}: {_summary(error)}.") from None
+
+
+def _summary(error: Exception) -> str:
+    return shorten(str(error).strip().split("\n")[0], 240).rstrip(".") or type(error).__name__
 
 
 def _passes(trial: Trial, answer: Any) -> bool:
@@ -91,7 +98,7 @@ def _passes(trial: Trial, answer: Any) -> bool:
     return False
 
 
-def _draw_tables(build: str, answer: Any, seed: str) -> list[Played]:
+def _draw_tables(build: str, answer: Any, seed: str) -> tuple[list[Played], list[Exception]]:
     """Draws a table for each situation. One that the code does not reach is replaced, or another is repeated."""
     tables, errors = list[Played](), list[Exception]()
     titles = list(SITUATIONS[build])
@@ -105,9 +112,10 @@ def _draw_tables(build: str, answer: Any, seed: str) -> list[Played]:
                     break
             except Exception as error:
                 errors.append(error)
+                break  # the same situation would probably hit the same bug again
     if not tables:
         raise errors[0] if errors else _NoSheet(f"The code yields no questions, because {_NO_TABLE}.")
-    return tables
+    return tables, errors
 
 
 def _question(played: Played, parts: list[Part], source: str) -> dict[str, Any]:
@@ -144,8 +152,9 @@ def _rows(inputs: tuple[Input, ...], outputs: list[Output]) -> list[dict[str, An
 
 def _with_short_names(tables: list[Any], source: str) -> list[Any]:
     """Calls the random values of the first table R1, R2, ... in rising order, since their order can break a tie."""
-    text = json.dumps(tables)
-    printed = sorted({name for name in RANDOM_NAME.findall(json.dumps(tables[0])) if name not in source})
+    # An escaped letter with the rest of its word, such as `u00e4tigung`, would pass for a random name.
+    text, first = (json.dumps(part, ensure_ascii=False) for part in (tables, tables[0]))
+    printed = sorted({name for name in RANDOM_NAME.findall(first) if name not in source})
     if all(map(str.isdigit, printed)):
         printed.sort(key=int)
     names = [name for name in dict.fromkeys(printed + RANDOM_NAME.findall(text)) if name not in source]

@@ -44,8 +44,8 @@ RULES = (
 _WORD = re.compile(r"\w+|[<>=!&|]+|.")
 _SETTING = (
     "{situation}. Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input "
-    "that it receives, in order, and how it responds. A row lasts {row_ms:g} ms, unless the server waits or restarts "
-    "in it. Messages that it sends to itself arrive at once and are not shown."
+    "that it receives, in order, and how it responds. A row lasts {row_ms:g} ms, unless the server waits in it. "
+    "Messages that it sends to itself arrive at once and are not shown."
 )
 _VALUES = (
     "The last column shows every change to `role`, `term`, `voted_for`, `log` and `commit_index`. It shows a log entry "
@@ -229,8 +229,6 @@ def _input(rows: Sequence[Drawn], index: int) -> Cell:
     row = rows[index]
     if row["do"] == "waits":
         return [("No input. The server waits until a timer makes it send.", "")]
-    if row["do"] == "restarts":
-        return [("The server crashes and restarts.", "")]
     first = [other.get("message") for other in rows].index(row["message"])
     if first < index:
         return [(f"From {row['source']}: the same message as in row {first + 1}", "")]

@@ -78,7 +78,7 @@ def cluster_of(build: str, answer: Any, nodes: int) -> System:
 
 def text_of(message: Any) -> str:
     """Returns a message as the sheet prints it."""
-    return json.dumps(as_body(message)) if hasattr(message, "wire") else repr(message)
+    return json.dumps(as_body(message), ensure_ascii=False) if hasattr(message, "wire") else repr(message)
 
 
 def replay(answer: Any, table: Table) -> list[Output]:

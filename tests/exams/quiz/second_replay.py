@@ -83,12 +83,8 @@ def play(file, text, question, random_names):
             if row["do"] == "gets":
                 peers[row["source"]].line = server, read(spelt_out(row["message"], random_names))
                 peers[row["source"]].set_timer("speak", after=0)
-            elif row["do"] == "waits":
-                pause(1500, lambda _: any(peer.heard for peer in peers.values()))
             else:
-                for verb in ("crash", "restart"):
-                    simulation.plan({"at": simulation.now_us / 1000, "do": verb, "node": server})
-                pause(start_ms)
+                pause(1500, lambda _: any(peer.heard for peer in peers.values()))
             pause(question["row_ms"])
             yield (
                 sorted(sent for peer in peers.values() for sent in peer.heard),

@@ -29,7 +29,7 @@ def drawn(build, count=None, message="Vote(term=1)", line="self.term = m.term", 
     rows = [
         row(message=message, sent=[("n2", "Ack(term=1)")], **values),
         row("waits", sent=[("n2", "Vote(term=2)"), ("n3", "Vote(term=2)")]),
-        row("restarts"),
+        row(message="Ack(term=2)"),
         row(message=message, sent=[("n2", "Ack(term=2)")]),
     ]
     parts = []

@@ -11,7 +11,8 @@ PROGRAMS = {
     "a.rs": ("fn f() {\n  if a < b && c { // why\n    save(a); /* so */\n  }\n}", "  if {} {{", "&&", "true", "false"),
     "a.rb": ("def f\n  if a < b && c # why\n    save(a) # so\n  end\nend", "  if {}", "&&", "true", "false"),
 } | {
-    f"a.{suffix}": (IN_BRACKETS, "  if ({}) {{", "&&", "true", "false") for suffix in ("js", "mjs", "java", "c", "cpp")
+    f"a.{suffix}": (IN_BRACKETS, "  if ({}) {{", "&&", "true", "false")
+    for suffix in ("js", "mjs", "cjs", "java", "c", "h", "cpp", "cc", "hpp")
 }
 
 

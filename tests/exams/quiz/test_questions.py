@@ -7,8 +7,9 @@ from functools import cache
 import pytest
 
 from dslab.exams.quiz import questions, situations
-from dslab.exams.quiz.tables import FAILS, RANDOM_NAME, Input, Output, is_possible, key_of
+from dslab.exams.quiz.tables import FAILS, RANDOM_NAME, Input, Output, is_possible, key_of, text_of
 from dslab.programs import why_not_virtual
+from dslab.programs.bodies import as_message
 from tests.builds import raft_answers
 from tests.exams.quiz.decoys import is_decoy, with_decoys
 from tests.exams.quiz.right_answers import RAFT, RIGHT, STORE, drawn
@@ -78,6 +79,35 @@ def test_random_values_are_numbered_in_rising_order(low, high):
     table, changed = questions._with_short_names([[f"{high} {low} phase1reply"], ["0b0b0b0b0"]], "phase1reply")
     assert table == [f"{quote}R2{quote} {quote}R1{quote} phase1reply"]
     assert changed == ["R3"]
+
+
+def test_letters_outside_ascii_are_printed_as_they_are():
+    table = ["Bestätigung(term=1)", text_of(as_message({"type": "bestätigung"}))]
+    assert questions._with_short_names([table], "") == [["Bestätigung(term=1)", '{"type": "bestätigung"}']]
+
+
+def failing_in(monkeypatch, titles):
+    """Lets these situations raise an error. The table of any other is just its title."""
+
+    def draw_table(build, title, *_):
+        if title in titles:
+            raise IndexError("the log is too short")
+        return title
+
+    monkeypatch.setattr(questions, "draw_table", draw_table)
+
+
+def test_bug_in_one_situation_does_not_cost_the_others(monkeypatch):
+    failing_in(monkeypatch, ["A conflict"])
+    tables, _ = questions._draw_tables(RAFT, None, "1")
+    assert tables == ["A vote", "A leader commits", "A leader is replaced"]
+
+
+def test_error_that_costs_a_table_is_given_as_the_reason(monkeypatch):
+    failing_in(monkeypatch, list(situations.SITUATIONS[RAFT])[1:])
+    monkeypatch.setattr(questions, "TRIALS", {RAFT: []})
+    monkeypatch.setattr(questions, "choose_parts", lambda *_: [[]])
+    assert "fails in some runs: the log is too short." in drawn(RAFT, {"answer.py": RAFT_HEAD})["problem"]
 
 
 @pytest.mark.slow
