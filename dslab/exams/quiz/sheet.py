@@ -38,26 +38,28 @@ KIND = "quiz"
 MINUTES = 10  # per question
 RULES = (
     "Each question shows a run of one server that uses the code you handed in. A listing of that code, without its "
-    f"comments, is included. A question is worth {POINTS} points, which its parts share equally. A wrong answer costs "
-    "no more than a missing one."
+    f"comments, is included. A question is worth {POINTS} points, divided equally among its parts. There is no "
+    "penalty for a wrong answer."
 )
 _WORD = re.compile(r"\w+|[<>=!&|]+|.")
 _SETTING = (
-    "{situation}. Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input "
-    "that it receives, in order, and how it responds. A row lasts {row_ms:g} ms, unless the server waits in it. "
-    "Messages that it sends to itself arrive at once and are not shown."
+    "Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input that it then "
+    "receives, in order, and how it responds. Some inputs are late, repeated or out of place. A row lasts "
+    "{row_ms:g} ms, unless the server waits in it. Messages that it sends to itself arrive within the same row and "
+    "are not shown."
 )
 _VALUES = (
-    "The last column shows every change to `role`, `term`, `voted_for`, `log` and `commit_index`. It shows a log entry "
-    "as its term and its writes, such as `2:x=1`, or as `2:-` if it contains no write."
+    "The last column shows `role`, `term`, `voted_for`, `log` and `commit_index` where a row leaves them changed. "
+    "It shows a log entry as its term and its writes, such as `2:x=1`, or as `2:-` if it contains no write."
 )
-_RANDOM = "R1, R2, … stand for long random values, in increasing order."
+_RANDOM = "R1 < R2 < … stand for long random values. A changed server draws the same ones."
 _TASK = (
     "Each part below changes one line of the original code. Server {server} starts afresh with that change alone and "
     "receives exactly the same inputs. Which is the first row in which it {differs}? Write 0 if there is no such row. "
     "The order of the messages within a row does not matter."
 )
-_WAITS = "If the server waits and no timer makes it send, that row differs."
+_WAITS = "All timers keep running during a wait, and its length does not matter. If it never ends, that row differs."
+_PASS = "A line that is left out is replaced by `pass`."
 
 
 def quiz_for(
@@ -173,9 +175,15 @@ def _question(question: Drawn, build: str) -> Data:
     task = _TASK.format(server=question["server"], differs=differs)
     if any(row["do"] == "waits" for row in rows):
         task += f" {_WAITS}"
+    if any(not part["new"] and part["file"].endswith(".py") for part in question["parts"]):
+        task += f" {_PASS}"
     return {
         "template": f"{build}/{question['situation'].lower().replace(' ', '_')}",
-        "story": [{"text": setting}, {"head": head, "cells": cells, "differs": 0}, {"text": task}],
+        "story": [
+            {"text": f"Situation: {question['situation'].lower()}. {setting}"},
+            {"head": head, "cells": cells, "differs": 0},
+            {"text": task},
+        ],
         "parts": [_part(part) for part in question["parts"]],
         "solution": {"parts": [_solution(question, part) for part in question["parts"]], "mistakes": []},
     }
@@ -228,10 +236,10 @@ def _solution(question: Drawn, part: Drawn) -> Data:
 def _input(rows: Sequence[Drawn], index: int) -> Cell:
     row = rows[index]
     if row["do"] == "waits":
-        return [("No input. The server waits until a timer makes it send.", "")]
+        return [("No input. The server waits until a timer makes it send a message.", "")]
     first = [other.get("message") for other in rows].index(row["message"])
     if first < index:
-        return [(f"From {row['source']}: the same message as in row {first + 1}", "")]
+        return [(f"From {row['source']}: the same content as in row {first + 1}", "")]
     return [(f"From {row['source']}:", visible(row["message"]))]
 
 

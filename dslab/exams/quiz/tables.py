@@ -18,6 +18,7 @@ from dslab.lessons.whole_quorum.director import START_MS
 from dslab.lessons.whole_raft import cluster as raft
 from dslab.programs.bodies import Speaker, as_body
 from dslab.sim import Client, Network, Simulation, System
+from dslab.sim.host import UP
 from dslab.sim.values import attributes, is_record, parts, rebuilt, with_attributes
 
 RAFT, STORE = "whole-raft", "whole-quorum"
@@ -96,6 +97,8 @@ def replay(answer: Any, table: Table) -> list[Output]:
             for row in table.inputs:
                 message = _with_loaded_classes(row.message) if is_local else row.message
                 outputs.append(_play_row(simulation, table, row._replace(message=message)))
+                if outputs[-1] == FAILS:
+                    break
         return outputs
     return [*outputs[: len(table.inputs) - 1], FAILS]
 
@@ -113,6 +116,8 @@ def _play_row(simulation: Simulation, table: Table, row: Input) -> Output:
     else:
         simulation.run(now + LONGEST_WAIT_MS, lambda _: bool(sent()))
     simulation.run(simulation.now_us / 1000 + table.row_ms)
+    if simulation.hosts[table.server].status != UP:  # a program that panics raises nothing here, but has crashed
+        return FAILS
     texts = sorted((target, text_of(message)) for _, target, message, *_ in sent())
     return Output(tuple(texts), _named_values(recorder.shown[table.server]) if table.build == RAFT else {})
 

@@ -7,12 +7,12 @@ from functools import cache
 import pytest
 
 from dslab.exams.quiz import questions, situations
-from dslab.exams.quiz.tables import FAILS, RANDOM_NAME, Input, Output, is_possible, key_of, text_of
+from dslab.exams.quiz.tables import FAILS, RANDOM_NAME, Input, Output, Table, is_possible, key_of, replay, text_of
 from dslab.programs import why_not_virtual
 from dslab.programs.bodies import as_message
 from tests.builds import raft_answers
 from tests.exams.quiz.decoys import is_decoy, with_decoys
-from tests.exams.quiz.right_answers import RAFT, RIGHT, STORE, drawn
+from tests.exams.quiz.right_answers import RAFT, RIGHT, STORE, drawn, load
 
 PLAIN = RIGHT["store/plain.py"][1]["answer.py"]
 RAFT_HEAD = """class MyRaft(Node):
@@ -183,3 +183,20 @@ def test_odd_hand_in_gets_a_reason(build, text, reason):
     assert sheet["questions"] == []
     assert reason in sheet["problem"]
     assert "\n" not in sheet["problem"]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(bool(why_not_virtual()), reason="questions on a program need virtual time")
+def test_a_program_that_ends_by_itself_counts_as_an_exception():
+    text = """%%program Store.py
+import json, sys
+for line in sys.stdin:
+    m = json.loads(line)
+    if m["body"]["type"] != "init":
+        sys.exit(2)
+    body = {"type": "init_ok", "in_reply_to": m["body"]["msg_id"]}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+"""
+    row = Input("gets", "n1", as_message({"type": "ping"}))
+    with load(STORE, {"Store.py": text}) as answer:
+        assert replay(answer, Table(STORE, 3, "n0", 1, 3, (row, row))) == [FAILS]
