@@ -150,7 +150,7 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
         ValueError: there is no such kind; the text lists them.
     """
     if kind in BUILDS:
-        from dslab.exams.quiz.practice import practise_quiz  # which imports this module
+        from dslab.exams.quiz.practice import practise_quiz
 
         return practise_quiz(kind, seed)
     syllabus = _syllabus()

@@ -25,6 +25,7 @@ from dslab.commands.main import HANDED_OVER, main
 from dslab.exams.folder import Folder
 from dslab.project.markings import MARKINGS, THIRD
 from tests.authoring import test_readme as authors_page
+from tests.builds import raft_answers
 from tests.commands.test_check_command import STALE
 from tests.exams.many_exams import sat
 from tests.exams.quiz import classes
@@ -279,6 +280,13 @@ def test_the_zip_for_gradescope():
     write("INSTRUCTOR/02-consensus.ipynb", notebook())
     dslab("autograder INSTRUCTOR/02-consensus.ipynb --out FILE.zip")
     assert b"run_autograder" in Path("FILE.zip").read_bytes()
+
+
+@pytest.mark.slow
+def test_practice_for_the_quiz(capsys):
+    write("whole-raft.ipynb", classes.notebook(raft_answers.RIGHT["model"], classes.RAFT))
+    dslab("exam practice whole-raft")
+    assert "yields a full sheet" in capsys.readouterr().out
 
 
 @pytest.mark.slow

@@ -13,9 +13,9 @@ import anywidget
 import traitlets
 
 from dslab.exams import pages
-from dslab.exams.practice import Practice
 from dslab.host import colab_notebook, current_host, notebook_path
 from dslab.sim.wording import count
+from dslab.widgets.bundle import STATIC
 from dslab.widgets.note import changing_note, show_note
 from dslab.widgets.onpage import InCell
 from dslab.widgets.progress.hand_in import with_metadata_of
@@ -39,8 +39,8 @@ class Result(NamedTuple):
 class QuizPractice(InCell, anywidget.AnyWidget):
     """Shows a quiz's questions like any other practice, but draws no further ones."""
 
-    _esm = Practice._esm
-    _css = pages.quiz_style() + Practice._css
+    _esm = pages.practice_script() + "export default { render };\n"
+    _css = pages.quiz_style() + pages.style() + pages.practice_style() + (STATIC / "host.css").read_text("utf-8")
     _ipython_display_ = None  # see OnPage
     body = traitlets.Unicode().tag(sync=True)
 
