@@ -1,7 +1,7 @@
 """`python -m tests.exams.quiz.blind_strategies` reports what a student scores without understanding the code.
 
 Every figure is the share of right keys among the parts that the generator draws for the right answers in tests/builds.
-The exit status is 1 if a figure is above its limit. It takes about five CPU minutes, and ten more with `--programs`.
+The exit status is 1 if a figure is above its limit. It takes about 15 CPU minutes, and ten more with `--programs`.
 """
 
 import argparse
