@@ -71,7 +71,7 @@ def _share_of_writes(faulty: Sequence[Run], run: Callable[[Scenario], Run]) -> f
     # Faults explain late writes only if the same run is prompt without them. The rush is too short to show that.
     first = faulty[0].scenario
     control = run(first._replace(name=f"{first.name} without faults", faults=(), more=[at(first.calm, "heal")]))
-    return write_share(faulty, excuse_delays=write_share([control]) >= LEAST_AVAILABLE)
+    return write_share(faulty, excuse_delays=not control.error and write_share([control]) >= LEAST_AVAILABLE)
 
 
 def _shortest(run: Run, guarantee: str, brief: Brief, again: Callable[[Scenario], Run]) -> Run:

@@ -161,3 +161,13 @@ def test_a_helper_class_of_the_model_lends_no_operators_that_it_lacks(tmp_path):
 def test_a_comparable_object_keeps_its_base_type_and_operators(stamp, claims, tmp_path):
     model = sheet(tmp_path / "model.ipynb", stamp, [*claims, "seen('1') and Stamp(1).tick() == parse('2')"])
     assert set(statuses(model, model).values()) == {"passed"}
+
+
+def test_a_comparable_object_keeps_the_operators_of_its_library_base(tmp_path):
+    stamp = """import collections
+class Stamp(collections.Counter):
+    def __init__(self, n=0): super().__init__(n=n)
+    def __le__(self, other): return self["n"] <= other["n"]
+"""
+    model = sheet(tmp_path / "model.ipynb", stamp, ["(parse('2') | parse('1'))['n'] == 2"])
+    assert set(statuses(model, model).values()) == {"passed"}

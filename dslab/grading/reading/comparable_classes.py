@@ -7,6 +7,7 @@ plain value and make `merge(a, b) == merge(b, a)` true by claiming to equal ever
 from __future__ import annotations
 
 import ast
+import collections.abc
 from functools import lru_cache
 
 from dslab.grading.reading.cell_code import names_in, without_magics
@@ -20,9 +21,11 @@ def comparable_classes(assignment: Assignment, exercise: str) -> dict[str, list[
     """Returns the classes with comparisons that an exercise uses, even indirectly, each with its special methods."""
     texts = [assignment.solutions[cell.exercise] if cell.role == "answer" else cell.text for cell in assignment.cells]
     methods: dict[str, frozenset[str]] = {}
+    inherited: dict[str, frozenset[str]] = {}  # from a library, which alone makes no class comparable
     for text in texts:
         for name, bases, own in _classes(text):
             methods[name] = own.union(*(methods.get(base, ()) for base in (name, *bases)))
+            inherited[name] = frozenset().union(*(inherited.get(base, _library_methods(base)) for base in bases))
     comparable = {name for name in methods if methods[name] & COMPARISONS}
     if not comparable:
         return {}
@@ -35,7 +38,14 @@ def comparable_classes(assignment: Assignment, exercise: str) -> dict[str, list[
             needed = (needed - defined) | used
             if cell.role == "answer":
                 found |= {name for name, _, _ in _classes(text)}
-    return {name: sorted(methods[name]) for name in sorted(found & comparable)}
+    return {name: sorted(methods[name] | inherited[name]) for name in sorted(found & comparable)}
+
+
+def _library_methods(base: str) -> frozenset[str]:
+    """Returns the special methods of a base class from `collections`, such as Counter's `|`. Others give none."""
+    name = base.partition("[")[0].rpartition(".")[2]
+    found = getattr(collections, name, None) or getattr(collections.abc, name, object)
+    return frozenset(method for method in dir(found) if method.startswith("__")) - set(dir(object))
 
 
 @lru_cache(maxsize=1024)

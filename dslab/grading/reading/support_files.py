@@ -59,9 +59,13 @@ class Beside(NamedTuple):
 NOTHING = Beside()
 
 
+def _is_withheld(cell: HandInCell) -> bool:
+    return bool(cell.dslab.get("hidden")) or "solution" in (cell.raw.get("metadata", {}).get("tags") or ())
+
+
 def _open_text(cell: HandInCell) -> str:
     """What students see of a cell, and its solution: a data file that an answer needs is given to all."""
-    if cell.dslab.get("hidden") or "solution" in (cell.raw.get("metadata", {}).get("tags") or ()):
+    if _is_withheld(cell):
         return ""
     try:
         return regions.without_mark_scheme(regions.without_hidden_tests(cell.source))
@@ -232,7 +236,7 @@ def read_beside_assignment(path: Path, notebook: HandIn) -> Beside:
         with suppress(HandInError):
             theirs = read_notebook(other).cells
             # A hand-in that lies there must not make a secret of a module that its answers import.
-            if any(cell.dslab.get("hidden") or regions.has_mark(cell.source) for cell in theirs):
+            if any(_is_withheld(cell) or regions.has_mark(cell.source) for cell in theirs):
                 cells += theirs
     return read_beside(path, notebook, secrets=_secret_modules_of(cells, path.parent))
 
