@@ -100,6 +100,7 @@ WORDS = {
     "transfer": Word("its `state` follows the votes on a transfer of money, as in `transfer`"),
     "two_generals": Word("it comes to a `decision` by the messages that reach it, as in `two_generals`"),
     "two_phase_commit": Word("it saves its `state` in a transaction with a manager, as in `two_phase_commit`"),
+    "walkthrough": Word("a Raft server's routine steps belong in the story too, as in `raft.guides.Narrated`"),
     "zab": Word("it is a server, a client or the file of the model in `zookeeper`"),
     "service": Word("programs may ask it from both sides of a partition, as they ask Maelstrom's lin-kv"),
 }

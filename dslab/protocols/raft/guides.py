@@ -4,6 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from .protocol import Server
+
+
+class Narrated(Server):
+    """An ordinary Raft server, whose lab also tells each vote, append, acknowledgement and apply."""
+
+    shown_as = (*Server.shown_as, "walkthrough")
+
+
 _GO_BACK = "Go back: click the time line before the crash."
 _FOLLOWS = {"when": "leader and no down and chosen and chosen is not leader",
             "says": "{chosen} follows. The leader wears the crown."}

@@ -127,7 +127,7 @@ class LogTurns(Teller):
         if self.repeated == (last, entries[-1]) and (store := node.fields.get("store")):
             return _major(f"{me} commits {_command(entries[-1])} a second time", replica_holds(store), "commits twice")
         held = len(self.scene.holders(last, entries[-1]))
-        headline = (f"{me} commits {_commands(entries)}", f"{me} commits up to entry {last}")
+        headline = (f"{me} commits {list_commands(entries)}", f"{me} commits up to entry {last}")
         copies = held_by(held, len(self.scene.voters))
         if not is_majority(held, self.scene) and not self.scene.configuration:
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
@@ -141,6 +141,10 @@ class LogTurns(Teller):
             return _minor(headline, "The last is of its own term, and commits the older ones with it.", "commits old")
         if payload(entries[-1]) == "no-op":
             return _minor(headline, "With this empty entry, a new leader learns what is committed.", "opens term", me)
+        if "walkthrough" in self.reading.trace.shown_as[me]:
+            known = [peer for peer, match in node.fields["match_index"].items() if match >= last]
+            reason = f"With {listed(known)} acknowledging, {me} knows that a majority has it." if known else ""
+            return _major((f"{me} commits and applies {list_commands(entries)}", *headline), reason, "commits", last)
         is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
         said = say(headline, f"{copies}, and a majority is enough.")
         return turning(said, "commits", entries[-1], why=is_first_of_term and not entries[1:])
@@ -158,7 +162,7 @@ class LogTurns(Teller):
         same = common_prefix(event, before, node.log)
         if not (lost := before[same:]):
             return None
-        what, was, sender = _commands(lost), "were" if lost[1:] else "was", self.facts.sender(event)
+        what, was, sender = list_commands(lost), "were" if lost[1:] else "was", self.facts.sender(event)
         headline: tuple[str, ...] = (f"{node.id} throws away {what}", f"{node.id} throws away the end of its log")
         if sender and not node.log[same:]:
             headline = (f"A shorter message makes {node.id} delete {what}", *headline)
@@ -184,7 +188,7 @@ class LogTurns(Teller):
             self.mismatched.remove(me)
             new = node.log[common_prefix(event, old["log"], node.log) :]
             return _minor(
-                (f"{me} catches up with {_commands(new)}", f"{me} catches up"),
+                (f"{me} catches up with {list_commands(new)}", f"{me} catches up"),
                 f"This message from {got.source} begins where their logs agree.",
                 "catches up",
             )
@@ -340,6 +344,6 @@ def _command(entry: Any) -> str:
     return "the new members" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
 
 
-def _commands(entries: list[Any]) -> str:
+def list_commands(entries: list[Any]) -> str:
     names = [_command(entry) for entry in entries[:4]]
     return listed(names) if len(entries) == len(set(names)) <= 3 else f"{len(entries)} entries"

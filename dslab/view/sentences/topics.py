@@ -44,6 +44,7 @@ from .transfers import Transfers
 from .two_generals import TwoGenerals
 from .vectors import Vectors
 from .waits import Mutexes, TotalOrders
+from .walkthrough import Walkthrough
 
 # The order matters where a run has several topics, because the first answer counts.
 TOPICS: dict[type[Teller], set[str]] = {
@@ -80,6 +81,7 @@ TOPICS: dict[type[Teller], set[str]] = {
     Chains: {"chain", "primary_backup"},
     Leaders: {"election"},
     LogTurns: {"log"},
+    Walkthrough: {"walkthrough"},
     ViewChanges: {"agreement"},
     Elections: {"election", "agreement", "primary_backup"},
     Shops: {"shop"},
