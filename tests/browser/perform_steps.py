@@ -114,9 +114,9 @@ class Student:
         for _ in range(step - self.state().shown):
             self._press("Next instruction")
         for gesture in filter(None, gestures.split("; ")):
-            if gesture == "play" and self._has_played:
+            has_played, self._has_played = self._has_played, False
+            if gesture == "play" and has_played:
                 continue
-            self._has_played = False
             assert step not in self.state().ticked, f"it is ticked before {gesture!r}"
             self._make(gesture, self._text_of(step))
             answer(self.page, self.lab)

@@ -28,6 +28,8 @@ LEAVES_EARLY = "leave early"  # the miss of a step that asks only to watch until
 PEERS = "chat.ByServer => chat.Peer"
 CUT = "400 partition n1 n2"
 WRITES = "900 request x=1 c1 n4, 1000 request x=2 c2 n1"
+LATE_AT_N2 = "160 delay n1 n2 100"
+MISSES_WRITE = "400 crash n3, 420 request y=2 c1 n1"
 PUT = "start request song=1 c1 n1"
 ASKS_AGAIN = "640 restart c1, 700 request lock c1 z3"
 FENCED_AT_Z1 = '"z3", fencing=False => "z1", fencing=True'
@@ -125,7 +127,9 @@ CASES: dict[str, list[Step | None]] = {
             "200 delay Ben Cem 200", misses=["200 delay Ben Ada 200", "120 delay Ada Cem 200", "200 delay Ben Cem 30"]
         ),
     ],
-    "election-break": [Step("delay = 20 => delay = 200", misses=["delay = 20 => delay = 21", "start partition n3"])],
+    "election-break": [
+        Step("10 delay n3 n2 40", "10 delay n3 n2 100", misses=["10 delay n3 n2 20", "10 delay n3 n1 100"])
+    ],
     "election-own-ring": [
         Step(PLAY, misses=["1 crash n2"]),
         Step("start crash n2", "15 crash n4", misses=["start pause n2"]),
@@ -133,6 +137,15 @@ CASES: dict[str, list[Step | None]] = {
     "paxos-play": [Step(PLAY, "1 crash a1", misses=["1 crash a1, 1 crash a2"])],
     "paxos-predict-own-mind": [Step("30 delay p1 a2 75", misses=["30 delay p1 a2 30", "30 delay p1 a1 75"])],
     "paxos-own-mind-broken": [Step(PLAY, misses=["start crash a3"])],
+    "raft-elect": [
+        Step(PLAY, misses=["start crash n1"]),
+        Step(LATE_AT_N2, "160 delay n1 n2 15", misses=["160 delay n1 n2 5", "160 delay n1 n3 100"]),
+        Step(
+            f"{LATE_AT_N2}, 160 delay n1 n3 100",
+            "160 delay n1 n3 20, 160 delay n1 n2 15",
+            misses=[LATE_AT_N2, "160 delay n1 n3 100", f"{LATE_AT_N2}, 160 delay n1 n3 5"],
+        ),
+    ],
     "raft-play": [
         Step(CUT, "700 partition n3 n4 n5", misses=["400 partition n1 n3", "400 partition n1"]),
         Step(
@@ -167,6 +180,19 @@ CASES: dict[str, list[Step | None]] = {
             "400 request x=1 c1 n1, stop crash n1",
             "400 request x=1 c1 n1, 600 crash n1",
             misses=["400 request x=1 c1 n1, 600 crash n2", "600 crash n1", "10 crash n2"],
+        ),
+    ],
+    "commit-write": [
+        Step(PLAY, "start crash n3", misses=["start crash n2, start crash n3"]),
+        Step(PLAY, misses=["stop crash n3"]),
+        Step(
+            MISSES_WRITE,
+            "stop crash n3, 3000 request y=2 c1 n2",
+            misses=["400 crash n3", "400 crash n2, 420 request y=2 c1 n1", f"{MISSES_WRITE}, 421 restart n3"],
+        ),
+        Step(
+            f"{MISSES_WRITE}, stop restart n3",
+            misses=[MISSES_WRITE, "400 crash n3, 410 restart n3, 420 request y=2 c1 n1"],
         ),
     ],
     "commit-break": [Step(PLAY, misses=["start crash n1"]), Step("start crash n1", misses=["start pause n1"])],

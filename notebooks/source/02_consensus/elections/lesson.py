@@ -14,11 +14,63 @@ import random
 from dslab import Lab, Prediction, show_without
 from dslab.protocols import highest_id, ring
 
-# %% [markdown] name="election-highest" tags=["explain"]
+# %% [markdown] name="election-play-task" tags=["play"]
 # ### The highest number wins
 #
-# Suppose every server has a different number, and the highest number leads. The next cell runs this rule three times,
-# once for each server. The comments show the same steps as pseudocode.
+# Suppose every server has a different number, and the one with the highest number should become leader.
+#
+# Below, n1 has the number 1, n2 has 2 and n3 has 3. When n1 starts an election, each server sends its number to the
+# other two. Then it waits 40 ms and chooses the highest number it knows. Press play.
+
+# %% name="election-play" tags=["play"] fold=true
+Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins")
+
+# %% [markdown] name="election-break-task" tags=["play"]
+# ### Break it
+#
+# All three servers chose n3, because every number arrived in time. The next lab opens at the end of that election.
+# Can a single slow message change the result?
+#
+# 1. Find the "I am 3" that reaches n2, and drag its arrowhead below n2's timer. Who becomes leader at 50 ms?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
+
+# %% name="election-break" tags=["play"] catalogue="C1" done=["did('delay' where source == 'n3' and target == 'n2') then count(role == 'leader') > 1"] fold=true
+Lab(highest_id.cluster(3, latency=10, clients=0), start=50, picture="Lanes", title="One slow message")
+
+# %% [markdown] name="election-explain-time" tags=["explain"]
+# ### What the rule assumes
+#
+# If the message arrives after n2's timer has expired, n2 and n3 both become leaders. Look at it from n2's side. It has
+# waited 40 ms and heard nothing from n3. Perhaps n3 has crashed, or its message is still in transit. n2 cannot know
+# which, so it has to guess. The late message eventually triggers a second election, but until it arrives, both leaders
+# could accept changes.
+#
+# The rule needs a synchronous system that loses no message. There, known limits hold for the delay of messages, the
+# speed of servers and the error of their timers. A fast network is not enough, because a paused server is silent too.
+#
+# "There are never two leaders at the same time" is a *safety* property. It says that something bad never happens. Our
+# rule breaks it. Having two leaders at once is called *split brain*.
+#
+# ![](split-brain.svg)
+#
+# <details><summary>Would a timer of one second help?</summary>
+#
+# Only a little, because a message can take even longer. And after a real crash, everybody waits a second for a new
+# leader.
+#
+# </details>
+
+# %% [markdown] name="election-highest" tags=["explain"]
+# ### The same rule without messages
+#
+# The next cell runs the rule three times, once per server, with pseudocode in the comments. Each server elects itself,
+# because its list does not contain the numbers that the others drew. Inside one program, you could simply pass the
+# complete list. Between computers, every number has to travel in a message, which may be late.
 
 # %% name="election-highest-program" tags=["explain"]
 def leader_election():                                 # START LeaderElection
@@ -36,52 +88,6 @@ def find_leader(node_id, node_ids):                    # FUNCTION FIND_LEADER(no
 random.seed(1)  # gives the same random numbers every time
 for _ in range(3):
     leader_election()
-
-# %% [markdown] name="election-play-task" tags=["play"]
-# Each server has elected itself, because the list does not contain the other servers' numbers. Inside one program, you
-# can pass a complete list to a function. Between computers, every number has to travel in a message.
-#
-# Below, n1 has the number 1, n2 has 2 and n3 has 3. When n1 starts an election, each server sends its number to the
-# other two. Then it waits 40 ms and chooses the highest number it knows. Press play.
-
-# %% name="election-play" tags=["play"] fold=true
-Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins")
-
-# %% [markdown] name="election-break-task" tags=["play"]
-# ### Break it
-#
-# After 50 ms, n3 is the leader. Every message took 10 ms.
-#
-# In the next cell, `delay` is the time that the first message from n3 to n2 takes. Increase `delay`, run the cell and
-# press play, until two servers lead at the same time.
-
-# %% name="election-break" tags=["play"] catalogue="C1" done=["count(role == 'leader') > 1 and had('delay_next' where latency > 20)"]
-delay = 20  # ms
-
-slow = {"at": 0, "do": "delay_next", "source": "n3", "target": "n2", "latency": delay}
-Lab(highest_id.cluster(3, latency=10, clients=0), schedule=[slow], title="One slow message")
-
-# %% [markdown] name="election-explain-time" tags=["explain"]
-# ### What the rule assumes
-#
-# If the delay is 40 ms or more, n2 and n3 both become leaders. Look at it from n2's side. It has waited 40 ms and
-# heard nothing from n3. Perhaps n3 has crashed, or its message is still on the way. n2 cannot know which, so it has to
-# guess.
-#
-# The rule needs a synchronous system that loses no message. There, known limits hold for the delay of messages, the
-# speed of servers and the error of their timers. A fast network is not enough, because a paused server is silent too.
-#
-# "There are never two leaders at the same time" is a *safety* property. It says that something bad never happens. Our
-# rule breaks it. Having two leaders at once is called *split brain*.
-#
-# ![](split-brain.svg)
-#
-# <details><summary>Would a timer of one second help?</summary>
-#
-# Only a little, because a message can take even longer. And after a real crash, everybody waits a second for a new
-# leader.
-#
-# </details>
 
 # %% [markdown] name="election-predict-task" tags=["predict"]
 # ### An election without a timer

@@ -16,6 +16,39 @@ def majority(n):
     """The smallest number that is more than half of n."""
     return n // 2 + 1
 
+# %% [markdown] name="commit-write-task" tags=["play"]
+# ### Follow one write
+#
+# The leader **appends** a write to its log and sends it to the followers, which store and **acknowledge** it. Once a
+# majority has it, the leader **commits** it. Only then may a server **apply** it to its data.
+#
+# 1. Press play and follow `x=1` until n1 commits it. How many acknowledgements does n1 need?
+# 2. Press play again. When do the followers apply `x=1`?
+# 3. Click n3 and choose *Crash*. Press *Request* and *Send* `y=2`. Does c1 get a reply?
+# 4. Click n3 and choose *Restart*. How does it catch up?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the servers, select one with the arrow keys, and press Enter.
+#
+# </details>
+
+# %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then answered('y=2') and n3.status == 'crashed'", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2"] fold=true
+write = dslab.at(300, "request", command="x=1", to="n1")
+Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300, tab="Log",
+    request="y=2", title="One write")
+
+# %% [markdown] name="commit-write-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# One acknowledgement is enough, because n1's own copy counts too. That is also why `y=2` succeeds without n3.
+# Followers apply an entry later, when the next heartbeat reports the commit.
+#
+# n1 keeps resending unacknowledged entries, so n3 receives `y=2` after restarting. Its log survived on disk, and it
+# rebuilds its data by applying both entries.
+#
+# </details>
+
 # %% [markdown] name="raft-explain-append" tags=["explain"]
 # ### How the leader counts copies
 #

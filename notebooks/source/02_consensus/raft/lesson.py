@@ -11,6 +11,42 @@
 from dslab import Lab, Prediction, show_source, show_without
 from dslab.protocols import raft
 
+# %% [markdown] name="raft-elect-task" tags=["play"]
+# ### One election
+#
+# A leader regularly sends a *heartbeat* message to the other servers, its *followers*. A follower that hears none
+# before its timer expires becomes a [candidate](#lab-candidate). It starts a new [term](#lab-term), votes for itself,
+# and asks the others for votes with `RequestVote`. Each server has one vote per term, and a candidate with a majority
+# becomes leader.
+#
+# 1. Press play and watch the election. How many votes does n1 need?
+# 2. Delay the "vote?" that reaches n2: drag its arrowhead below the "candidate" that appears there. Why does n1 still
+#    win?
+# 3. In the same way, delay the "vote?" from n1 to n3. Who wins now, and in which term?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
+
+# %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3 then any(role == 'leader')"] fold=true
+Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0), seed=3951, picture="Lanes",
+    title="One election")
+
+# %% [markdown] name="raft-elect-answer" tags=["play"]
+# <details><summary>What happened?</summary>
+#
+# n1 needs two votes, so its own and n3's are enough. With both requests delayed, every server votes for itself. Nobody
+# wins term 1, and n3 wins term 2 because its timer expires first.
+#
+# </details>
+#
+# If several candidates compete in one term, it is possible that none gets a majority. To make such a *split vote* rare,
+# each timeout is chosen at random.
+#
+# ![](roles.svg)
+
 # %% [markdown] name="raft-explain-log" tags=["explain"]
 # ### The same commands in the same order
 #
@@ -20,8 +56,8 @@ from dslab.protocols import raft
 # log*. An entry's position is its index, counted from 1.
 #
 # The leader adds each command to its log, together with the current term (the number of its election). It sends this
-# entry to the other servers, its *followers*. When a majority has stored the new entry in this term, the leader
-# *commits* it: the entry is now final. Only then does the leader run the command and answer the client.
+# entry to its followers. When a majority has stored the new entry in this term, the leader *commits* it: the entry is
+# now final. Only then does the leader run the command and answer the client.
 #
 # ![](log.svg)
 
@@ -58,14 +94,7 @@ show_source(raft.Server.apply)
 # %% [markdown] name="raft-predict-task" tags=["predict"]
 # ### Which log is better?
 #
-# A leader regularly sends a *heartbeat* message. A follower that no longer hears it waits, and then becomes a
-# [candidate](#lab-candidate). It starts a new [term](#lab-term), votes for itself, and asks the others for votes with
-# `RequestVote`. If several start together, none may get a majority. The wait is random, to make such a *split vote*
-# rare.
-#
-# ![](roles.svg)
-#
-# The winner will copy its log to the other servers. Two entries *conflict* if they have the same index but different
+# An election's winner copies its log to the others. Two entries *conflict* if they have the same index but different
 # terms. A follower deletes its first entry that conflicts with the winner's, and all that follow it. Answer the
 # question, and then press play.
 #

@@ -1,0 +1,56 @@
+"""The first labs on Raft tell every step of an election and of a write."""
+
+import pytest
+
+from dslab import Lab, at, raft
+from tests.browser.course_labs import course_labs
+from tests.faults.stories import story_lines
+
+
+def story_of(lab):
+    return "\n".join(story_lines(lab, lab._tree[lab.branch]))
+
+
+def assert_told_in_order(lab, *phrases):
+    rest = story_of(lab)
+    for phrase in phrases:
+        assert phrase in rest
+        rest = rest.partition(phrase)[2]
+
+
+@pytest.mark.slow
+def test_a_write_is_appended_acknowledged_committed_and_applied():
+    lab = dict(course_labs("commit-write"))["commit-write"]
+    lab.crash("n3", at=400)
+    lab.request("y=2", at=420)
+    lab.restart("n3", at=600)
+    assert_told_in_order(
+        lab,
+        "n1 appends x=1",
+        "n2 appends and acknowledges x=1",
+        "n1 commits and applies x=1 / With n2 acknowledging",
+        "n2 applies x=1",
+        "n3 catches up with y=2",
+        "applies x=1 and y=2",
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("by", [20, 100, 400])
+def test_two_late_requests_split_the_vote_as_the_lesson_says(by):
+    lab = dict(course_labs("raft-elect"))["raft-elect"]
+    lab.delay(0, by=by, at=160)
+    assert_told_in_order(lab, "n3 votes for n1", "n1 wins term 1")
+    assert "is split" not in story_of(lab)
+    lab.delay(1, by=by, at=160)
+    assert_told_in_order(lab, "The vote in term 1 is split", "n3 wins term 2")
+
+
+def test_only_the_story_differs_from_an_ordinary_server():
+    plain, narrated = (
+        Lab(raft.cluster(3, server=server), schedule=[at(400, "request", command="x=1")])
+        for server in (raft.Server, raft.guides.Narrated)
+    )
+    assert list(plain.trace().events) == list(narrated.trace().events)
+    assert "acknowledges" in story_of(narrated)
+    assert "acknowledges" not in story_of(plain)
