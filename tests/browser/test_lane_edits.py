@@ -382,3 +382,39 @@ def test_a_locked_past_says_why(page, lock):
     page.mouse.click(x, y + 60)
     expect(page.locator(".is-lifted, .is-at-lane, [role=menuitem]:not([aria-disabled])")).to_have_count(0)
     assert lock == "no kernel" or commands(page) == []
+
+
+@pytest.mark.parametrize(
+    ("picture", "target", "moves", "why"),
+    [
+        ("Lanes", ".ds-lane-grip", [(0, 30), (0, 0)], "back where it was"),
+        ("Lanes", ".ds-lane-grip", [(60, 0)], "Drag it up or down"),
+        ("Lanes", ".ds-lane-note", [(0, 60)], "Only messages can be dragged"),
+        ("Cluster", ".dslab-message", [(0, 60)], "press Lanes"),
+    ],
+)
+def test_a_drag_without_effect_says_why(page, picture, target, moves, why):
+    lab = shown_bank(page, picture=picture, start=44)
+    x, y = centre(page.locator(f".ds-pictures {target}").first)
+    page.mouse.move(x, y)
+    page.mouse.down()
+    for right, down in moves:
+        page.mouse.move(x + right, y + down, steps=3)
+        answer(page, lab)
+    page.mouse.up()
+    expect(page.locator(".ds-notice", has_text=why)).to_be_visible()
+    expect(page.locator("[aria-live]", has_text=why)).to_have_count(1)
+    assert verbs(page, lab) == []
+
+
+def test_a_vote_that_is_dragged_to_the_bottom_edge_stays_there(page):
+    requests = [at(ms, "request", command=f"x={ms}") for ms in range(400, 1400, 100)]
+    lab = Lab(dslab.raft.cluster(3), schedule=requests, start=390, until=1500, picture="Lanes")
+    show(page, lab)
+    vote = next(message.id for message in lab.trace().messages if message.fields.get("granted"))
+    box = page.locator(".ds-lane-window").bounding_box()
+    x = lift_head(page, arrow(page, vote), lambda: answer(page, lab))
+    page.mouse.move(x, box["y"] + box["height"] - 25)
+    page.mouse.up()
+    assert "delay" in verbs(page, lab)
+    expect(arrow(page, vote)).to_have_attribute("data-fate", "delivered")

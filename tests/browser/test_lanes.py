@@ -329,3 +329,21 @@ def test_lanes_stay_beside_the_code_and_a_cross_covers_no_label(page, width):
     expect(page.locator(".ds-pictures")).to_have_attribute("data-picture", "Lanes")
     expect(page.locator(".ds-lane-cross")).to_be_visible()
     assert lane_faults(page) == []
+
+
+def test_a_button_leads_to_lanes_whose_heads_show_the_present(page):
+    faults = [at(300, "crash", "n1"), at(600, "restart", "n1"), at(650, "crash", "n3")]
+    lab = Lab(raft.cluster(5), schedule=faults, start=1100, until=1200)
+    show(page, lab)
+    page.get_by_role("button", name="Lanes", exact=True).press("Enter")
+    answer(page, lab)
+    expect_picture(page, "Lanes")
+    page.locator(".ds-lane-window").evaluate("el => { el.scrollTop = 20; }")
+    page.evaluate(PAINTED)
+    for server in ("n1", "n2", "n4", "n5"):
+        expect(page.locator(f".ds-lane-recalls [data-of={server}]")).to_contain_text(lab.state()[server]["role"])
+    expect(page.locator(".ds-lane-recalls .is-fault")).to_have_text(["crashed"])
+    page.keyboard.press("Enter")
+    expect_picture(page, "Cluster")
+    show(page, Lab(raft.cluster(11), until=10))
+    expect(page.get_by_role("button", name="Lanes", exact=True)).to_have_count(0)

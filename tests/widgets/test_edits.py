@@ -57,6 +57,26 @@ def test_a_dragged_message_arrives_where_it_is_put_down(ms):
     assert arrivals(lab) == {"a": ms, "b": 210, "c": 310}
 
 
+@pytest.mark.parametrize(
+    ("schedule", "ms", "notice"),
+    [
+        ([], 250, ""),
+        ([], 110, "still arrives at 110 ms. To change the order, move it past another event at n2."),
+        ([], 150, "now arrives at 150 ms, but it has not moved past any other event at n2."),
+        ([], 50, "now arrives at once. It cannot arrive before it is sent."),
+        ([at(120, "crash", "n2")], 150, "is lost: n2 is not running."),
+        (
+            [at(120, "pause", "n2"), at(180, "resume", "n2")],
+            150,
+            "has to wait: n2 is paused, busy or cut off at that time.",
+        ),
+        ([at(120, "pause", "n2")], 150, "has to wait: n2 is paused, busy or cut off at that time."),
+    ],
+)
+def test_a_move_without_the_intended_effect_says_why(schedule, ms, notice):
+    assert edit(lab_of(*schedule), arrive=0, us=ms * 1000)["text"].removeprefix("That Note ") == notice
+
+
 def test_edits_share_one_branch_and_the_last_one_taken_back_deletes_it():
     lab = lab_of()
     edit(lab, arrive=0, us=250_000)
@@ -146,7 +166,7 @@ def test_a_planned_delay_stays_on_its_message_and_can_be_taken_back():
 
 def test_a_message_that_is_dragged_into_a_partition_says_so():
     lab = lab_of(at(150, "partition", groups=[["n1"], ["n2"]]))
-    assert edit(lab, arrive=0, us=140_000)["text"] == ""
+    assert edit(lab, arrive=0, us=140_000)["text"].startswith("That Note now arrives at 140 ms")
     assert "n1 is cut off from n2" in edit(lab, arrive=0, us=160_000)["text"]
     assert "lost as it leaves" in send(lab, "lift", message=1)["error"]
 

@@ -146,7 +146,7 @@ def test_a_foreseen_click_brings_the_lanes_of_the_real_one():
 
 def test_a_new_property_ends_the_saved_lanes_at_its_violation():
     lab = Lab(System(Player, 2), until=200)
-    assert ">hits: 5<" in lab.export_svg()
+    assert ">hits: 18<" in lab.export_svg()
     lab.watch(few_hits)
     assert ">hits: 4<" in lab.export_svg() and ">hits: 5<" not in lab.export_svg()
 

@@ -139,7 +139,7 @@ class Flight(FlyingLabel):
 
 
 class Recall(TypedDict):
-    """What a head says once y has scrolled away. Without a node, it is the line that lists the faults so far."""
+    """What a head says from event e on. Without a node, it lists the faults so far, once y has scrolled away."""
 
     e: int
     node: str | None

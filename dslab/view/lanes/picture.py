@@ -72,7 +72,7 @@ def draw(
     scroll = 0
     if window is not None and frame_height + bottom > window:
         scroll = max(0, min(present - 40, frame_height + 3 * LINE_HEIGHT + 3 + bottom - window))
-    recalls = {recall["node"]: recall for recall in layout.recalls.items if scroll and recall["y"] < scroll}
+    recalls = {item["node"]: item for item in layout.recalls.items if scroll and (item["node"] or item["y"] < scroll)}
     if None in recalls:
         foot.insert(0, (recalls[None]["lines"][0], INK))
     top = head_height + (2 * LINE_HEIGHT + 3 if scroll else 0)
@@ -95,8 +95,6 @@ def _heads(
     layout: Layout, shapes: Shapes, violation: Violation | None, recalls: dict[str | None, Recall], recall_top: int
 ) -> str:
     drawn = note(GUTTER * shapes.stretch / 2, 24, "ms", INK2, anchor="middle", size=10)
-    if any(recalls):
-        drawn += note(GUTTER * shapes.stretch / 2, recall_top + 10.3, "was", INK2, anchor="middle", size=10)
     for head in layout.heads:
         x = head["x"] * shapes.stretch
         drawn += shapes.head(head, guilty=violation is not None and head["node"] in violation.nodes)

@@ -67,6 +67,7 @@ class StepReader:
         self._states, self._tints = States(wording, beside), Tints(run, wording)
         self._latencies = Latencies(trace)
         self._arrived_tint = 0
+        self._conduct: dict[str, str] = {}  # of Byzantine nodes
         self._descriptions: dict[str, Description] = {}
         self._flying: dict[int, Message] = {}
         self._subjects: dict[int | None, str | None] = {}
@@ -117,20 +118,26 @@ class StepReader:
     def _change_node(self, event: Event, step: Step, name: str) -> None:
         node = self._scene.nodes[name]
         subject = self._focus.subject if self._focus else self._subjects.get(event.message)
+        before = self._states.captions[name]
         if not self._focus or name in self._focus.nodes:
             step.news = self._states.news(event, node, self._lanes[name].client, subject)
-        if event.kind == "deliver" and not step.news:  # as most events are
+        has_changed = step.news or before != self._states.captions[name]  # an emptied caption is no news
+        if event.kind == "deliver" and not has_changed:  # as most events are
             return
         fault, afterwards = node_fault(event)
         if fault:
             step.fault, step.reminder = one_line(fault), one_line(f"{name} {afterwards}")
-        if step.news or fault:
+        if event.kind in ("turn_traitor", "turn_loyal"):
+            self._conduct[name] = one_line(afterwards) if event.kind == "turn_traitor" else ""
+        if has_changed or fault or event.kind == "invoke":
+            step.condition = node.status if node.status in SPAN_OF_STATUS else self._conduct.get(name, "")
+            step.caption = () if node.status in ("crashed", "absent") else self._states.captions[name]
             step.tint = self._tints.of_node(name, node.state, subject)
         if event.kind in STATUS:
             step.spans = [SpanChange(name, kind, node.status == status) for status, kind in SPAN_OF_STATUS.items()]
         if event.kind in ("invoke", "complete", "crash"):
             step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
-        step.caption, step.continues = self._states.captions[name], event.kind == "write"
+        step.continues = event.kind == "write"
         if event.kind == "complete":
             step.news = step.caption = (one_line(f"gets {value_phrase(event.detail['result'])}"),)
             step.tint = self._arrived_tint

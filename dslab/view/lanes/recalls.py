@@ -1,4 +1,4 @@
-"""Words for what has scrolled out of the window: each node's state and last fault, and the faults of the run."""
+"""Words around a window that has scrolled: each node's present state, and the faults that are out of sight."""
 
 from __future__ import annotations
 
@@ -15,21 +15,19 @@ class Recalls:
     def __init__(self, pitch: int, width: int) -> None:
         self.items: list[Recall] = []
         self._head_width, self._line_width = pitch - 4, width
-        self._last_fault: dict[str, str] = {}
         self._reminders: dict[str, int] = {}  # how often each came, the latest last
 
     def add(self, step: Step, y: int) -> None:
-        """Notes what a step has written at y."""
-        if step.node is not None and (step.fault or step.news):
-            self._add_to_head(step.node, step, y)
+        """Notes the fault that a step has written at y."""
         if step.reminder:
             self._reminders[step.reminder] = self._reminders.pop(step.reminder, 0) + 1
             self.items.append(Recall(e=step.event, node=None, y=y, lines=[self._fault_line()], tint=0, fault=True))
 
-    def _add_to_head(self, node: str, step: Step, y: int) -> None:
-        if step.fault:
-            self._last_fault[node] = step.reminder.removeprefix(f"{node} ")
-        fault = self._last_fault.get(node, "")
+    def update_head(self, step: Step, y: int) -> None:
+        """Notes the state in which a step leaves its node, if that has changed."""
+        if step.caption is None:
+            return
+        node, fault = step.node, step.condition
         lines = list(wrap(fault, self._head_width, 1 if step.caption else 2))
         lines += _last_parts(step.caption, self._head_width, 2 - len(lines))
         self.items.append(Recall(e=step.event, node=node, y=y, lines=lines, tint=step.tint, fault=bool(fault)))

@@ -77,7 +77,9 @@ class Step:
         arrival: the message that arrives or is lost.
         fault: such as "crashes" or "cut n1 → n2".
         remark: such as the name of a timer.
-        news: the parts of the node's caption that changed. `caption` is all of it, and `tint` its colour.
+        news: the parts of the node's caption that changed. `tint` is its colour.
+        caption: all of it; None if the node's head stays as it is.
+        condition: the faults that now affect the node, such as "paused".
         flying: the messages that leave, and those whose labels change on their way.
         reminder: the fault in a few words, for when it has scrolled away.
         continues: it only completes an earlier step of its node, as a write to the disk does.
@@ -92,7 +94,8 @@ class Step:
     fault: str = ""
     remark: str = ""
     news: tuple[str, ...] = ()
-    caption: tuple[str, ...] = ()
+    caption: tuple[str, ...] | None = None
+    condition: str = ""
     tint: int = 0
     flying: list[Message] = field(default_factory=list)
     spans: list[SpanChange] = field(default_factory=list)

@@ -22,6 +22,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   const tools = createTools(ctx, {
     request: (args) => send("request", args), cutDraft: () => cutGroups(stage.draftGroups()), heal: () => send("heal", {}),
     focusNode: () => stage.focusNode(), startDraft, stopDraft, draftGroups: stage.draftGroups, drafting: stage.drafting, frame: shownFrame,
+    pictures: stage.pictures,
   });
   const guard = createFrameGuard((level) => stage.economize(level));
   let grouping = false;          // the next digit names the group of the focused node
@@ -46,7 +47,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   }
 
   function cutGroups(groups) {
-    if (!groups) return;
+    if (!groups) return notice("A partition needs two sides. Choose the servers of one side first.");
     if (!changesNetwork(shownFrame(), groups)) return notice("These are cut off already.");
     stopDraft();
     send("partition", { groups });

@@ -44,7 +44,7 @@ export function actLosesLater({ branch, branches: [main] }, us) {
  * @param {Context["notice"]} needs.notice
  * @param {() => void} needs.closePopover
  * @param {(pending: {verb: string} | null) => void} needs.showPending
- * @param {() => number | undefined} needs.restingUs where lanes want the cursor after an edit
+ * @param {(leastUs: number) => number | undefined} needs.restingUs where lanes want the cursor after an edit
  * @returns {Pick<Context, "edit" | "editReason">}
  */
 export function createEdits(
@@ -63,7 +63,7 @@ export function createEdits(
     try {
       const reply = await commands.ask("edit", { branch: store.branch.id, ...change });
       showPending(null);
-      if (reply.ok && reply.branch === store.branch.id) showEdited(reply); // unless the reader has left meanwhile
+      if (reply.ok && reply.branch === store.branch.id) showEdited(reply, change); // unless the reader has left
     } finally {
       store.editing = false;
     }
@@ -72,9 +72,10 @@ export function createEdits(
   /**
    * Lanes show the new run at once and stand still. Any other picture has to play it from the change.
    * @param {Reply} reply
+   * @param {Edit} change
    */
-  function showEdited(reply) {
-    const us = restingUs();
+  function showEdited(reply, change) {
+    const us = restingUs("arrive" in change ? change.us : 0);
     playback.seek({ us: us ?? reply.us });
     if (us === undefined) playback.expectConsequence()();
     else refresh("pause"); // so that the heading tells the story, as it does after play

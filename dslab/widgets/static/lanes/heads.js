@@ -1,4 +1,4 @@
-// What stays above the lanes: where the nodes stand, their roles, and the state that has scrolled away.
+// What stays above the lanes: where the nodes stand, their roles, and their present state once the run scrolls.
 
 import { s } from "../shared/format.js";
 import { NODE, fix } from "../stage/geometry.js";
@@ -91,29 +91,14 @@ export function createHeadLayer({ doc, store, spec }) {
     return bottom;
   }
 
-  /** @type {(fit: LaneFit, row: HeadRow, latest: (LaneFit["layout"]["recalls"][0] & {isOutdated?: boolean})[]) => void} */
-  function recall({ xOf, layout }, row, latest) {
-    recalls.show(row, [latest, bottom], () => [
-      ...laneLines(doc, latest.length ? ["was"] : [], layout.gutter / 2, bottom + 1),
-      ...latest.map(({ node, lines, tint, fault, isOutdated }) => {
-        const attributes = {
-          class: laneLook({ tint, style: fault ? "fault" : "" }),
-          "data-of": node,
-          "data-outdated": isOutdated,
-        };
-        return s(
-          doc,
-          "g",
-          attributes,
-          laneLines(
-            doc,
-            isOutdated && !fault && lines.length === 1 ? ["earlier:", ...lines] : lines,
-            xOf.get(node),
-            bottom,
-          ),
-        );
+  /** @type {(fit: LaneFit, row: HeadRow, latest: LaneFit["layout"]["recalls"]) => void} */
+  function recall({ xOf }, row, latest) {
+    recalls.show(row, [latest, bottom], () =>
+      latest.map(({ node, lines, tint, fault }) => {
+        const look = laneLook({ tint, style: fault ? "fault" : "" });
+        return s(doc, "g", { class: look, "data-of": node }, laneLines(doc, lines, xOf.get(node), bottom));
       }),
-    ]);
+    );
   }
 
   /** @type {(fit: LaneFit, row: HeadRow, previewed: Side[]) => void} */

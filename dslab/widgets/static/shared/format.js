@@ -4,6 +4,7 @@ const SVG_NS = "http://www.w3.org/2000/svg";
 
 // 16 px grid, stroke 1.5, round ends; "*" before a path means "filled".
 const ICON_PATHS = {
+  swap: "M2.5 5h11L11 2.5M13.5 11h-11L5 13.5",
   play: "*M5 3.2v9.6L12.6 8z",
   pause: "M5.5 3.5v9M10.5 3.5v9",
   reverse: "M11 3.2v9.6L3.4 8z",

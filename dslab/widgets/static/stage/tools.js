@@ -1,4 +1,4 @@
-// The pills on the stage: a client request, a partition drawn or chosen, and Heal while anything is cut.
+// The pills on the stage: a client request, a partition drawn or chosen, Heal while anything is cut, and the switch to lanes.
 // The first two ask in the place of the pills, where they cover no server.
 
 import { changesNetwork, newlyCutPairs } from "../shared/cuts.js";
@@ -7,14 +7,15 @@ import { countText, h, icon, setAttrs, setText, valueText } from "../shared/form
 import { awaitedOperation, commandsHint, freeClient, fromClient } from "../shared/operations.js";
 import { hasLink } from "./geometry.js";
 
-/** `go`: request({command, to}), heal(), startDraft(), stopDraft(), draftGroups(), cutDraft(). */
+/** `go`: request({command, to}), heal(), startDraft(), stopDraft(), draftGroups(), cutDraft(), and the stage's `pictures`. */
 export function createTools(ctx, go) {
   const { doc, store, spec } = ctx;
   const pill = (verb, name, onclick) => h(doc, "button", { type: "button", class: "ds-btn", "data-verb": verb, "data-name": name, onclick }, icon(doc, verb), h(doc, "span", {}, name));
   const request = pill("request", "Request", () => openForm(true));
   const partition = pill("partition", "Partition", () => isPossible(partition) && go.startDraft());
   const heal = intending(pill("heal", "Heal", go.heal), () => ["heal", {}]);
-  const pills = h(doc, "div", { class: "ds-pills" }, request, partition, heal);
+  const lanes = createLaneSwitch(doc, go.pictures);
+  const pills = h(doc, "div", { class: "ds-pills" }, request, partition, heal, lanes.el);
   const form = createRequestForm(ctx, { cancel: () => openForm(false), send, frame: go.frame });
   const draft = createDraftBar(ctx, go);
   const el = h(doc, "div", { class: "ds-tools", role: "group", "aria-label": "Act on the cluster" }, pills, form.el, draft.el);
@@ -59,11 +60,26 @@ export function createTools(ctx, go) {
       const why = ctx.reason(verb);
       setAttrs(button, { "aria-disabled": String(Boolean(why)), "aria-label": why ? `${name} unavailable: ${why}` : name });
     }
+    lanes.update();
     if (!form.el.hidden) form.update(frame);
     if (!draft.el.hidden) draft.update(frame);
   }
 
   return { el, update, openForm, closeForm: () => openForm(false), isOpen: () => !form.el.hidden };
+}
+
+/** Leads to the lanes, and from there back to the lab's own picture. */
+function createLaneSwitch(doc, pictures) {
+  const other = () => (pictures.shown() === "Lanes" ? pictures.names[0] : "Lanes");
+  const label = h(doc, "span", {});
+  const el = h(doc, "button", { type: "button", class: "ds-btn ds-to-lanes", onclick: () => pictures.show(other()) }, icon(doc, "swap"), label);
+
+  function update() {
+    setText(label, other());
+    setAttrs(el, { "aria-label": other(), hidden: pictures.names.includes("Lanes") ? null : "" });
+  }
+
+  return { el, update };
 }
 
 function barButtons(doc, cancel, confirm) {

@@ -26,7 +26,7 @@ export interface Stage {
   focusedNode(): string;
   focusMessage(k: number): void;
   /** Where the cursor goes after an edit, if this picture shows a whole run at once. */
-  restingUs?(): number | undefined;
+  restingUs?(leastUs: number): number | undefined;
   /** Whether messages are on the canvas. */
   crowded(): boolean;
   /** Give up so much (0 to 3) of the canvas for speed. */
