@@ -162,6 +162,13 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     return found
 
 
+def node_wording(system: System) -> Wording:
+    """Reads only the captions and their subjects, which takes no pass over a trace."""
+    found = Wording(_of_nodes(system.classes, "caption"), {})
+    found.subjects = _with_fields(_of_nodes(system.classes, "subject"))
+    return found
+
+
 def _of_nodes(classes: Mapping[str, type[Node]], name: str) -> dict[str, list[str]]:
     """Reads one declaration of each node. If its state has an attribute of this name, the text is only a value."""
     declared = {

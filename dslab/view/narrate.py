@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from dslab.sim import Event
 from dslab.sim.timers import split_timer
 
+from .captions import Wording
 from .interleaving import interleaving
 from .scene import LEADING, NodeScene, Reading, changed_state, first_scene, ignored
 from .sentences.faults import tell_action
@@ -39,22 +40,22 @@ def narrate(reading: Reading) -> dict[int, Said]:
     return narrate_with_story(reading)[0]
 
 
-def narrate_with_story(reading: Reading) -> tuple[dict[int, Said], Draft | None]:
+def narrate_with_story(reading: Reading, wording: Wording | None = None) -> tuple[dict[int, Said], Draft | None]:
     """Returns what `narrate` does, and the draft of the story. Threads have none, because each step counts."""
     if run := interleaving(reading):
         return {moment.event: tell_step(run, step) for step, moment in enumerate(run.moments)}, None
-    narrator = Narrator(reading)
+    narrator = Narrator(reading, wording)
     return dict(narrator.tell()), narrator.draft
 
 
 class Narrator:
     """Follows a run, and asks the tellers of its declared topics in order. The first answer counts."""
 
-    def __init__(self, reading: Reading) -> None:
+    def __init__(self, reading: Reading, wording: Wording | None = None) -> None:
         self.facts = Facts(reading)
         self.reading, self.scene = reading, self.facts.scene
         self.tellers = tellers_for(self.facts)
-        self.draft = Draft(self.facts, self.tellers)
+        self.draft = Draft(self.facts, self.tellers, wording or Wording({}, {}))
         self._with_events = overriding(self.tellers, "tell_event")
         self._with_lulls = overriding(self.tellers, "tell_lull")
         self.tellers_of = {server: [teller for teller in self.tellers if server in teller.nodes]

@@ -22,7 +22,7 @@ from dslab.sim.schedule import Action, to_us
 from dslab.sim.simulation import Simulation
 from dslab.sim.snapshot import keep
 from dslab.view import announce, pack, read, shared_prefix, survey
-from dslab.view.captions import wording
+from dslab.view.captions import node_wording, wording
 from dslab.view.dead_end import dead_end
 from dslab.view.history import Chart
 from dslab.view.interleaving import Interleaving, interleaving
@@ -147,7 +147,7 @@ class Run:
 
     @cached_property
     def _narration(self) -> tuple[dict[int, Said], Draft | None]:
-        return narrate_with_story(self.reading)
+        return narrate_with_story(self.reading, node_wording(self._properties.system))
 
     @cached_property
     def says(self) -> dict[int, Said]:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from dslab.sim import Event, MessageRecord
 
+from ..captions import Wording
+from ..scene import changed_state
 from ..sentences.clients import RETRY
 from ..sentences.teller import SILENT, Facts, Teller, TurningPoint, overriding
 from ..sentences.topics import OF_ANY_PROTOCOL
 from ..words import Said
-from .general import FAULTS, STEP, general_turn, lost_message, overtaken
+from .general import FAULTS, STEP, caption_turn, general_turn, lost_message, overtaken
 from .requests import tell_retry
 from .standing import Faults, Silence, Waits
 
@@ -26,7 +28,8 @@ class Draft:
         error: the last that a topic has raised. A half-written class costs it a sentence, and the lab goes on.
     """
 
-    def __init__(self, facts: Facts, tellers: list[Teller]) -> None:
+    def __init__(self, facts: Facts, tellers: list[Teller], wording: Wording) -> None:
+        self._wording = wording
         self.turns: dict[int, TurningPoint] = {}
         self.situations: dict[int, tuple[str, ...]] = {}
         self.link_faults: dict[int, list[str]] = {}
@@ -81,7 +84,9 @@ class Draft:
             return self._retry(str(event.node), said) if said.kind == RETRY else said
         turn = general_turn(self.facts, event, said, event.node in self._with_topic)
         if turn and turn.kind == STEP and event.message is not None:
-            return self._arrival(turn, self.facts.reading.messages[event.message])
+            turn = self._arrival(turn, self.facts.reading.messages[event.message])
+        if turn and turn.kind == STEP and event.node in self._wording.captions and changed_state(event):
+            return caption_turn(self.facts, event, turn, self._wording)
         return turn
 
     def _retry(self, client: str, said: TurningPoint) -> TurningPoint:

@@ -6,17 +6,19 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import link_words
 from dslab.sim.wording import listed
 
+from ..captions import Wording
 from ..gloss import short_name
 from ..scene import changed_state
 from ..sentences.faults import TELL, link_changes
 from ..sentences.teller import Facts, TurningPoint, turning
-from ..words import HEADLINE, Said, fit, number_word, say
+from ..words import HEADLINE, Said, as_written, fit, number_word, say
 
 GENERAL, STEP = "(general)", "(step)"  # kinds that `Chapters` rations by rules of its own
 ON_MESSAGES = frozenset({"hold", "release", "delay", "duplicate", "deliver_now", "delay_next"})
 FAULTS = frozenset(TELL) - ON_MESSAGES - {"request", "invoke", "drop"}  # and their repairs
 MINOR = frozenset({"link", "load_dice"})
 SET_UP_US = 1_000  # faults until then set the stage, and play does not linger at them
+MOST_CAPTIONS = 5  # in a chapter, for one kind of step
 PLURALS = {
     "crash": "crash",
     "restart": "restart",
@@ -59,6 +61,19 @@ def _step(facts: Facts, event: Event, said: Said) -> TurningPoint | None:
         if not sent or sent[0].target == record.source:
             return None
     return turning(said, STEP, record.type, changed, why=bool(changed))
+
+
+def caption_turn(facts: Facts, event: Event, step: TurningPoint, wording: Wording) -> TurningPoint:
+    """Makes a changed caption the headline of a step, as in "n2: inside". The old headline becomes the reason."""
+    node = facts.scene.nodes[str(event.node)]
+    before, now = (wording.parts(node.id, state) or [] for state in (facts.state_before.get(node.id, {}), node.state))
+    if not now or now == before:
+        return step
+    fresh = [part for part in now if part not in before] or now
+    headlines = tuple(f"{node.id}: {as_written(', '.join(parts))}" for parts in (now, fresh))
+    reasons = [f"{step[0]}. {sends}" for sends in facts.sends(event, node.id)]
+    said = say(headlines, (*reasons, f"{step[0]}."))
+    return turning(said, f"caption {step.news}", said[0], why=True, times=MOST_CAPTIONS)
 
 
 def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
