@@ -97,11 +97,13 @@ export function createRow(root, steps, place, conditions = []) {
   /** The first step from `step` on that is still to do; the last one if all are done. */
   const openFrom = (step) => (place.done.has(step) && step < steps.length - 1 ? openFrom(step + 1) : step);
 
-  // A step with a question stays, so that the reader can answer it. One that was done out of turn only gets its tick.
-  function done(step) {
-    const inTurn = !place.done.has(step) && step === openFrom(place.at);
+  // A step with a question stays, so that the reader can answer it.
+  // The row follows a reader who skips steps, or returns to a skipped one. A step that came true by itself only gets its tick.
+  function done(step, byGesture) {
+    const skipsAhead = byGesture && step > place.at, returns = step < place.at && place.done.has(place.at);
+    const follows = !place.done.has(step) && (step === openFrom(place.at) || skipsAhead || returns);
     place.done.add(step);
-    if (!inTurn) show(place.at);
+    if (!follows) show(place.at);
     else show(steps[step].textContent.includes("?") ? step : openFrom(step));
   }
 

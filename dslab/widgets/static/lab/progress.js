@@ -52,10 +52,15 @@ function foreseeStep(condition, spec) {
   return ({ trace, branch }) => follow({ trace, branch, cursor: { event: trace.n - 1, time_us: Number.MAX_SAFE_INTEGER } });
 }
 
+/** Returns the gesture of a step that no earlier step asks for, if it has one. */
+function ownGesture(conditions, step) {
+  const isOwn = (stage) => stage.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(stage));
+  return conditions[step].split(" then ").find(isOwn);
+}
+
 /** Follows whether the reader has turned to a step: its own gesture is made, and the step before needs at most more time. */
 function followBeginning(conditions, step, spec) {
-  const isOwn = (stage) => stage.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(stage));
-  const gesture = conditions[step].split(" then ").find(isOwn);
+  const gesture = ownGesture(conditions, step);
   const before = conditions[step - 1]?.replace(/\sthen\swait\s\d+$/, "");
   return before && gesture ? followStep(`${before} then ${gesture}`, spec) : () => null;
 }
@@ -108,7 +113,7 @@ export function createProgress(root, { store, spec }) {
         }
         if (store.asking || !follow(store)) continue;
         open.delete(step);
-        task.done(step);
+        task.done(step, Boolean(ownGesture(task.conditions, step)));
       }
     },
   };
