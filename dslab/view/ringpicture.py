@@ -7,7 +7,7 @@ from itertools import cycle, pairwise
 from typing import Any, NamedTuple
 
 from .scene import NodeScene, Scene
-from .sentences.rings import bits_of, distance, key_text, lookups_of, positions_of, stored_of
+from .sentences.rings import bits_of, distance, key_text, lookups_of, names_in, pairs_in, positions_of, stored_of
 from .still.canvas import LINE_HEIGHT, Box, Canvas, centred, text_width
 from .still.ground import round_ground
 from .still.islands import Spot, divide, sides_of
@@ -20,7 +20,7 @@ LARGEST_R, SERVER_R, MARGIN = 68, 10, 19
 MOST_NAMED_KEYS, MOST_WITH_TOKENS, MOST_DOTS = 8, 9, 300
 MORE_HUES = ("#f0e442", "#a99bf0", "#a5e0c0", "#ffb8c6", "#aaaa33", "#b8e6ff")  # as in static/ring.css
 COLOURS = [*map(term_fill, range(1, 7)), *((hue, "#000000") for hue in MORE_HUES)]  # a fill, and the name on it
-MOVED = term_fill(6)[0]
+MOVED, CHOSEN = term_fill(6)[0], term_fill(5)[0]
 
 Colours = dict[str, tuple[str, str]]
 
@@ -88,6 +88,8 @@ def ring(scene: Scene, node: str | None, asking: bool = False, moved: dict[str, 
         _draw_moved_keys(canvas, shape, here, moved or {})
         keys = _stored_keys(here)
         if lookup and lookup.asker.id in spots:
+            if not asking:
+                _draw_fingers(canvas, shape, spots, lookup, scene)
             _draw_lookup(canvas, shape, spots, lookup, None if asking else _owner(servers, lookup.fields["key"]))
             key, words = (
                 _part(lookup.asker, lookup.fields["key"]),
@@ -227,6 +229,26 @@ def _draw_lookup(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: Lo
             _write_outside(canvas, shape, spots[server], role, INK)
 
 
+def _draw_fingers(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: Lookup, scene: Scene) -> None:
+    """Draws the fingers of the server that chose the pending hop: thick if chosen, dashed if past the key."""
+    chooser = [lookup.asker.id, *names_in(lookup.fields.get("path"))][-1]
+    chosen = names_in(lookup.fields.get("asking"))
+    if not chosen or lookup.fields.get("owner") or chooser not in spots:
+        return
+    fields, start = scene.nodes[chooser].fields, spots[chooser]
+    fingers = names_in([name for _, name in pairs_in(fields.get("fingers"))])
+
+    def way_left(server: str) -> float:
+        return (_part(lookup.asker, lookup.fields["key"]) - _place(scene.nodes[server], lookup)) % 1
+
+    for name, end in spots.items():
+        if name in fingers and name != chooser:
+            bend_x, bend_y = _bend(shape, start, end)
+            line = f"M{n(start.x)} {n(start.y)}Q{n(bend_x)} {n(bend_y)} {n(end.x)} {n(end.y)}"
+            dash = "2 2" if way_left(name) > way_left(chooser) else ""
+            canvas.lines.append(path(line, CHOSEN, 3.5) if name in chosen else path(line, MARK, 0.8, dash))
+
+
 def _hops(lookup: dict[str, Any]) -> list[str]:
     visited, asked = (
         [x for x in lookup[field] if isinstance(x, str)] if isinstance(lookup.get(field), list) else []
@@ -236,11 +258,16 @@ def _hops(lookup: dict[str, Any]) -> list[str]:
     return [*visited[1:], *(name for name in last if name not in visited)]
 
 
-def _draw_hop(canvas: Canvas, shape: Ring, a: Spot, b: Spot, number: str) -> None:
-    """Draws an arrow that bends towards the middle; the shorter the hop, the more it must bend to be seen."""
+def _bend(shape: Ring, a: Spot, b: Spot) -> tuple[float, float]:
+    """Returns the control point of a curve between two servers; the shorter it is, the more it must bend to be seen."""
     x, y = (a.x + b.x) / 2, (a.y + b.y) / 2
     pull = min(1, 44 / (math.hypot(shape.x - x, shape.y - y) or 1))
-    bend_x, bend_y = x + (shape.x - x) * pull, y + (shape.y - y) * pull
+    return x + (shape.x - x) * pull, y + (shape.y - y) * pull
+
+
+def _draw_hop(canvas: Canvas, shape: Ring, a: Spot, b: Spot, number: str) -> None:
+    """Draws an arrow that bends towards the middle."""
+    bend_x, bend_y = _bend(shape, a, b)
     way = math.hypot(b.x - bend_x, b.y - bend_y) or 1
     ux, uy = (b.x - bend_x) / way, (b.y - bend_y) / way
     tip_x, tip_y = b.x - ux * (b.r + 1), b.y - uy * (b.r + 1)

@@ -129,3 +129,35 @@ def test_a_request_to_a_hash_ring_is_drawn_from_its_client_and_back(page: Page):
         if page.locator(".ds-ring-client").count():
             drawn.update(page.locator(".ds-ring-message").evaluate_all("all => all.map(one => one.dataset.message)"))
     assert len(drawn) >= 3
+
+
+def test_the_task_follows_a_reader_who_skips_a_step_and_returns_to_it(page: Page, lab: Lab):
+    add_steps(page, {"Put?": "answered()", "Crash.": "did('crash')", "Add?": "did('join')"})
+    expect(page.locator(".ds-task")).to_contain_text("Step 1 of 3")
+    press(page, lab, "Add a server")
+    expect(page.locator(".ds-task")).to_contain_text("Step 3 done")
+    press(page, lab, "Put")
+    expect(page.locator(".ds-task")).to_contain_text("Step 1 done", timeout=60_000)
+
+
+@pytest.mark.parametrize("width", [760, 935, 1366])
+def test_no_servers_menu_covers_the_ring(page: Page, width: int):
+    page.set_viewport_size({"width": width, "height": 535})
+    show(page, dict(course_labs("chord-play-lookup"))["chord-play-lookup"])
+    for number in range(1, 11):
+        page.locator(f".ds-ring-node[data-node=n{number}]").click()
+        ring, menu = (page.locator(name).bounding_box() for name in (".ds-ring-line", ".ds-server-menu"))
+        assert menu["x"] > ring["x"] + ring["width"] or menu["x"] + menu["width"] < ring["x"]
+        page.keyboard.press("Escape")
+
+
+@pytest.mark.parametrize(("key", "held_by"), [("blues", "n7n1"), ("polka", "not stored")])
+def test_the_requested_key_stays_in_view_in_a_short_table(page: Page, lab: Lab, key: str, held_by: str):
+    page.add_style_tag(content=".ds-dht .ds-inset-scroll { max-height: 45px; }")
+    page.get_by_role("textbox", name="key").fill(key)
+    press(page, lab, "Get")
+    row = page.locator(f"tr[data-key={key}][aria-current]")
+    expect(row).to_contain_text(held_by)
+    for top in 0, 500:
+        page.locator(".ds-dht .ds-inset-scroll").evaluate("(table, top) => { table.scrollTop = top; }", top)
+        expect(row).to_be_in_viewport(ratio=0.9)

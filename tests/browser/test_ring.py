@@ -164,6 +164,6 @@ def test_without_motion_and_in_forced_colours(browser: Browser, address: str):
                   for s in (".ds-hop-bar", ".dslab-lab"))
     assert bar != paper
     dashes = {page.locator(f".ds-stage-svg {s}").first.evaluate("e => getComputedStyle(e).strokeDasharray")
-              for s in (".ds-hop", ".ds-rej")}
+              for s in (".ds-hop", ".ds-chord.is-past")}
     assert len(dashes) == 2
     context.close()

@@ -7,6 +7,7 @@ import {
 } from "../../dslab/widgets/static/views/ring/data.js";
 import { arcLine, between, densityOf, inLens, lensOf, partAt, placeOf, pointOn, ringLabels, ringRoom, strokeOf, trieOf, trimmed, wayOf, withServers } from "../../dslab/widgets/static/views/ring/layout.js";
 import { ringsApart } from "../../dslab/widgets/static/views/ring/apart.js";
+import { choiceText, hopChoice } from "../../dslab/widgets/static/views/ring/choice.js";
 import { churnAt } from "../../dslab/widgets/static/views/ring/churn.js";
 import { createRing } from "../../dslab/widgets/static/views/ring.js";
 import { createChurnView, createLookupView, createRaceView, createRingTable, gridOf } from "../../dslab/widgets/static/views/ring/tabs.js";
@@ -145,13 +146,13 @@ test("a lookup is read hop by hop, each with what is left and the largest finger
     assert.deepEqual(shown.hops.map((hop) => hop.parent), [from, ...path.slice(0, -1)]);
     assert.deepEqual([shown.state, shown.owner], ["found", owner]);
     shown.hops.forEach((hop, i) => {
-      const { left, why, rejected } = explainHop(shown, hop, history);
+      const { left, why } = explainHop(shown, hop, history);
       const last = i === shown.hops.length - 1;
       assert.equal(left, last ? 0 : slowWay(ring.at[ring.ids.indexOf(hop.name)], key, ring.size));
       assert.match(why, last ? /^the key lies between n\d+ and n\d+$/ : /^(finger \d+|successor) goes furthest without passing the key/);
       const here = ring.at[ring.ids.indexOf(hop.parent)];
       const past = new Set(ring.fields[ring.ids.indexOf(hop.parent)].fingers.map(([, id]) => id).filter((id) => id !== hop.name && id !== hop.parent && slowWay(here, ring.at[ring.ids.indexOf(id)], 256) > slowWay(here, key, 256)));
-      assert.deepEqual(new Set(rejected.filter((item) => item.why === "past").map((item) => item.name)), past);
+      assert.deepEqual(new Set(hopChoice(shown, i, history).contacts.filter((item) => item.verdict === "past").map((item) => item.name)), past);
       assert.equal(hopSign(shown, i), last ? "=" : String(i + 1));
     });
     long = Math.max(long, path.length);
@@ -197,6 +198,8 @@ test("a silent node is asked in vain, the one before once more, and another one 
   assert.deepEqual(shown.hops.map((hop) => silent(shown, hop)), [false, true, false, false]);
   assert.equal(explainHop(shown, shown.hops[2], history).why, "asked again, because c did not answer");
   assert.equal(explainHop(shown, shown.hops[3], history).why, "c did not answer, so b tries another server");
+  assert.equal(hopChoice(shown, 2, history), null);
+  assert.equal(choiceText(hopChoice(shown, 3, history)), "b's contacts. Did not answer: c.");
   assert.deepEqual(shown.hops.map((_, i) => hopSign(shown, i)), ["1", "×", "↺", "2"]);
   assert.equal(history.lookups.length, 1);
 });
@@ -219,6 +222,7 @@ test("Kademlia: queries of one round side by side, each told by its place among 
   assert.deepEqual(shown.hops.map((hop) => explainHop(shown, hop, history).left), [7, 3, 1]);
   assert.equal(explainHop(shown, shown.hops[1], history).why, "nearest to the key among a's 3 contacts; it shares 2 of 4 leading bits");
   assert.equal(explainHop(shown, shown.hops[0], history).why, "2nd nearest to the key among a's 3 contacts; it shares 1 of 4 leading bits");
+  assert.equal(choiceText(hopChoice(shown, 0, history)), "a's contacts. Chosen: c, d. Farther from the key: b.");
   assert.equal(shown.hops[2].found, true);
 });
 
@@ -499,6 +503,21 @@ test("nodes are buttons round the ring; from 300 marks on only the path and the 
   const trace = buildTrace(ids.map((node, i) => ({ at: 0, kind: "start", node, patch: Object.entries({ position: at[i], bits: 16, successors: ["n1"], fingers: [], keys: [], lookups: i ? {} : lookup(9, ["n1", "n2"]) }) })), spec);
   made({ spec }, trace);
   assert.deepEqual([...document.querySelectorAll(".ds-ring-node")].map((item) => item.getAttribute("data-node")).sort(), ["n1", "n2"]);
+});
+
+test("a pending hop shows the choice that was made, even a poor one, but not during a prediction", () => {
+  const positions = { a: 0, b: 10, c: 20, d: 30, e: 40 };
+  const spec = specOf(Object.keys(positions));
+  const fingers = [[1, "b"], [2, "b"], [16, "c"], [24, "d"], [32, "e"], [48, "nobody"]];
+  const events = Object.entries(positions).map(([node, position]) => ({ at: 0, kind: "start", node, patch: Object.entries({ position, bits: 6, fingers }) }));
+  const view = made({ spec }, buildTrace([...events, { at: 5, kind: "timer", node: "a", patch: [["lookups", lookup(30, ["a"], ["b"])]] }], spec));
+  const numbers = () => [...document.querySelectorAll(".ds-chordn + text")].map((text) => text.textContent);
+  assert.deepEqual(numbers(), ["✓ 0–1", "2", "3", "× 4"]);
+  assert.match(document.querySelector(".ds-stage-svg").getAttribute("aria-label"), /Chosen: b. Past the key: e. At the key, not before it: d. Nearer to the key: c.$/);
+  view.ctx.store.asking = true;
+  view.draw();
+  assert.deepEqual(numbers(), []);
+  assert.doesNotMatch(view.stage.el.innerHTML, /Chosen|ds-chord|past the key/);
 });
 
 test("a contact that is down or has left is dashed", () => {

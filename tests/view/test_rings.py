@@ -8,6 +8,7 @@ from dslab import Node, System, at
 from dslab.protocols import chord
 from dslab.sim import simulate
 from dslab.view import narrate, read, storyboard
+from dslab.view.ringpicture import ring
 from dslab.view.scene import scene_at
 from dslab.view.sentences.rings import bits_of, distance, key_text, lookups_of, positions_of
 from dslab.view.words import plain_text
@@ -156,3 +157,15 @@ def test_numbers_of_a_ring():
     for fields in ({"bits": True, "position": 1}, {"bits": 0, "position": 1}, {"bits": 4}, {}):
         assert bits_of(fields) is None
     assert lookups_of({"lookups": [1]}) == {} and lookups_of({}) == {}
+
+
+def test_a_saved_lookup_shows_the_chosen_finger_and_those_that_overshoot_unless_a_prediction_is_open():
+    """On the paper's ring, 42 has fingers at 48, 51, 1 and 14. The last two lie past key 54."""
+    case = chord.steps.FAR
+    run = read(simulate(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, until=200))
+    scenes = (scene_at(run, event.id) for event in run.events)
+    scene = next(scene for scene in scenes
+                 if any(lookup["asking"] == ["n9"] for lookup in lookups_of(scene.nodes["n2"].fields).values()))
+    for asking, expected in (False, (1, 2)), (True, (0, 0)):
+        picture = ring(scene, "n2", asking)
+        assert (picture.count('stroke-width="3.5"'), picture.count('stroke-dasharray="2 2"')) == expected

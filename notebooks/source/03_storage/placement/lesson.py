@@ -14,7 +14,7 @@ from dslab.protocols import chord, consistent_hashing
 from dslab.protocols.consistent_hashing import placement_steps
 
 # %% [markdown] name="placement-look-task" tags=["play"]
-# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. Press play, and watch
+# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. Press play and watch
 # how n2 finds the key `blues`. The rest of this part builds such a ring step by step.
 
 # %% name="placement-look" tags=["play"] fold=true
@@ -220,7 +220,10 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 # If a key lies after a server, but not beyond its successor, that successor owns it. Otherwise the lookup hops to the
 # last known server before the key, going clockwise. That server applies the same rule with its own table.
 #
-# n2 looks for the key 54. Press play, and follow the search in the tab *Lookup*.
+# Below, n2 looks up key 54. At each hop, the ring shows the numbered fingers of the server that is choosing: ✓ marks
+# the one it takes, and × marks those that overshoot the key.
+#
+# Press play and watch each server choose. To see a choice again, click its hop in the *Lookup* tab.
 
 # %% name="chord-play-lookup" tags=["play"] fold=true
 case = chord.steps.FAR
@@ -228,16 +231,17 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
     tab="Lookup", tabs=["Lookup", "Put and get"], title="Where is 54?")
 
 # %% [markdown] name="chord-explain" tags=["explain"]
-# n2's last finger before 54 is n7, at 42. That server looks at 43, 44, 46, 50, 58 and 10, so it has fingers at 48, 51,
-# 1 and 14. Clockwise from 42, the last two lie beyond the key. So the next hop goes to n9, at 51. The key lies between
-# n9 and its successor n10, at 56. So n10 is the owner.
+# When n2 looks up key 54, all of its fingers fall short, so it takes the longest, which leads to n7. There, the two
+# longest fingers overshoot the key and would send the lookup round the ring again, so n7 chooses the next longest,
+# which leads to n9. Because the key lies between n9 and its successor, n9 can answer that n10 is the owner. The
+# diagram shows the messages, with each server labelled by its position.
 #
 # ![](lookup.svg)
 #
-# The search heads for the last server before the key, since that server knows the owner. The distance to n9 was 43,
-# then 9, then 0. (The lab measures to the key, which is 3 further.) Each hop at least halves this distance. Of the
-# lengths 1, 2, 4 and so on, the longest that fits covers more than half of it, here 32 of 43. Its finger is the first
-# server from there on, so it can't lie beyond n9.
+# The search heads for the last server before the key, since that server knows the owner. Each hop at least halves
+# the distance to it. Because the distances that a server looks ahead keep doubling, the longest one that fits covers
+# more than half of the way. That finger points to the first server from there on, so it can't lie beyond the server
+# we are heading for.
 #
 # If n servers are spread randomly, half the distance holds about half as many of them. So after about log₂ n halvings,
 # hardly any are left. With correct fingers, a lookup takes O(log n) hops with high probability. For a million servers,

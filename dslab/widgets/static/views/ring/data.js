@@ -408,8 +408,9 @@ export function nextOf(history, id, event) {
 // ---- why a hop went where it did ----------------------------------------------------------------------------------
 
 /**
- * A hop with its reason: `left` (the distance from there to the key, null if unknown), `why`, and the contacts of the
- * node that was asked which were not chosen: `rejected`, [{name, why: "past" | "short" | "further"}].
+ * A hop with its reason: `left` (the distance from there to the key, null if unknown), `why`, and the `table`
+ * from which it was chosen, if there was one.
+ * @returns {{left: number | null, why: string, table?: Record<string, any>}}
  */
 export function explainHop(lookup, hop, history) {
   const teller = history.versionAt(hop.parent, hop.told);
@@ -420,15 +421,15 @@ export function explainHop(lookup, hop, history) {
   const arrived = metric !== "xor" && (hop.found || hop.role === "owner" || hop.role === "replica");
   const left = there === null || bits === null ? null : arrived ? 0 : distance(metric, there, lookup.key, bits);
   const avoided = lookup.hops.filter((item) => item.event < hop.event && item.over <= hop.event && silent(lookup, item)).map((item) => item.name);
-  if (isSpare(hop)) return { left, why: "the lookup ended without its answer", rejected: NONE };
-  if (hop.role === "replica") return { left, why: "no value so far, so the search goes on for a replica", rejected: NONE };
-  if (hop.role === "again") return { left, why: avoided.length ? `asked again, because ${avoided.at(-1)} did not answer` : "asked again", rejected: NONE };
-  if (lookup.joins && hop === lookup.hops[0]) return { left, why: `${lookup.node} joins through it`, rejected: NONE };
-  const contacts = contactsOf(teller, hop.parent).map((item) => ({ ...item, position: where(item.name) }))
-    .filter((item) => item.position !== null && !avoided.includes(item.name));
+  if (isSpare(hop)) return { left, why: "the lookup ended without its answer" };
+  if (hop.role === "replica") return { left, why: "no value so far, so the search goes on for a replica" };
+  if (hop.role === "again") return { left, why: avoided.length ? `asked again, because ${avoided.at(-1)} did not answer` : "asked again" };
+  if (lookup.joins && hop === lookup.hops[0]) return { left, why: `${lookup.node} joins through it` };
+  const known = contactsOf(teller, hop.parent).map((item) => ({ ...item, position: where(item.name) })).filter((item) => item.position !== null);
+  const contacts = known.filter((item) => !avoided.includes(item.name));
   const detour = metric !== "xor" && lookup.hops.findLast((item) => avoided.includes(item.name) && item.parent === hop.parent)?.name;
-  if (here === null || there === null || bits === null) return { left, why: `named by ${hop.parent}`, rejected: NONE };
-  return { left, ...(metric === "xor" ? nearest : furthest)({ lookup, hop, here, there, bits, contacts, detour }) };
+  if (here === null || there === null || bits === null) return { left, why: `named by ${hop.parent}` };
+  return { left, table: { known, avoided, metric, bits, here, there }, ...(metric === "xor" ? nearest : furthest)({ lookup, hop, here, there, bits, contacts, detour }) };
 }
 
 // Clockwise: the furthest contact that does not pass the key.
@@ -438,16 +439,15 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   const chosen = contacts.find((item) => item.name === hop.name);
   const passes = (position) => way(position) > toKey || toKey === 0;
   const others = contacts.filter((item) => item.name !== hop.name);
-  const rejected = others.map((item) => ({ name: item.name, numbers: item.numbers, words: item.words, why: passes(item.position) ? "past" : way(item.position) > way(there) ? "further" : "short" }));
   const better = others.filter((item) => !passes(item.position) && way(item.position) > way(there) && way(item.position) < toKey)
     .sort((a, b) => way(b.position) - way(a.position))[0];
   const word = chosen ? linkWords(chosen) : `${hop.parent}'s choice`;
-  if (detour) return { why: `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${word}` : "another server"}`}`, rejected };
-  if (hop.role === "owner" && way(there) < toKey) return { why: `${hop.parent} names it as the owner`, rejected };
-  if ((hop.found || hop.role === "owner") && way(there) >= toKey) return { why: toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`, rejected };
-  if (passes(there)) return { why: `${word} lies past the key`, rejected };
-  if (better) return { why: `${word} was taken, though ${linkWords(better)} is nearer and not past the key`, rejected };
-  return { why: `${word} goes furthest without passing the key`, rejected };
+  if (detour) return { why: `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${word}` : "another server"}`}` };
+  if (hop.role === "owner" && way(there) < toKey) return { why: `${hop.parent} names it as the owner` };
+  if ((hop.found || hop.role === "owner") && way(there) >= toKey) return { why: toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner` };
+  if (passes(there)) return { why: `${word} lies past the key` };
+  if (better) return { why: `${word} was taken, though ${linkWords(better)} is nearer and not past the key` };
+  return { why: `${word} goes furthest without passing the key` };
 }
 
 // Exclusive or: the contact that is nearest to the key.
@@ -455,12 +455,11 @@ function nearest({ lookup, hop, there, bits, contacts, here }) {
   const far = (position) => distance("xor", position, lookup.key, bits);
   const others = contacts.filter((item) => item.name !== hop.name && item.name !== lookup.node);
   const nearer = others.filter((item) => far(item.position) < far(there)).length;
-  const rejected = others.filter((item) => far(item.position) > far(there)).map((item) => ({ name: item.name, numbers: item.numbers, words: item.words, why: "further" }));
   const shared = sharedBits(there, lookup.key, bits);
   const rank = nearer ? `${ordinal(nearer + 1)} nearest to the key` : "nearest to the key";
   const of = others.length && contacts.some((item) => item.name === hop.name) ? ` among ${hop.parent}'s ${others.length + 1} contacts` : "";
   const closer = far(there) < far(here) ? "" : ` and is no nearer than ${hop.parent}`;
-  return { why: `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}`, rejected };
+  return { why: `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}` };
 }
 
 const linkWords = (item) => (item.words === "successor" && item.numbers[0] === 1 ? "successor" : `${item.words} ${item.numbers.at(-1)}`);

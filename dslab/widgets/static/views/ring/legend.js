@@ -30,7 +30,7 @@ export function ringLegendBox(scene) {
 
 /** @param {RingScene} scene */
 function legendEntries(scene) {
-  const { model, room, many, lookup, focus, race, asking, health, frame, sides, laned } = scene;
+  const { model, room, many, lookup, choice, focus, race, asking, health, frame, sides, laned } = scene;
   const sample = (klass, words, d = "M1 6H17") => ({ klass, words, d });
   const rings = scenesOfRings(scene);
   const here = rings.length > 1 ? " here" : "";
@@ -43,6 +43,7 @@ function legendEntries(scene) {
   const unreached = health.links.some(({ fault, to }) => fault === "silent" && health.members.has(to));
   const cuts = many && sides.length > 1 ? [] : [...frame.cut].filter((link) => sides.some(({ ids }) => link.split(">").every((id) => ids.includes(id))));
   const disputed = asking ? [] : disputedMembers(frame, health);
+  const verdicts = new Set(choice?.contacts.map(({ verdict }) => verdict));
   const items = [
     banded && health.links.length && sample("ds-successor-line", "successor", "M1 6H17m-5 -3l5 3l-5 3"),
     wrong && sample("ds-successor-line is-wrong", unreached ? "wrong or cut off" : "wrong successor"),
@@ -63,9 +64,11 @@ function legendEntries(scene) {
     (many || (stored && !several && !room.disc && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
     room.shape === "trie" && !many && { words: "The bits above a server spell its position." },
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),
-    lookup?.hops.length && scene.examined && !many && !asking && sample("ds-rej is-past", "not chosen"),
+    choice && sample("ds-chord", `${choice.by}'s ${choice.contacts[0].words === "finger" ? "fingers" : "contacts"}`),
+    verdicts.has("chosen") && sample("ds-chord is-chosen", "chosen"),
+    verdicts.has("past") && sample("ds-chord is-past", "past the key"),
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
-    room.shape === "ring" && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
+    room.shape === "ring" && !choice && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
     contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "contact that is gone"),
   ].filter(Boolean);

@@ -80,13 +80,16 @@ export function createRequestsView(ctx) {
     setText(status, store.asking || !health.linked ? "" : ringStatus(model, health));
     const keys = storedKeys(model, health, ringHistory(store.trace), frame.event);
     const operations = operationsAt(store.trace, frame.event).slice(-SHOWN_REQUESTS);
-    const look = JSON.stringify([keys, operations, [...health.members]]);
+    const wanted = requestedKey(store, operations);
+    if (wanted && !keys.some(({ name }) => name === wanted)) keys.push({ name: wanted, position: null, replicas: [] });
+    keys.sort((a, b) => Number(b.name === wanted) - Number(a.name === wanted));
+    const look = JSON.stringify([keys, wanted, operations, [...health.members]]);
     if (look === drawn) return;
     drawn = look;
     entry.replaceChildren(...spec.servers.filter((id) => health.members.has(id)).map((id) => h(doc, "option", { selected: id === entryServer(ctx, health) }, id)));
     replies.replaceChildren(...(operations.length ? operations.map((operation) => requestWords(operation, spec)) : [model.metric === "xor" ? "" : "Click the ring to look up a position."]).map((text) => h(doc, "span", {}, text)));
     table.hidden = !keys.length;
-    table.replaceChildren(h(doc, "tr", {}, ["key", "position", "value", "held by"].map((text) => h(doc, "th", { scope: "col" }, text))), ...keys.map(keyRow));
+    table.replaceChildren(h(doc, "tr", {}, ["key", "position", "value", "held by"].map((text) => h(doc, "th", { scope: "col" }, text))), ...keys.map((item) => keyRow(item, item.name === wanted)));
     if (listed) showMoved(keys, listed);
     listed = new Map(keys.map(({ name, replicas }) => [name, replicas]));
   }
@@ -97,19 +100,25 @@ export function createRequestsView(ctx) {
     const scroller = table.parentElement;
     for (const moved of [...changed(JSON.stringify), ...changed(([owner]) => owner?.id)]) {
       const [box, room] = [table.children[keys.indexOf(moved) + 1], scroller].map((item) => item.getBoundingClientRect());
-      scroller.scrollTop += Math.min(box.top - room.top, Math.max(0, box.bottom + box.height - room.bottom));
+      scroller.scrollTop += Math.min(box.top - box.height - room.top, Math.max(0, box.bottom + box.height - room.bottom));
     }
   }
 
-  function keyRow({ name, position: at, replicas }) {
+  function keyRow({ name, position: at, replicas }, isWanted) {
     const values = [...new Set(replicas.map((replica) => replica.value))];
     const holders = replicas.map((replica) => h(doc, "span", { class: `ds-holder ${serverHue(model, replica.id)}` }, replica.id, values.length > 1 && `: ${replica.value}`, replica.paused && " (paused)"));
-    const cells = [keyText(at, model.bits), values.join(" or "), holders.length ? holders : h(doc, "span", { class: "ds-wrong" }, "no running server")];
-    return h(doc, "tr", { "data-key": name }, h(doc, "th", { scope: "row" }, name), cells.map((cell) => h(doc, "td", {}, cell)));
+    const cells = at === null ? ["", "", "not stored"] : [keyText(at, model.bits), values.join(" or "), holders.length ? holders : h(doc, "span", { class: "ds-wrong" }, "no running server")];
+    return h(doc, "tr", { "data-key": name, "aria-current": isWanted ? "true" : null }, h(doc, "th", { scope: "row" }, name), cells.map((cell) => h(doc, "td", {}, cell)));
   }
 
   setAttrs(table.parentElement, { tabindex: "0", role: "region", "aria-label": "Where the keys are" });
   return { el, update, acts: true, idle: () => !takesLookups(spec), focus: () => key.focus() };
+}
+
+/** Returns the key of the latest request, or of the first one while that is still to come. "#54" names no key. */
+function requestedKey({ trace, asking }, operations) {
+  const request = operations.at(-1) ?? (asking ? null : operationsAt(trace, trace.n - 1)[0]);
+  return request && /^[^#=][^=]*/.exec(valueText(request.command))?.[0];
 }
 
 /** Adds to a view what the clients have asked and got, since the ring has no room for it. */

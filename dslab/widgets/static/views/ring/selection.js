@@ -1,6 +1,8 @@
 // Which lookup, hop, race or node is on show; the picture and the tabs both follow it.
 
+import { hopChoice } from "./choice.js";
 import { lookupsAt, positionFor, ringHistory } from "./data.js";
+import { TICKS_FROM } from "./shapes.js";
 /** @import { Store } from "../../shared/context.js" */
 /** @import { Frame } from "../../stage/types.js" */
 /** @import { RingModel, Subject } from "./types.js" */
@@ -36,6 +38,9 @@ export function ringSubject(store, frame, model, { chosenId, focusedId }) {
   const aside = store.race || runs(chosenId) || outdated;      // then something else is on show
   const path = lookup && !aside ? [lookup.node, ...lookup.hops.map((item) => item.name)] : [];
   const focus = [chosenId, focusedId].find(runs) ?? null;
-  return { lookup: aside ? null : lookup, hop, examined, at, path, owner: aside ? null : lookup?.owner ?? null, focus, race: store.race ?? null,
+  // A finished lookup shows its whole route instead, and on a huge ring most fingers are too short to see.
+  const choosing = lookup?.state === "going" && lookup.hops[hop]?.role === "hop" && model.marks.length < TICKS_FROM;
+  const choice = lookup && (choosing || examined) && !aside && !focus && !store.asking ? hopChoice(lookup, hop, history) : null;
+  return { lookup: aside ? null : lookup, hop, examined, choice, at, path, owner: aside ? null : lookup?.owner ?? null, focus, race: store.race ?? null,
     key: (aside ? store.race : lookup)?.key ?? null, asking: Boolean(store.asking) };
 }

@@ -239,21 +239,15 @@ export function hopShapes(doc, room, { from, to, look, number = null, selected =
   return { line, mark };
 }
 
-/** A contact that was not chosen: dotted, and with a cross where it would have passed the key. */
-export function rejectedShapes(doc, room, from, to, why) {
+/** A chord from a node to one that it knows, with its number. `look`: "", "stale", or a verdict of choice.js. */
+export function chordShapes(doc, room, from, to, text, look, taken) {
   const curve = betweenServers(room, wayOf(room, from, to), from, to, 1);
-  const at = pointOn(curve, 0.8);
-  return [s(doc, "path", { d: curvePath(curve), class: `ds-rej is-${why}` }),
-    why === "past" && s(doc, "path", { d: `M${fix(at.x - 3.2)} ${fix(at.y - 3.2)}l6.4 6.4m0 -6.4l-6.4 6.4`, class: "ds-rej-cross" })].filter(Boolean);
-}
-
-/** A chord from a node to one that it knows, with its number; dashed where that node is no member any more. */
-export function chordShapes(doc, room, from, to, text, stale, taken) {
-  const curve = betweenServers(room, wayOf(room, from, to), from, to, 1);
+  const line = s(doc, "path", { d: curvePath(curve), class: `ds-chord${look && ` is-${look}`}` });
+  if (!text) return [line];
   const at = numberPlace(ringAt(room, from), curve, 0.74, text, taken);
   const wide = Math.max(17, text.length * 6.6 + 8);
-  return [s(doc, "path", { d: curvePath(curve), class: `ds-chord${stale ? " is-stale" : ""}` }),
-    s(doc, "rect", { x: fix(at.x - wide / 2), y: fix(at.y - 8), width: fix(wide), height: 16, rx: 8, class: `ds-chordn${stale ? " is-stale" : ""}` }),
+  return [line,
+    s(doc, "rect", { x: fix(at.x - wide / 2), y: fix(at.y - 8), width: fix(wide), height: 16, rx: 8, class: `ds-chordn${look && ` is-${look}`}` }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.2), "text-anchor": "middle", class: "ds-t12" }, text)];
 }
 

@@ -4,6 +4,7 @@
 import { intending } from "../../shared/foresight.js";
 import { h, icon, clockText, countText, durationText, listText, setText } from "../../shared/format.js";
 import { barLength, contactsOf, distance, distanceText, explainHop, hopSentence, hopSign, hopTitle, keyText, nextOf, positionFor, race, ringHistory, ringModel, silent } from "./data.js";
+import { choiceText, hopChoice } from "./choice.js";
 import { churnAt } from "./churn.js";
 import { ownerDoubt, ringHealth } from "./health.js";
 import { createRequestsView, withClientList } from "./requests.js";
@@ -155,7 +156,10 @@ export function createLookupView(ctx) {
     store.lookup = lookup.id;
     ctx.select({ kind: "hop", id: `${lookup.id}#${i}` });
     if (focus) rows.querySelector(`[data-row="${i}"]`)?.focus();
-    ctx.say(hopSentence(now.lookup, i, ringHistory(store.trace), ringHistory(store.trace).versionAt(lookup.node, frame.event).bits ?? 1));
+    const history = ringHistory(store.trace);
+    const made = hopChoice(now.lookup, i, history);
+    const sentence = hopSentence(now.lookup, i, history, history.versionAt(lookup.node, frame.event).bits ?? 1);
+    ctx.say(made && !now.lookup.hops[i].found ? `${sentence}. ${choiceText(made)}` : sentence);
   }
 
   // Past the last hop that is known here, time goes on to the next one.

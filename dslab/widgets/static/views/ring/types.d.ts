@@ -52,7 +52,13 @@ export interface Lookup {
   node: string;
   key: number;
   state: string;
-  hops: { name: string; role: "hop" | "again" | "owner" | "replica"; parent: string; answered: number | null; awaited: boolean; found: boolean; asked: boolean; walked: boolean }[];
+  hops: { name: string; role: "hop" | "again" | "owner" | "replica"; parent: string; event: number; answered: number | null; awaited: boolean; found: boolean; asked: boolean; walked: boolean }[];
+}
+
+/** The contacts of the server that chose a hop; choice.js lists the verdicts. */
+export interface Choice {
+  by: string;
+  contacts: { name: string; words: string; numbers: number[]; verdict: string }[];
 }
 
 export interface Race {
@@ -69,6 +75,7 @@ export interface Subject {
   readonly hop: number;
   /** That hop was chosen by hand. */
   readonly examined: boolean;
+  readonly choice: Choice | null;
   readonly path: string[];
   readonly owner: string | null;
   readonly race: Race | null;
