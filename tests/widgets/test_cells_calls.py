@@ -6,7 +6,7 @@ from itertools import permutations
 import pytest
 
 from dslab import Lab, at, raft, simulate
-from dslab.widgets.lab import _CALLS
+from dslab.widgets.guessed_calls import _CALLS
 
 FAULTS = [at(100, "crash", node="n3"), at(200, "partition", groups=[["n1"]]), at(300, "restart", node="n3")]
 
@@ -60,11 +60,24 @@ def test_in_a_lab_that_was_shown_an_earlier_fault_begins_another_future():
 @pytest.mark.parametrize("guesses", _CALLS)
 def test_a_guessed_name_leads_to_calls_that_work(guesses):
     lab = Lab(raft.cluster(3), until=1000)
-    for guess in guesses.split():
+    for word in guesses.split():
+        guess = f"{word}_something" if word in dir(lab) else word
         with pytest.raises(AttributeError, match=guess) as caught:
             getattr(lab, guess)
+        assert _CALLS[guesses] in str(caught.value)
     for advised in re.findall(r"lab\.\w+\(.*?\)", str(caught.value)):
         eval(advised)
+
+
+@pytest.mark.parametrize(("guess", "advice"), [
+    ("kill_node", "lab.crash("), ("killLeader", "lab.crash("), ("heal_partition", "lab.heal("),
+    ("run_for", "lab.seek("), ("lookup", "lab.request("), ("get_leader", '== "leader"'),
+    ("partiton", "did you mean 'partition'?"), ("crahs", "did you mean 'crash'?"),
+    ("explode", "its actions are crash, "),
+])
+def test_every_unknown_name_gets_advice(guess, advice):
+    with pytest.raises(AttributeError, match=re.escape(advice)):
+        getattr(Lab(raft.cluster(3), until=100), guess)
 
 
 def test_the_advice_for_leader_finds_the_leader():
