@@ -6,6 +6,7 @@ from typing import Any
 from dslab.marks.assignment import AUTOMATIC_ID
 from dslab.marks.results import Check, Entry, by_hand, is_unmarked_row, partly, unmarked, waiting_for_python
 from dslab.marks.text import points_text, visible
+from dslab.sim.feedback import question_first
 
 Data = dict[str, Any]
 
@@ -84,7 +85,7 @@ def shown(check: Check) -> Data:
     if "schedule" in view:
         view["schedule"] = view["schedule"][:MOST_STEPS]
     if "message" in view:
-        view["message"] = _without_steps(view["message"], view.get("schedule", []))
+        view["message"] = question_first(_without_steps(view["message"], view.get("schedule", [])))
     view["told"] = _one_line(view.get("sentence", "")) in _one_line(view.get("message", ""))
     return view
 

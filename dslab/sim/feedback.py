@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
@@ -42,6 +43,19 @@ def _row(label: str, value: str, width: int) -> str:
 def with_question(text: str, question: str) -> str:
     """The same layout for feedback that is one text."""
     return "\n".join(feedback_lines(text, question=question))
+
+
+def question_first(text: str) -> str:
+    """Moves the question up, so that it follows the finding and precedes the case, the stack and the schedule.
+
+    This is for display only. Stored results keep the question last, where the code that reads them expects it.
+    """
+    facts, found, rest = text.partition(f"\n\n{QUESTION}")
+    if not found:
+        return text
+    question, _, output = rest.partition("\n\n")
+    finding, *details = re.split(r"\n\n|\n(?=  The case: |  Your calls, )", facts, maxsplit=1)
+    return "\n\n".join(filter(None, [finding, QUESTION + question, *details, output]))
 
 
 def without_question(text: str) -> str:

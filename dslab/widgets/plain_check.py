@@ -9,6 +9,7 @@ from contextlib import contextmanager
 
 from IPython.core.getipython import get_ipython
 
+from dslab.check.exercises.attribute_advice import attribute_advice
 from dslab.check.exercises.feedback import CheckFailed, student_line, wrong_answer
 from dslab.check.exercises.search_results import failure_of
 from dslab.check.exercises.silence import with_silence
@@ -45,6 +46,8 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
                 if failed := _failure(name, error):
                     open_failure(failed, name)
                     raise failed from None
+                if advice := attribute_advice(error):
+                    error.add_note(advice)
                 raise
         if _is_untouched(name, stub):  # it earns nothing, even if the check lets it through
             raise NotImplementedError

@@ -5,7 +5,7 @@ import pytest
 from dslab import CheckFailed, failed_lab, judge_decisions
 from dslab.check.exercises.feedback import wrong_answer
 from dslab.protocols import shop
-from dslab.widgets.progress.verdicts import main_fact
+from dslab.widgets.progress.verdicts import main_fact, wrong_card
 
 SETTING = "c1 sends a request, and its reply is lost. " * 3
 
@@ -33,3 +33,19 @@ def test_the_lab_of_a_shop_names_the_refused_request():
     with pytest.raises(CheckFailed):
         judge_decisions("shop", decide, shop.steps)
     assert failed_lab().spec["failure"]["text"].startswith('c3 sent "list" and got "refuse"')
+
+
+@pytest.mark.parametrize("error", ["KeyError: 3.", "Refused: too late.", "AttributeError: no x. Did you mean `y`?"])
+def test_the_sentence_is_whole_wherever_its_line_is_wrapped(error):
+    for length in range(120):
+        story = f"line 3 of your answer, `if {'x' * length} is None: return`, stops with {error}".replace("  ", " ")
+        failed = wrong_answer("task", f"{story} This node has `y`, `z`.", ("When", "At 3 ms."))
+        assert main_fact(str(failed), SETTING) == story
+
+
+def test_the_question_is_shown_between_the_finding_and_the_details():
+    facts = [("What happens", "c1 waits."), ("The case", "n1 crashes."), "", "The first step that differs:"]
+    failed = wrong_answer("task", "it is broken.", *facts, question="Why?")
+    for shown in (wrong_card(str(failed)), "\n".join(failed._render_traceback_())):
+        assert shown.index("c1 waits") < shown.index("Why?") < shown.index("n1 crashes") < shown.index("first step")
+    assert str(failed).endswith("Question: Why?")

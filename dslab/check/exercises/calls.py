@@ -17,6 +17,7 @@ from dslab.sim.frames import source_line
 from dslab.sim.message import STAY_FROZEN
 from dslab.sim.watchdog import HandlerTimeout, watched
 
+from .attribute_advice import with_advice
 from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, wrong_answer
 from .importer import importer
 from .printed import held_back
@@ -234,7 +235,7 @@ def outcome_of(found: Any) -> str:
     if isinstance(found.error, HandlerTimeout):
         return "does not return"
     said = getattr(found.error, "answer_text", str(found.error))
-    return _cut(f"raises {error_name(found.error)}: {said}".removesuffix(": "))
+    return with_advice(_cut(f"raises {error_name(found.error)}: {said}".removesuffix(": ")), found.error)
 
 
 def _question(case: Situation, found: Any) -> str:

@@ -12,7 +12,7 @@ from typing import Any
 from dslab import places
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
-from dslab.sim.feedback import Fact, Verbatim, feedback_lines
+from dslab.sim.feedback import Fact, Verbatim, feedback_lines, question_first
 from dslab.sim.frames import is_cell, prepare_post_mortem, stack_lines
 from dslab.sim.node import remedy_for
 from dslab.sim.schedule import call
@@ -21,6 +21,7 @@ from dslab.sim.wording import count
 
 from ..invariants import Verdict
 from ..steps_text import network_faults
+from .attribute_advice import attribute_advice
 from .divergence import Choices, first_divergence, occasion
 from .importer import importer
 from .questions import ANY_QUESTION, QUESTIONS
@@ -92,7 +93,7 @@ class CheckFailed(AssertionError):
 
     def _render_traceback_(self) -> list[str]:  # IPython calls this in place of its own traceback
         prepare_post_mortem(self, self.error or self.__context__)
-        return str(self).splitlines()
+        return question_first(str(self)).splitlines()
 
 
 def wrong_answer(name: str, story: str, *facts: Fact, question: str = "", system: System | None = None,
@@ -103,7 +104,7 @@ def wrong_answer(name: str, story: str, *facts: Fact, question: str = "", system
     Args:
         name, story: the exercise's id and what has happened, which make the first line.
         facts: rows such as `("Expected", "3")`, and lines that bring their own indentation.
-        question: leads towards the mistake, and comes last.
+        question: leads towards the mistake.
         system, case, verdict, start, answer_line: as in `CheckFailed`.
     """
     failed = CheckFailed(folded(f"{name}: {story}", *feedback_lines(*facts, question=question)),
@@ -228,7 +229,7 @@ def _exception_line(error: DslabError) -> str:
     cause = error.__cause__
     if cause is None:
         return sentence(error)
-    advice = f" {remedy}." if (remedy := remedy_for(cause)) else ""
+    advice = f" {remedy}." if (remedy := remedy_for(cause)) else f" {attribute_advice(cause)}".rstrip()
     if getattr(cause, "answer_line", None):  # raised in another process, which told the line
         line = cause.answer_line  # type: ignore[attr-defined]
         name, said = getattr(cause, "answer_name", type(cause).__name__), getattr(cause, "answer_text", str(cause))

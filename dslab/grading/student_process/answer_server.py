@@ -26,6 +26,7 @@ from random import Random
 from typing import Any, NoReturn
 
 from dslab import moved
+from dslab.check.exercises.attribute_advice import MAX_ADVICE, attribute_advice
 from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import Modules, find_modules, module_name, starred, top_level
 from dslab.check.exercises.tripwire import MARK, Tripwire
@@ -580,7 +581,7 @@ class Student:
             asyncio.run(result)
 
     def _raised(self, error: BaseException) -> list[Any]:
-        """An exception: [its classes, arguments, text, the answer's line, code and function, attributes, module]."""
+        """An exception: [classes, arguments, text, the answer's line, code and function, attributes, module, advice]."""
         kind = type(error)
         plain: list[Any] = []
         with contextlib.suppress(Exception):
@@ -614,7 +615,8 @@ class Student:
             with contextlib.suppress(Exception):
                 described = self.text(value)
                 attributes += [[name, described]] if name[0] != "_" and len(described) <= MAX_TEXT else []
-        return [classes, plain, text, number, whole(code[:MAX_TEXT]), whole(function[:100]), attributes, file_name]
+        return [classes, plain, text, number, whole(code[:MAX_TEXT]), whole(function[:100]), attributes, file_name,
+                whole(attribute_advice(error)[:MAX_ADVICE])]
 
 
 def _draw_the_same() -> None:

@@ -17,6 +17,7 @@ from typing import Any, NoReturn, Protocol
 from weakref import WeakValueDictionary
 
 from dslab.check.exercises import ungradable
+from dslab.check.exercises.attribute_advice import MAX_ADVICE
 from dslab.check.exercises.feedback import AnswerLine
 from dslab.check.exercises.modules import Modules
 from dslab.grading.student_process import wire_format
@@ -289,7 +290,7 @@ class Connection:
     def _exception(self, content: Any) -> Exception:
         """The student's exception as one of this side's: a namesake where there is one."""
         try:
-            classes, arguments, text, line, code, function, attributes, *files = content
+            classes, arguments, text, line, code, function, attributes, *extras = content
             name = classes[0][0]
             told = [type(text), type(code), type(name), type(line), type(arguments)] == [str, str, str, int, list]
             known = [self._class_of(str(one), str(module)) for one, module in classes] if told else []
@@ -307,9 +308,11 @@ class Connection:
         if is_own_class and not isinstance(error, sim_errors.DslabError):
             self._add_attributes(error, attributes)
         error.answer_text = text  # type: ignore[attr-defined]
-        file = next((path for path in self.session.own_modules.files if path in files[:1]), "")
+        file = next((path for path in self.session.own_modules.files if path in extras[:1]), "")
         error.answer_line = AnswerLine.at(file, line, code) if line > 0 else None  # type: ignore[attr-defined]
         error.answer_function = function[:100] if type(function) is str else ""  # type: ignore[attr-defined]
+        advice = next((extra for extra in extras[1:] if type(extra) is str), "")
+        error.answer_advice = advice[:MAX_ADVICE]  # type: ignore[attr-defined]
         error.answer_name = name  # type: ignore[attr-defined]
         return error
 

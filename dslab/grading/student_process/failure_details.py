@@ -6,6 +6,7 @@ import ast
 from types import TracebackType
 from typing import Any
 
+from dslab.check.exercises.attribute_advice import with_advice
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.grading.student_process.node_proxies import Made
 from dslab.grading.student_process.proxies import Call, Remote, RemoteObject, Undefined
@@ -41,7 +42,7 @@ def answer_explanation(error: BaseException) -> dict[str, Any]:
     Nothing else is known here: no check, no value and no call can get into it.
     """
     said = error.msg if isinstance(error, SyntaxError) else str(error)  # without a place that is not the student's
-    return {"said": said[:4000], **_line(error)}
+    return {"said": with_advice(said, error)[:4000], **_line(error)}
 
 
 def check_explanation(error: BaseException, cell: str, names: dict[str, Any], calls: list[Call]) -> dict[str, Any]:

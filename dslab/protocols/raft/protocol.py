@@ -97,6 +97,15 @@ class Server(Node):
     def last_index(self):
         return len(self.log)
 
+    @property
+    def last_term(self):
+        """The term of the last entry, unless a subclass keeps a `last_term` of its own."""
+        return vars(self)["last_term"] if "last_term" in vars(self) else self.term_at(self.last_index)
+
+    @last_term.setter
+    def last_term(self, term):
+        vars(self)["last_term"] = term
+
     def after(self, index, to=None):
         """The entries behind an index, up to another or to the end."""
         return self.log[index:to]

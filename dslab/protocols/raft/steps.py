@@ -100,6 +100,8 @@ class Skeleton(Node):
     def last_index(self):
         return len(self.log)
 
+    last_term = raft.Server.last_term
+
     def term_at(self, index):
         return self.log[index - 1].term if 0 < index <= len(self.log) else 0
 

@@ -22,6 +22,7 @@ from collections.abc import Callable, Collection, Coroutine
 from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn
 
+from dslab.check.exercises.attribute_advice import MAX_ADVICE, attribute_advice
 from dslab.children import end_with_input
 
 HOST = "127.0.0.1"
@@ -43,6 +44,7 @@ class Log(NamedTuple):
         returned: whether the function has returned and left no thread running.
         error, text: class and text of the exception that ended the server, or else of the first one in a thread.
         line, code, function: where that was raised.
+        advice: what to write instead of an unknown attribute.
     """
 
     printed: str = ""
@@ -52,6 +54,7 @@ class Log(NamedTuple):
     line: int = 0
     code: str = ""
     function: str = ""
+    advice: str = ""
 
 
 def read_log(data: bytes) -> Log:
@@ -71,7 +74,8 @@ def described(error: BaseException, files: Collection[str]) -> dict[str, Any]:
     frames = traceback.extract_tb(error.__traceback__)
     places = [(0, ""), *((one.lineno or 0, one.line or "") for one in frames if one.filename in files)]
     return {"error": type(error).__name__, "text": str(error)[:300], "line": places[-1][0],
-            "code": places[-1][1][:300], "function": frames[-1].name if frames else ""}
+            "code": places[-1][1][:300], "function": frames[-1].name if frames else "",
+            "advice": attribute_advice(error)[:MAX_ADVICE]}
 
 
 def accept(listener: socket.socket, password: str) -> socket.socket:

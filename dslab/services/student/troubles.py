@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from dslab.check.exercises.attribute_advice import MAX_ADVICE
 from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError
 from dslab.sim.feedback import Fact, Verbatim, feedback_lines
 
@@ -44,4 +45,6 @@ def _facts(log: Log) -> list[Fact]:
         return ["  Your function has returned, so the server has ended."] if log.returned else []
     where = Verbatim(f"line {log.line} of your answer" + (f", `{log.code}`" if log.code else ""))
     text = re.sub(r"__main__\.|\w+\.<locals>\.", "", log.text[:300])
+    if log.advice:
+        text += f". {log.advice[:MAX_ADVICE]}"
     return [("It raised", Verbatim(f"{log.error}: {text}".removesuffix(": "))), *[("Where", where)] * bool(log.line)]

@@ -6,8 +6,9 @@ import re
 from collections.abc import Sequence
 from html import escape
 
+from dslab.check.exercises.attribute_advice import LISTING
 from dslab.check.exercises.feedback import WIDTH
-from dslab.sim.feedback import ADVICE, QUESTION
+from dslab.sim.feedback import ADVICE, QUESTION, question_first
 
 from .pieces import card, with_code, words
 
@@ -48,18 +49,21 @@ def stopped_card(head: str, advice: str) -> str:
 
 def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "") -> str:
     """The text of a failure, as `check/exercises/feedback.py` lays it out; a `lead` before its story is left out."""
-    first, *blocks = _blocks(text)
+    first, *blocks = _blocks(question_first(text))
     story = re.sub(r"^(the|your|line|puzzle|it|an?) ", lambda word: word[0].capitalize(), first[0].removeprefix(lead))
-    facts, asked, folded = [_facts(first[1:])], "", ""
+    names = LISTING.findall(story)      # on a line of their own, so that the suggestion before them stands out
+    story = LISTING.sub("", story)
+    facts, asked, folded = [_facts([*names, *first[1:]])], False, ""
     for block in blocks:
         if block[0].startswith(QUESTION):
-            asked += f'<div class="dc-part dc-question">{with_code(" ".join(block).removeprefix(QUESTION))}</div>'
+            asked, question = True, " ".join(block).removeprefix(QUESTION)
+            facts.append(f'<div class="dc-part dc-question">{with_code(question)}</div>')
         elif _ACTIONS.match(block[0]):
             folded += _fold("Show the actions of this run", _facts(block))
         else:
             facts.append(_facts(block))
     return _result(f'<div class="dc-line dc-stops">{_CROSS}<div class="dc-words"><b>Not right yet.</b>'
-                   f'<div>{with_code(story)}</div></div></div>{"".join(facts)}{asked}'
+                   f'<div>{with_code(story)}</div></div></div>{"".join(facts)}'
                    + _hints(hints, _ORDINALS if asked else ("a", "another")) + folded + _judged(judged))
 
 
@@ -85,18 +89,22 @@ def retry_card(head: str, advice: str, text: str) -> str:
 
 def main_fact(text: str, setting: str) -> str:
     """Returns what went wrong, from the text of a failure. Its first line may only tell the `setting` of its case."""
-    story, *facts = _blocks(text)[0]
+    story, *facts = (LISTING.sub("", line) for line in _blocks(text)[0])    # too long for a banner
     rows = {row[1]: row[2] for row in map(_ROW.fullmatch, facts) if row}
     if "What happens" in rows:
-        return rows["What happens"]
+        return _sentence(rows["What happens"])
     story = story.partition(": ")[2] or story
     if story[:1].islower() and story.split() != setting.split():     # such as "your 4 actions break no property."
-        return story
+        return _sentence(story)
     sentences = [line.strip() for line in facts if line.endswith(".")]
-    compared = [f"{label}: {value.rstrip('.')}." for label, value in rows.items() if label.startswith(_COMPARED)]
+    compared = [_sentence(f"{label}: {value}") for label, value in rows.items() if label.startswith(_COMPARED)]
     if sentences and len(compared) < 2:
         return sentences[0]
-    return " ".join(compared) or story
+    return " ".join(compared) or _sentence(story)
+
+
+def _sentence(text: str) -> str:
+    return text if text.endswith((".", "?", "!")) else text.removesuffix(":") + "."
 
 
 def _blocks(text: str) -> list[list[str]]:
@@ -110,12 +118,19 @@ def _unfolded(block: str) -> list[str]:
     lines, before = [""], ""
     for line in block.split("\n"):
         hangs = _indent(line) == _indent(lines[-1]) + 2 and len(f"{before} {line.split()[0]}") > WIDTH
-        if lines[-1] and hangs and not (_ROW.fullmatch(line) or _PLACE.match(line)):
+        is_row = _ROW.fullmatch(line) and not _continues(lines[-1], line)
+        if lines[-1] and hangs and not (is_row or _PLACE.match(line)):
             lines[-1] += " " + line.strip()
         else:
             lines.append(line)
         before = line
     return lines[1:]
+
+
+def _continues(start: str, line: str) -> bool:
+    """Whether a line that looks like a row, such as "KeyError: 3", is really the rest of a sentence."""
+    is_open = line.lstrip()[0].islower() or " stops with" in start or start.endswith(" raises") or start.count("`") % 2
+    return bool(is_open) and not start.endswith((".", "?", "!", ":"))
 
 
 def _indent(line: str) -> int:
