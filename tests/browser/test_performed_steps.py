@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from .beside_python import answer
 from .perform_steps import Student, perform_steps
 from .step_gestures import DROP_REPLY, GESTURES
 from .tabs import choose_item
@@ -19,6 +20,9 @@ AFTER_PLAY = (
     "rpc-own",
     "time-play",
     "vector-break",
+    "election-break",
+    "raft-elect",
+    "commit-write",
     "quorum-sizes",
     "quorum-own",
     "transfer-break",
@@ -39,6 +43,53 @@ def test_each_step_is_ticked_when_play_stops(page, name):
 @pytest.mark.parametrize("name", sampled(AFTER_PLAY))
 def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
     perform_steps(page, name, play_first=True)
+
+
+def press_until(page, key, focused):
+    """Presses a key until the focus is on an element that matches a selector."""
+    for _ in range(60):
+        if page.locator(f"{focused}:focus").count():
+            return
+        page.keyboard.press(key)
+    raise AssertionError(f"{key} does not lead to {focused}")
+
+
+def choose_by_keys(student, item):
+    student.page.keyboard.press("Enter")
+    press_until(student.page, "ArrowDown", f"[role=menuitem]:has-text('{item}')")
+    student.page.keyboard.press("Enter")
+    if item.endswith("…"):
+        press_until(student.page, "Tab", "button:has-text('Apply')")
+        student.page.keyboard.press("Enter")
+    answer(student.page, student.lab)
+    student._pass_second()
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(
+    ("name", "arrows"), [("election-break", {0: "n3 to n2"}), ("raft-elect", {1: "n1 to n2", 2: "n1 to n3"})]
+)
+def test_the_keys_that_a_lesson_names_replace_its_drags(page, name, arrows):
+    student = Student(page, name, plays_first=True)
+    for step, way in arrows.items():
+        press_until(page, "Tab", ".ds-lane-window")
+        for _ in range(20):
+            page.keyboard.press("ArrowLeft")
+        press_until(page, "ArrowRight", f".dslab-message[aria-label*='{way}']")
+        choose_by_keys(student, "Delay…")
+        assert step in student.watch(step=step).ticked
+
+
+@pytest.mark.thorough
+def test_a_follower_is_crashed_and_restarted_by_keys(page):
+    student = Student(page, "commit-write", plays_first=True)
+    student.perform(0, "play")
+    student.perform(1, "play")
+    for step, item, buttons in (2, "Crash", "Request; Send"), (3, "Restart", ""):
+        press_until(page, "Tab", ".dslab-node")
+        press_until(page, "ArrowRight", "[data-node=n3]")
+        choose_by_keys(student, item)
+        student.perform(step, buttons)
 
 
 def test_a_student_who_does_something_else_fails(page):

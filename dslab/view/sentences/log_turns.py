@@ -345,5 +345,6 @@ def _command(entry: Any) -> str:
 
 
 def list_commands(entries: list[Any]) -> str:
+    """Names up to three different entries by their commands, and otherwise counts them."""
     names = [_command(entry) for entry in entries[:4]]
     return listed(names) if len(entries) == len(set(names)) <= 3 else f"{len(entries)} entries"
