@@ -41,6 +41,7 @@ KIND = "not answered yet"
 # Shorter lines ("return False", "for entry in log:") are nobody's secret, nor is a call without arguments.
 _CALL = re.compile(r"[\w.]+\(\)")
 _PLAIN_CALL = re.compile(r"[\w.]+\([\w.,()]*\)")  # such as `self.broadcast(Vector(self.distance))`
+_REPAIR = re.compile(r"(?m)^class \w+\(Faulty\):")  # such an answer keeps lines of the class that it repairs
 _SECRET_TAGS = {"solution", "mutant", "hidden"}
 _SECRET = 20  # characters without white space
 
@@ -111,7 +112,8 @@ def _leaks_in(source: Source, place: str, shown: str) -> list[str]:
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
             if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
                 continue
-            if _PLAIN_CALL.fullmatch(bare) and _may_share_calls(cell, shown):
+            is_kept = _REPAIR.search(cell.text) and place != "the handout"
+            if (is_kept or _PLAIN_CALL.fullmatch(bare)) and _may_share_calls(cell, shown):
                 continue
             if bare not in (_squeezed(regions.stub_of(cell.text)) if is_solution else open_text):
                 found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: {line.strip()}')

@@ -68,7 +68,7 @@ def _written_out(system: System) -> tuple[str, str] | None:
     return call_as_code(System, first if alike else classes, **given, tolerates=system._tolerates)
 
 
-def definitions(code: str) -> str:
+def definitions(code: str, warn_of_copies: bool = True) -> str:
     """The statements that have defined the free names of some code in this kernel, in the order in which they ran."""
     wanted = Cell(code).names()[1] - set(vars(builtins))
     shell = sys.modules["IPython"].get_ipython() if wanted and not is_grading() else None
@@ -77,7 +77,7 @@ def definitions(code: str) -> str:
     missing = sorted(wanted - {name for one in ran for name in one.binds})
     lines = [f"# First define {', '.join(missing)} as in the code that made this lab."] if missing else []
     needed = _needed(ran, wanted)
-    for name in sorted(wanted & {name for at in needed if ran[at].late for name in ran[at].binds}):
+    for name in sorted(wanted & {name for at in needed if warn_of_copies and ran[at].late for name in ran[at].binds}):
         lines += [f'if "{name}" in globals():',
                   f'    print("This cell replaces {name} with a copy. If you have edited it, run its cell again.")']
     lines += [f"\n{ran[at].text}\n" if ran[at].late else ran[at].text for at in needed]

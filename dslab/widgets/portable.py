@@ -24,9 +24,9 @@ def portable_schedule(system: System, trace: Trace) -> list[Action]:
     """
     if not any("message" in action for action in trace.schedule):
         return check_schedule(trace.schedule)
-    plain, expected = _Rewriter(trace).schedule(), _experiences(trace)
+    plain, expected = _Rewriter(trace).schedule(), experiences(trace)
     for schedule in islice(_with_holds(plain), MOST_ATTEMPTS):
-        if _experiences(_replay(system, trace, schedule)) == expected:
+        if experiences(_replay(system, trace, schedule)) == expected:
             return check_schedule(schedule)
     warn_user(
         "this case does not repeat the lab's run exactly, probably because a moved message arrives at the same instant "
@@ -145,7 +145,7 @@ def _replay(system: System, trace: Trace, schedule: list[Action]) -> Trace:
         return error.trace
 
 
-def _experiences(trace: Trace) -> dict[str | None, list[Any]]:
+def experiences(trace: Trace) -> dict[str | None, list[Any]]:
     """Returns what happens to each node, in order and without times or message numbers."""
     seen: dict[str | None, list[Any]] = {}
     messages = trace.messages

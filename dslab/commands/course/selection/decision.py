@@ -23,7 +23,7 @@ _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
 _EXAMPLES = re.compile(
     r"dslab/(docs/(writing-exercises|writing-exam-questions|grading|final-marks|own-assignments)\.md"
-    r"|authoring/new_part\.txt|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
+    r"|authoring/new_part(_from_lab)?\.txt|grading/reading/regions\.py|project/skeleton/(claims\.toml|design\.md))"
 )
 _COURSE_FILES = re.compile(
     r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"

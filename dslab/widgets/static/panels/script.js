@@ -1,5 +1,6 @@
 // The script drawer: the actions of a branch as the Python that makes it again.
 import { countText, h } from "../shared/format.js";
+import { createPartForm } from "./newpart.js";
 /** @import { Context } from "../shared/context.js" */
 
 const USUAL_UNTIL_US = 10_000_000;
@@ -69,10 +70,18 @@ export function createScriptDrawer(ctx) {
   const fallback = h(doc, "textarea", { class: "ds-code-copy", readonly: true, rows: 6, hidden: true, "aria-label": "Code to copy" });
   const advice = h(doc, "p", { class: "ds-quiet ds-code-advice", hidden: true },
     "Message numbers fit only this run. To test other code with these actions, use ", h(doc, "code", {}, 'lab.case("name")'), ".");
+  const part = createPartForm(ctx);
+  const offer = h(doc, "button", { class: "ds-btn ds-lab", type: "button", onclick: togglePart }, "As an exercise");
   const el = h(doc, "section", { class: "ds-drawer", "aria-label": "Script drawer" },
-    h(doc, "div", { class: "ds-drawer-head" }, about, copy), list, advice, fallback);
+    h(doc, "div", { class: "ds-drawer-head" }, about, copy, offer), list, advice, fallback, part.el);
   let shown = "";
   let known = new Set();
+
+  function togglePart() {
+    part.el.hidden = !part.el.hidden;
+    if (!part.el.hidden) part.draft();
+    update();
+  }
 
   async function copyCode() {
     const text = scriptText(spec, store.branch);
@@ -92,14 +101,18 @@ export function createScriptDrawer(ctx) {
 
   function update() {
     const { branch } = store;
-    copy.hidden = list.hidden = Boolean(store.asking);      // an action such as `crash_after` says what is going to happen
+    const text = scriptText(spec, branch);
+    const look = `${branch.id} ${text}`;
+    offer.hidden = Boolean(store.asking || ctx.noKernel);
+    if (offer.hidden || look !== shown) part.el.hidden = true;      // the draft belongs to another run
+    offer.setAttribute("aria-pressed", String(!part.el.hidden));
+    copy.hidden = Boolean(store.asking);      // an action such as `crash_after` says what is going to happen
+    list.hidden = copy.hidden || !part.el.hidden;
     advice.hidden = list.hidden || !branch.actions.some((action) => "message" in action);
     if (store.asking) {
       about.textContent = "It appears when you have seen the outcome of your prediction.";
       return;
     }
-    const text = scriptText(spec, branch);
-    const look = `${branch.id} ${text}`;
     if (look === shown) return;
     const lines = text.split("\n");
     const calls = branch.actions.length ? lines.slice(-1 - branch.actions.length, -1) : [];
