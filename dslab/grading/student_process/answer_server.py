@@ -581,7 +581,7 @@ class Student:
             asyncio.run(result)
 
     def _raised(self, error: BaseException) -> list[Any]:
-        """An exception: [classes, arguments, text, the answer's line, code and function, attributes, module, advice]."""
+        """An exception: [classes, arguments, text, the answer's line, code, function, attributes, module, advice]."""
         kind = type(error)
         plain: list[Any] = []
         with contextlib.suppress(Exception):
