@@ -7,6 +7,7 @@ would, in the grader's order, but with no sandbox and no hidden checks, so this 
 from __future__ import annotations
 
 import builtins
+import re
 from collections import defaultdict
 from collections.abc import Generator, Iterator
 from contextlib import suppress
@@ -124,6 +125,9 @@ def _graded_items(collector: Any, items: list[Any]) -> list[Any]:
             copy.metadata.dslab = {"elective": cell.elective, "service": cell.service}
         name, number = (source.name, source.cell_num) if source else (copy.id, 0)  # an answer may be a text cell
         item = items[0].from_parent(collector, name=name, cell_num=number, cell=copy, options=defaultdict(bool))
+        if cell and cell.role in ("answer", "check"):
+            # Its name remains nbval's "Cell 15", by which scripts select and score it.
+            item.user_properties += [("exercise", cell.exercise or cell.id), ("role", cell.role)]
         if cell and cell.exercise in duplicates:
             item.add_report_section("call", "note", duplicates[cell.exercise].note)
         graded.append(item)
@@ -171,3 +175,34 @@ def pytest_runtest_call(item: Any) -> Generator[None, None, None]:
         if _is_check(item.cell) or "exercise" in _tags(item.cell) or item.parent.timed_out:
             raise
     pytest.skip("this cell raises an error, but it is neither an answer nor a check")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Begins a failure with its exercise's name, because pytest's summary quotes the first line."""
+    report = yield
+    exercise = dict(item.user_properties).get("exercise")
+    if _is_cell(item) and exercise and report.failed:
+        details = getattr(call.excinfo.value, "inner_traceback", None) or ""
+        if item.parent.timed_out or not details:
+            details = report.longreprtext
+        details = re.sub(r"\x1b\[[\d;]*m", "", details).strip()  # the kernel colours it even for a file
+        report.longrepr = f"exercise {exercise}\n\n{details}"
+    return report
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_terminal_summary(terminalreporter: Any) -> Generator[None, None, None]:
+    """Ends the report with a verdict for each exercise, since pytest's own count includes set-up cells."""
+    yield
+    notebooks: dict[str, dict[str, str]] = defaultdict(dict)
+    for outcome in ("passed", "skipped", "failed"):  # the worst outcome of an exercise's cells is its verdict
+        for report in terminalreporter.stats.get(outcome, ()):
+            about = dict(getattr(report, "user_properties", ()))
+            if "exercise" in about and (about.get("role") == "check" or not report.passed):
+                notebooks[report.fspath][about["exercise"]] = outcome
+    for path, outcomes in notebooks.items():
+        terminalreporter.section(f"exercises of {path}")
+        for exercise, outcome in outcomes.items():
+            verdict = {"passed": "passes", "skipped": "fails, but is elective", "failed": "fails"}[outcome]
+            terminalreporter.line(f"{exercise}: {verdict}")

@@ -72,3 +72,13 @@ def test_only_answers_and_checks_decide_whatever_was_saved(tmp_path):
     notebook.cells.insert(0, nbformat.v4.new_code_cell("1 / 0"))
     wrong, missing = failed(notebook, tmp_path)
     assert wrong == "byzantine-quorum-check" and missing.startswith("the checks of paxos-value are missing")
+
+
+@pytest.mark.parametrize(("answered", "verdict"), [(True, "passes"), (False, "fails")])
+def test_the_summary_names_exercises_without_colour_codes(answered, verdict, tmp_path):
+    nbformat.write(handout(SOURCES[0], tmp_path, answered), tmp_path / "mine.ipynb")
+    report = subprocess.run([sys.executable, "-m", *LINE.split(), "mine.ipynb"], cwd=tmp_path, capture_output=True,
+                            text=True).stdout
+    assert f"start-echo: {verdict}" in report.splitlines()
+    assert ("- exercise start-echo" in report) != answered
+    assert "\x1b" not in report
