@@ -38,12 +38,26 @@ export function above(cells, cell) {
   return before.slice(Math.max(0, before.findLastIndex((one) => one.type === "markdown" && one.getMetadata("tags") && /^## /m.test(sourceOf(one)))));
 }
 
+const defined = (cell, pattern) => [...sourceOf(cell).matchAll(pattern)].map((found) => found[1] ?? found[2]);
+
+/** The answers that a lesson's cell names: those of its own part, and earlier ones that it asks `yours_or` for. */
+export function answersUsedBy(cells, cell) {
+  const { role } = about(cell), source = sourceOf(cell);
+  if (role !== "setup" && role !== "demo") return [];
+  const part = above(cells, cell), mentioned = source.match(/(?<![\w.])[A-Za-z_]\w*/g) ?? [];
+  const requested = [...source.matchAll(/yours_or\(\s*["'](\w+)/g)].map((found) => found[1]);
+  return cells.slice(0, cells.indexOf(cell)).filter((earlier) => {
+    if (about(earlier).role !== "answer" || earlier !== answerOf(cells, about(earlier).exercise)) return false;
+    const wanted = part.includes(earlier) ? mentioned : requested;
+    return [...defined(earlier, DEFINITION), ...defined(earlier, ASSIGNMENT)].some((name) => wanted.includes(name));
+  });
+}
+
 /**
  * The student's own cells that define something which an answer uses, directly or through another of them.
  * A cell that only sets a variable may be any experiment, so it counts only if it `hasRun`.
  */
 export function helpersOf(cells, answer, hasRun) {
-  const defined = (cell, pattern) => [...sourceOf(cell).matchAll(pattern)].map((found) => found[1] ?? found[2]);
   const isPiece = (cell) => about(cell).role === "answer" && about(cell).exercise === about(answer).exercise; // of a split answer
   const own = cells.filter((cell) => cell.type === "code" && cell !== answer && (!about(cell).role || isPiece(cell))).toReversed();
   const known = new Set([...defined(answer, DEFINITION), ...defined(answer, ASSIGNMENT)]), found = new Set([answer]);

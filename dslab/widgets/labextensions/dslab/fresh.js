@@ -1,7 +1,7 @@
 // What the page says about the kernel is true: a cell that has not run in this kernel has no number, a check first runs the
-// code that it judges, and a verdict about code that has changed since says so.
+// code that it judges, and a verdict or lab about code that has changed since says so.
 import { outputsOf } from "./cells.js";
-import { about, above, answerOf, helpersOf, isCheck, onlyImports, plain, sourceOf } from "./exercises.js";
+import { about, above, answerOf, answersUsedBy, checksOf, helpersOf, isCheck, onlyImports, plain, sourceOf } from "./exercises.js";
 
 const STYLE = `
 .dslab-not-run :is(.jp-InputPrompt, .jp-OutputPrompt) { font-size: 0; }
@@ -12,6 +12,7 @@ const STYLE = `
   content: "Your code has changed since the last check. Check your answer again."; display: block; margin: 0 0 4px var(--jp-cell-prompt-width);
   font: 600 var(--jp-ui-font-size1)/2 var(--jp-ui-font-family); color: var(--jp-ui-font-color0);
 }
+.dslab-outdated:not(.dslab-watched) .jp-Cell-outputArea::before { content: "Your answer has changed. Run this cell again to use the new version."; }
 .dslab-outdated .dslab-card.dslab-card { border-style: dashed; }
 .dslab-outdated .dslab-card:has(.dc-tick) { display: none; }`;
 
@@ -66,22 +67,39 @@ function neededBy(cell, cells, runs) {
   return [...others.filter((one) => !later.includes(one)), answer, ...later];
 }
 
-/** Sets the classes of a notebook's cells; `judged` has, for each check that was run here, the cells that it judged. */
+/** What must run before a lesson's cell can use the written answers that it names, as on the day after they were checked. */
+function answersNeededBy(cell, cells, runs) {
+  return answersUsedBy(cells, cell)
+    // Without `yours_or`, an answer that has never run is a missing name, which saved.js supplies if the cell is trusted.
+    .filter((answer) => runs.has(answer) || sourceOf(cell).includes("yours_or("))
+    .filter((answer) => !/\braise NotImplementedError/.test(sourceOf(answer)))
+    .filter((answer) => ![answer, ...helpersOf(cells, answer, runs.has)].every(runs.isCurrent))
+    .flatMap((answer) => checksOf(cells, about(answer).exercise).slice(0, 1))
+    .flatMap((check) => neededBy(check, cells, runs))
+    .filter((needed) => needed !== cell)
+    // A set-up cell may in turn build on an earlier part. Looking only upwards makes the search end.
+    .flatMap((needed) => [...(cells.indexOf(needed) < cells.indexOf(cell) ? answersNeededBy(needed, cells, runs) : []), needed]);
+}
+
+/** Sets the classes of a notebook's cells; `judged` has, for each check or lab that was run here, the cells that it used. */
 function mark(panel, runs, judged) {
   if (panel.isDisposed || !panel.content.model?.getMetadata("dslab")) return;
   const cells = [...panel.content.model.cells];
   for (const widget of panel.content.widgets.filter(({ model }) => model?.type === "code")) {
     const cell = widget.model;
     widget.toggleClass("dslab-not-run", !runs.has(cell));
-    if (!isCheck(cell)) continue;
+    const hasChanged = () => judged.get(cell)?.some(([used, code]) => used.isDisposed || plain(sourceOf(used)) !== plain(code));
+    if (!isCheck(cell)) {
+      widget.toggleClass("dslab-outdated", Boolean(cell.outputs.length && hasChanged()));
+      continue;
+    }
     widget.addClass("dslab-watched");
     const outputs = outputsOf(cell), answer = answerOf(cells, about(cell).exercise);
     const isVerdict = outputs.some(({ type, metadata }) => type === "error" || metadata.dslab?.verdict || metadata.dslab?.right);
     if (!judged.has(cell) && answer) {
       judged.set(cell, [[answer, outputs.find(({ metadata }) => metadata.dslab?.judged)?.metadata.dslab.judged ?? sourceOf(answer)]]);
     }
-    const changed = judged.get(cell)?.some(([one, code]) => one.isDisposed || plain(sourceOf(one)) !== plain(code));
-    widget.toggleClass("dslab-outdated", Boolean(isVerdict && changed));
+    widget.toggleClass("dslab-outdated", Boolean(isVerdict && hasChanged()));
   }
 }
 
@@ -101,7 +119,8 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
   /** Runs what a cell needs. */
   const prepare = (notebook, session, model) => {
     const runs = runsOf.get(session), cells = [...notebook.model.cells];
-    return Promise.all(neededBy(model, cells, runs).map((needed) => {
+    const earlier = new Set([...answersNeededBy(model, cells, runs), ...neededBy(model, cells, runs)]);
+    return Promise.all([...earlier].map((needed) => {
       runs.note(needed);
       // This tag lets the kernel go on after an error, so that the check can say why it judges nothing.
       return CodeCell.execute(notebook.widgets[cells.indexOf(needed)], session, { tags: ["raises-exception"] })
@@ -127,8 +146,9 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
     if (!runs || model.type !== "code" || !notebook.model.getMetadata("dslab")) return;
     prepare(notebook, session, model);
     runs.note(model);
-    const answer = isCheck(model) && answerOf(cells, about(model).exercise);
-    if (answer) judged.set(model, [answer, ...helpersOf(cells, answer, runs.has)].map((one) => [one, sourceOf(one)]));
+    const answers = isCheck(model) ? [answerOf(cells, about(model).exercise)].filter(Boolean) : answersUsedBy(cells, model);
+    const used = answers.flatMap((answer) => [answer, ...helpersOf(cells, answer, runs.has)]);
+    if (used.length) judged.set(model, used.map((cell) => [cell, sourceOf(cell)]));
     markAll();
   });
   NotebookActions.executed.connect((_, { notebook, cell, success }) => {
