@@ -10,7 +10,7 @@ from .protocol import Server
 class Narrated(Server):
     """An ordinary Raft server, whose lab also tells each vote, append, acknowledgement and apply."""
 
-    shown_as = (*Server.shown_as, "walkthrough")
+    shown_as = (*Server.shown_as, "walkthrough")  # type: ignore[assignment]  # mypy infers a pair for Server
 
 
 _GO_BACK = "Go back: click the time line before the crash."
