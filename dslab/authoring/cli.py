@@ -78,6 +78,7 @@ def _parser() -> Parser:
         action="store_true",
         help="with --check: judge every wrong answer of an exercise with a real service, not only the first two",
     )
+    parser.add_argument("--template", type=Path, help=argparse.SUPPRESS)  # a lab's draft, for --new-part
     parser.add_argument(
         "--notebooks",
         type=Path,
@@ -344,7 +345,7 @@ def main(argv: list[str] | None = None) -> int:
 def _build(options: argparse.Namespace) -> int:
     try:
         if options.new_part is not None:
-            print(write_new_part(options.notebooks, "/".join([options.new_part, *options.names])))
+            print(write_new_part(options.notebooks, "/".join([options.new_part, *options.names]), options.template))
             return 0
         paths, good = _prepare(options)
     except (BuildError, ValueError) as error:

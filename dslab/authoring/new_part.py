@@ -14,7 +14,6 @@ from dslab.outputs import replace_file
 from dslab.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
-SEPARATOR = f"==== {LESSON} ====\n"  # in a template, between the module and the lesson
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')
 _SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs/adapting.md has all keys.
 # summary = "Its sentence in the list of parts."
@@ -24,13 +23,11 @@ _SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs
 """
 
 
-def write_new_part(folder: Path, place: str, template: Template | None = None, **fields: str) -> str:
+def write_new_part(folder: Path, place: str, template_file: Path | None = None) -> str:
     """Write the lesson and the module of a part such as "03-storage/caches", and return what the lecturer does next.
 
-    The part is the ring election, unless another `template` and its `fields` are given.
-
     Raises:
-        ValueError: the section or the name cannot be used.
+        ValueError: the section, the name or the template cannot be used.
     """
     section_name, _, name = place.replace("\\", "/").partition("/")
     if not PART_NAME.fullmatch(name) or len(name) > LONGEST_NAME:
@@ -39,10 +36,12 @@ def write_new_part(folder: Path, place: str, template: Template | None = None, *
     section = _section_folder(folder, section_name.replace("_", "-"))
     if taken := next(folder.glob(f"source/*/{name}/{LESSON}"), None):
         raise ValueError(f"{taken} is there already: edit it, or choose another name")
-    template = template or Template(Path(__file__).with_suffix(".txt").read_text("utf-8"))
+    template = Template((template_file or Path(__file__).with_suffix(".txt")).read_text("utf-8"))
+    if template.template.count(f"==== {LESSON} ====\n") != 1:
+        raise ValueError(f'{template_file} needs exactly one line "==== {LESSON} ====", between module and lesson')
     module = _module_path(folder, name)
-    fields |= {"name": _cell_prefix(folder, name), "title": name.replace("-", " ").capitalize(), "module": module.stem}
-    given, lesson = (Template(text).substitute(fields) for text in template.template.split(SEPARATOR))
+    given, lesson = template.safe_substitute(name=_cell_prefix(folder, name), title=name.replace("-", " ").capitalize(),
+                                             module=module.stem).split(f"==== {LESSON} ====\n")
     if section.is_dir():
         step = f'add "{name}" to the `parts` of {notebook_name(section)}'
     else:

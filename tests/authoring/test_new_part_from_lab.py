@@ -159,6 +159,7 @@ def written_search(lab, folder):
     return run_path(str(folder / "questions/mine.py"))["search"]
 
 
+@pytest.mark.slow
 def test_an_answer_may_block_while_the_coordinator_stays_down(tmp_path):
     lab = bank()
     lab.crash("n1", at=60)
@@ -208,6 +209,7 @@ def test_a_refusal_says_why_and_writes_nothing(reason, tmp_path):
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.slow
 def test_an_existing_part_is_kept(tmp_path):
     written_search(bank(), tmp_path)
     with pytest.raises(DslabError, match="is there already"):

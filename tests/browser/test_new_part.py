@@ -3,7 +3,7 @@
 from playwright.sync_api import expect
 
 from dslab import Lab, transfer
-from dslab.authoring import new_part_from_lab
+from dslab.widgets import new_part
 
 from .beside_python import answer, show
 from .edits import click_arrow
@@ -12,7 +12,7 @@ from .tabs import choose_item
 
 def test_a_dropped_commit_becomes_a_part(browser, tmp_path, monkeypatch):
     (tmp_path / "source").mkdir()
-    monkeypatch.setattr(new_part_from_lab, "NOTEBOOKS", tmp_path)
+    monkeypatch.setattr(new_part, "NOTEBOOKS", tmp_path)
     lab = Lab(transfer.bank(transfer.variants.Impatient), start=60, until=300)
     with browser.new_context(viewport={"width": 934, "height": 650}) as context:
         page = context.new_page()

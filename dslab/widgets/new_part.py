@@ -3,28 +3,32 @@
 from __future__ import annotations
 
 import inspect
+import os
 import re
+import subprocess
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from string import Template
+from tempfile import TemporaryDirectory
 from types import ModuleType
 from typing import Any
 
-from dslab.authoring.folders import NOTEBOOKS
-from dslab.authoring.new_part import SEPARATOR, write_new_part
-from dslab.authoring.new_part_goals import WORKLOAD, choose_goals, demands, handlers, replay
 from dslab.check.exercises.printed import captured
 from dslab.check.invariants import VIOLATED
+from dslab.places import PACKAGE, ROOT
 from dslab.sim import DslabError, Node, System
 from dslab.sim.case import Case
 from dslab.sim.message import Message
 from dslab.sim.wording import listed
-from dslab.widgets.definitions import definitions as find_definitions
-from dslab.widgets.portable import experiences
 
-TEMPLATE = Template(Path(__file__).with_suffix(".txt").read_text("utf-8"))
+from .definitions import definitions as find_definitions
+from .new_part_goals import WORKLOAD, choose_goals, demands, handlers, replay
+from .portable import experiences
+
+NOTEBOOKS = ROOT / "notebooks"
+TEMPLATE = Template((PACKAGE / "authoring" / "new_part_from_lab.txt").read_text("utf-8"))
 RESERVED = "at|Case|search|work_is_done|SERVERS|GOALS|OUTCOME"  # the module would redefine these
 
 
@@ -37,14 +41,20 @@ def part_source(draft: dict[str, str]) -> str:
 
 def write_part(draft: dict[str, str], place: str, notebooks: str | Path | None = None) -> str:
     """Writes a draft into the course's sources, and returns what the lecturer does next."""
-    folder = Path(notebooks or NOTEBOOKS)
+    folder = Path(notebooks or NOTEBOOKS).resolve()
     if not (folder / "source").is_dir():
         raise DslabError(f"{folder} has no source folder. Parts can be added only to the lecturer's copy of a course.")
-    try:
-        written = write_new_part(folder, place, TEMPLATE, **draft)
-    except (ValueError, OSError) as error:
-        raise DslabError(str(error)) from None
-    return f"The part is ready for your task and model answer, which go into lesson.py.\n{written}"
+    escaped = {field: text.replace("$", "$$") for field, text in draft.items()}  # the build fills in the names
+    with TemporaryDirectory() as temporary:
+        template = Path(temporary, "part.txt")
+        template.write_text(TEMPLATE.safe_substitute(escaped), "utf-8")
+        # The build runs as a command, because labs must not load the authoring code and, with it, the grader.
+        flags = [f"--new-part={place}", f"--template={template}", f"--notebooks={folder}"]
+        command, environment = [sys.executable, "-m", "dslab", "build", *flags], os.environ | {"PYTHONUTF8": "1"}
+        build = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, encoding="utf-8")
+    if build.returncode:
+        raise DslabError(build.stderr.strip())
+    return f"The part is ready for your task and model answer, which go into lesson.py.\n{build.stdout.strip()}"
 
 
 def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> dict[str, str]:
@@ -121,7 +131,7 @@ def _case_code(case: Case) -> str:
 @contextmanager
 def _imported(fields: dict[str, str]) -> Iterator[Any]:
     """Runs the draft's module without goals, so that the code under test is the code that students get."""
-    source = TEMPLATE.template.partition(SEPARATOR)[0]
+    source = TEMPLATE.template.partition("==== lesson.py")[0]
     module = sys.modules["drafted_part"] = ModuleType("drafted_part")  # dataclasses look up their module
     try:
         exec(Template(source).substitute(fields, outcome="{}", in_every_run="", in_some_run=""), vars(module))

@@ -1,6 +1,6 @@
 """Chooses the goals of a drafted part, so that its check rejects the lab's class and answers that do nothing.
 
-`module` is the part's module, made from new_part_from_lab.txt.
+`module` is the part's module, made from authoring/new_part_from_lab.txt.
 """
 
 from __future__ import annotations
