@@ -3,6 +3,7 @@ name promises, a call of the shipped solution earns nothing, and nothing of the 
 
 from __future__ import annotations
 
+import ast
 import re
 import sys
 from collections.abc import Sequence
@@ -41,7 +42,6 @@ KIND = "not answered yet"
 # Shorter lines ("return False", "for entry in log:") are nobody's secret, nor is a call without arguments.
 _CALL = re.compile(r"[\w.]+\(\)")
 _PLAIN_CALL = re.compile(r"[\w.]+\([\w.,()]*\)")  # such as `self.broadcast(Vector(self.distance))`
-_REPAIR = re.compile(r"(?m)^class \w+\(Faulty\):")  # such an answer keeps lines of the class that it repairs
 _SECRET_TAGS = {"solution", "mutant", "hidden"}
 _SECRET = 20  # characters without white space
 
@@ -95,10 +95,28 @@ def leaks(source: Source, student: NotebookNode, beside: Beside = NOTHING) -> li
     """Lines and names that the handout and the files beside it must not have and have, one sentence each."""
     places = {"the handout": _text_of(student)}
     places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files[: beside.given]}
-    return [leak for place, text in places.items() for leak in _leaks_in(source, place, _squeezed(text))]
+    return [leak for place, text in places.items() for leak in _leaks_in(source, place, text)]
 
 
-def _leaks_in(source: Source, place: str, shown: str) -> list[str]:
+def _faulty_methods(module: str) -> str:
+    """Returns the source of the methods of the class that a module calls `Faulty`, except overridden ones."""
+    waiting = re.findall(r"(?m)^Faulty = (\w+)", module)
+    try:
+        statements = ast.parse(module).body if waiting else []
+    except SyntaxError:  # not a module
+        return ""
+    classes = {node.name: node for node in statements if isinstance(node, ast.ClassDef)}
+    methods: dict[str, ast.FunctionDef] = {}
+    while waiting:
+        if cls := classes.pop(waiting.pop(0), None):
+            methods = {node.name: node for node in cls.body if isinstance(node, ast.FunctionDef)} | methods
+            waiting += map(ast.unparse, cls.bases)
+    lines = module.split("\n")
+    return "\n".join(line for node in methods.values() for line in lines[node.lineno - 1 : node.end_lineno])
+
+
+def _leaks_in(source: Source, place: str, text: str) -> list[str]:
+    shown, faulty = _squeezed(text), _squeezed(_faulty_methods(text))
     # A line that the author also wrote in the open (an import, a signature) is no secret of a hidden cell.
     public = [cell for cell in source.cells if not _SECRET_TAGS & set(cell.tags)]
     open_text = _squeezed("\n".join(regions.stub_of(cell.text) for cell in public))
@@ -112,8 +130,11 @@ def _leaks_in(source: Source, place: str, shown: str) -> list[str]:
             is_solution = cell.is_code("exercise") and line in regions.solution_lines(cell.text)
             if len(bare) < _SECRET or _CALL.fullmatch(bare) or not (secret or is_solution) or bare not in shown:
                 continue
-            is_kept = _REPAIR.search(cell.text) and place != "the handout"
-            if (is_kept or _PLAIN_CALL.fullmatch(bare)) and _may_share_calls(cell, shown):
+            # A repair keeps lines of the faulty class. A copy anywhere else may belong to a right class.
+            is_kept = bare in faulty and (line.split()[0] == "def" or shown.count(bare) == faulty.count(bare))
+            if is_kept and "(Faulty):" in cell.text:
+                continue
+            if _PLAIN_CALL.fullmatch(bare) and _may_share_calls(cell, shown):
                 continue
             if bare not in (_squeezed(regions.stub_of(cell.text)) if is_solution else open_text):
                 found.append(f'line {cell.line + number} of "{cell.name}" is in {place}: {line.strip()}')

@@ -24,8 +24,8 @@ from dslab.sim.message import Message
 from dslab.sim.wording import listed
 
 from .definitions import definitions as find_definitions
-from .new_part_goals import WORKLOAD, choose_goals, demands, handlers, replay
-from .portable import experiences
+from .new_part_goals import WORKLOAD, choose_goals, demands, handlers, require_failure
+from .portable import experiences, replay
 
 NOTEBOOKS = ROOT / "notebooks"
 TEMPLATE = Template((PACKAGE / "authoring" / "new_part_from_lab.txt").read_text("utf-8"))
@@ -54,7 +54,8 @@ def write_part(draft: dict[str, str], place: str, notebooks: str | Path | None =
         build = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, encoding="utf-8")
     if build.returncode:
         raise DslabError(build.stderr.strip())
-    return f"The part is ready for your task and model answer, which go into lesson.py.\n{build.stdout.strip()}"
+    steps = build.stdout.strip().replace(str(folder), folder.name)  # full paths would overflow the lab's column
+    return f"Add your task and model answer to lesson.py.\n{steps}"
 
 
 def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> dict[str, str]:
@@ -80,6 +81,7 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
     ]
     fields = _system_fields(lab) | {
         "servers": repr(servers),
+        "faulty": "SYSTEM.classes[SERVERS[0]]",
         "node": servers[0],
         "where": listed(servers),
         "what_if": _case_code(case),
@@ -87,11 +89,15 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
         "done": "violated()" if broken else "",
         "view": "".join(f", {key}={lab.spec[key]!r}" for key in ("picture", "beside") if lab.spec[key]),
         "handlers": _bullets([f"`{signature}`" for signature in ["on_start(self)", *signatures]]),
+        "handler": ["on_start", *handlers(faulty)][-1],
         "ignored": " = ".join(handlers(faulty)) or "on_start",
     }
     with captured(), _imported(fields) as module:
         if experiences(replay(module.SYSTEM, case)) != experiences(replay(system, case)):
             raise DslabError("Script's code does not reproduce this run. If you have edited a class, rerun the lab.")
+        if getattr(module, faulty.__name__, None) is module.Faulty:
+            fields["faulty"] = faulty.__name__  # tells the build which lines a model answer may keep
+        require_failure(module, [verdict.name for verdict in broken])
         fields |= choose_goals(module)
         fields["demands"] = _bullets(demands(module))
         return fields | _message_fields(module, fields["definitions"])
@@ -159,4 +165,4 @@ def _message_fields(module: Any, definitions: str) -> dict[str, str]:
 
 
 def _bullets(sentences: Iterable[str]) -> str:
-    return "\n".join(f"# - {' '.join(sentence.split())}" for sentence in sentences)
+    return "\n".join(f"# - {' '.join(sentence.splitlines())}" for sentence in sentences)

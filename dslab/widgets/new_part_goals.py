@@ -17,11 +17,13 @@ from typing import Any
 
 from dslab.check.control_run import open_requests
 from dslab.check.invariants import REACHED, VIOLATED, check_trace, sentence_of, title_of
-from dslab.sim import DslabError, Node, System, Trace, simulate
+from dslab.sim import DslabError, Node, System
 from dslab.sim.case import Case
 from dslab.sim.plans import PLANS
 from dslab.sim.properties import World
 from dslab.sim.wording import listed
+
+from .portable import replay
 
 WORKLOAD = ("request", "join", "leave", "timeout")  # the actions that the run without faults keeps
 SEEDS = 8  # runs that must agree on a value before it is required of an answer
@@ -31,16 +33,6 @@ LONGEST_VALUE = 60  # characters; the task quotes each required value
 def handlers(cls: type[Node]) -> list[str]:
     """Returns the names of a class's message and timer handlers."""
     return [name for name, _ in inspect.getmembers(cls, callable) if name.startswith("on_") and not hasattr(Node, name)]
-
-
-def replay(system: System, case: Case) -> Trace:
-    """Runs a case, up to the first handler that fails."""
-    try:
-        return simulate(system, seed=case.seed, schedule=case.schedule, until=case.until)
-    except DslabError as error:
-        if getattr(error, "trace", None) is None:
-            raise
-        return error.trace
 
 
 def _final_state(system: System, case: Case) -> dict[tuple[str, str], Any]:
@@ -111,7 +103,6 @@ def _outcome(module: Any) -> dict[str, dict[str, Any]]:
 
 def choose_goals(module: Any) -> dict[str, str]:
     """Adds the goals that keep an idle answer from passing to the module, and returns them as fields."""
-    _require_failure(module)
     judged = module.search(module.Faulty).system  # a search adds the goals that the protocol declares
     if not (judged.after_faults or judged.eventually) or _idleness_passes(module):
         module.OUTCOME = _outcome(module)
@@ -130,7 +121,7 @@ def choose_goals(module: Any) -> dict[str, str]:
     }
 
 
-def _require_failure(module: Any) -> None:
+def require_failure(module: Any, broken_in_lab: list[str]) -> None:
     """Keeps the system's goals that these runs can reach, and makes sure that the lab's class fails the check."""
     system = module.SYSTEM
     runs = [replay(system, case) for case in (module.WHAT_IF, module.NO_FAULTS)]
@@ -141,13 +132,21 @@ def _require_failure(module: Any) -> None:
         if when_calm and not despite_faults and module.search(module.Faulty).result != "violated":
             module.IN_EVERY_RUN.append(module.IN_SOME_RUN.pop())  # missing this goal is the failure
     found = module.search(module.Faulty)
-    if found.result != "violated":
-        if found.excused:
-            raise DslabError("The protocol assumes that these faults never occur, so a check excuses them. Try others.")
+    if found.result == "violated":
+        return
+    if found.excused:
+        raise DslabError("The protocol assumes that these faults never occur, so a check excuses them. Try others.")
+    if found.result in ("not evaluable", "undecided"):
+        raise DslabError(f"The check cannot judge this run. {found}")
+    if broken_in_lab:
         raise DslabError(
-            "No property fails in this run. Break one first, or add your own with lab.watch(...). "
-            "If the run is stuck, heal its partitions and restart its servers, because only then is progress required."
+            f"This run breaks {listed(broken_in_lab)}, but none of the protocol's own properties. "
+            "The check leaves out the steps of a proof, so state your requirement with lab.watch(...)."
         )
+    raise DslabError(
+        "No property fails in this run. Break one first, or add your own with lab.watch(...). "
+        "If the run is stuck, heal its partitions and restart its servers, because only then is progress required."
+    )
 
 
 def demands(module: Any) -> Iterator[str]:

@@ -8,6 +8,7 @@ from typing import Any
 
 from dslab.check.exercises.printed import captured
 from dslab.sim import DslabError, MessageRecord, System, Trace, simulate
+from dslab.sim.case import Case
 from dslab.sim.plans import PLANS, plan_hits
 from dslab.sim.schedule import Action, check_schedule, to_us, whole_ms
 from dslab.sim.user_warnings import warn_user
@@ -26,7 +27,8 @@ def portable_schedule(system: System, trace: Trace) -> list[Action]:
         return check_schedule(trace.schedule)
     plain, expected = _Rewriter(trace).schedule(), experiences(trace)
     for schedule in islice(_with_holds(plain), MOST_ATTEMPTS):
-        if experiences(_replay(system, trace, schedule)) == expected:
+        case = Case("attempt", "", schedule, trace.until_us / 1000, seed=trace.seed)
+        if experiences(replay(system, case, budget=10_000 + 2 * len(trace))) == expected:
             return check_schedule(schedule)
     warn_user(
         "this case does not repeat the lab's run exactly, probably because a moved message arrives at the same instant "
@@ -134,11 +136,11 @@ class _Rewriter:
         return {"at": since, "source": message.source, "target": message.target, "type": message.type, "rank": rank}
 
 
-def _replay(system: System, trace: Trace, schedule: list[Action]) -> Trace:
-    until, budget = trace.until_us / 1000, 10_000 + 2 * len(trace)
+def replay(system: System, case: Case, **options: Any) -> Trace:
+    """Runs a case silently, up to the first handler that fails."""
     try:
         with captured():
-            return simulate(system, seed=trace.seed, schedule=schedule, until=until, budget=budget)
+            return simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, **options)
     except DslabError as error:  # a case may well be about a handler that fails
         if getattr(error, "trace", None) is None:
             raise

@@ -13,8 +13,12 @@ import nbformat
 import pytest
 from nbclient import NotebookClient
 
-from dslab import DslabError, Lab, Node, Prediction, System, at, transfer
+from dslab import DslabError, Lab, Node, Prediction, System, at, chord, raft, show_without, transfer
 from dslab.authoring import cli
+from dslab.authoring.beside import files_beside
+from dslab.authoring.notebooks import student_notebook
+from dslab.authoring.proofs import leaks
+from dslab.authoring.source import read_source
 from dslab.commands.course.release import refuse_stale
 from dslab.places import ROOT
 from tests.commands.releases import release_course
@@ -174,6 +178,35 @@ def test_students_repair_the_class_that_the_cell_names_unless_another_is_chosen(
     assert "not 'c1'" in send(bank(), "part", node="c1")["error"]
 
 
+REORDERED = """
+    def on_order(self, sender, m):
+        self.send(sender, Done(m.number))
+        self.shipped = [*self.shipped, m.number]"""
+
+
+@pytest.mark.parametrize(
+    ("parent", "model", "is_leak"),
+    [
+        ("pass", MODELS["shop"], False),
+        ("pass", REORDERED, False),
+        (REORDERED, REORDERED, True),
+        (MODELS["shop"], MODELS["shop"], True),
+        (MODELS["shop"], MODELS["shop"] + SENDS_TWICE, True),
+    ],
+    ids=["adds a line", "reorders", "parent reorders", "parent is right", "parent is right and model adds lines"],
+)
+def test_a_repair_may_share_lines_only_with_the_faulty_class(course, text, parent, model, is_leak):
+    classes = OWN_PROTOCOL.replace("class Shop(Node)", f"class Parent(Node):\n{body(parent)}\nclass Shop(Parent)")
+    (course / "given.py").write_text(f"{classes}\nFaulty = Shop\n")
+    answer = (
+        f"class Repaired(Faulty):\n    ### BEGIN SOLUTION\n{body(model)}\n    ### STUB pass\n    ### END SOLUTION\n"
+    )
+    path = course / "source" / "01_small_sum.py"
+    path.write_text(text.replace("def add(", f"from given import Done, Faulty\n{answer}def add(", 1), "utf-8")
+    source = read_source(path)
+    assert bool(leaks(source, student_notebook(source), files_beside(source))) == is_leak
+
+
 class Restless(Node):
     shows = ("rang",)
 
@@ -192,6 +225,8 @@ def is_quiet(world):
 QUESTION = Prediction("Does it hold?", [("yes", "Yes", "Look."), ("no", "No", "Right.")], right="no", reveal=200)
 REFUSED = {
     "No property fails": lambda: bank(transfer.Patient),
+    "breaks finger_fits": lambda: show_without(chord.theory.PROOF, "M3"),
+    "breaks same_effect": lambda: show_without(raft.machine_theory.PROOF, "M5"),
     "hide_properties": lambda: bank(hide_properties=True),
     "prediction": lambda: bank(predict=QUESTION),
     "a recording": lambda: Lab.recorded(bank().trace(), system=transfer.bank()),
