@@ -45,6 +45,16 @@ def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
     perform_steps(page, name, play_first=True)
 
 
+def test_a_drag_stops_at_the_split_brain_that_a_second_election_ends(page):
+    student = Student(page, "election-break")
+    student.perform(0, GESTURES["election-break"][0])
+    leaders = page.locator(".dslab-node[aria-label*=', leader']:visible")
+    assert (student.state().ms, leaders.count()) == (50, 2)
+    student._press("Play")
+    student.watch()
+    assert leaders.count() == 1
+
+
 def press_until(page, key, focused):
     """Presses a key until the focus is on an element that matches a selector."""
     for _ in range(60):

@@ -44,7 +44,7 @@ export function actLosesLater({ branch, branches: [main] }, us) {
  * @param {Context["notice"]} needs.notice
  * @param {() => void} needs.closePopover
  * @param {(pending: {verb: string} | null) => void} needs.showPending
- * @param {(leastUs: number) => number | undefined} needs.restingUs where lanes want the cursor after an edit
+ * @param {(leastUs: number, editedUs: number) => number | undefined} needs.restingUs where lanes stop after an edit
  * @returns {Pick<Context, "edit" | "editReason">}
  */
 export function createEdits(
@@ -75,7 +75,7 @@ export function createEdits(
    * @param {Edit} change
    */
   function showEdited(reply, change) {
-    const us = restingUs("arrive" in change ? change.us : 0);
+    const us = restingUs("arrive" in change ? change.us : 0, reply.us);
     playback.seek({ us: us ?? reply.us });
     if (us === undefined) playback.expectConsequence()();
     else refresh("pause"); // so that the heading tells the story, as it does after play

@@ -2,6 +2,7 @@
 // conditions with the event "dslab-steps". dslab/docs/source-format.md says how to write them.
 
 import { readCondition } from "../shared/conditions.js";
+import { violationsOf } from "../time/moments.js";
 import { isAtRest } from "../time/pace.js";
 
 /** @typedef {{event: number, us: number}} Moment */
@@ -52,6 +53,16 @@ function foreseeStep(condition, spec) {
   return ({ trace, branch }) => follow({ trace, branch, cursor: { event: trace.n - 1, time_us: Number.MAX_SAFE_INTEGER } });
 }
 
+/** Returns when the failure that a step asks for happens, if it is already over at `us`. */
+function missedFailureUs(condition, { store, spec }, us) {
+  const done = foreseeStep(condition, spec)(store);
+  const isFailure = done && violationsOf(store.branch).some(({ event }) => event === done.event);
+  if (!isFailure || done.us >= us) return undefined;
+  const event = store.trace.eventAt(us);
+  const outcome = readStage(condition.split(" then ").at(-1).trim(), spec);
+  return outcome({ ...store, cursor: { event, time_us: us } }, { event, us }) ? undefined : done.us;
+}
+
 /** Returns the gesture of a step that no earlier step asks for, if it has one. */
 function ownGesture(conditions, step) {
   const isOwn = (stage) => stage.startsWith("did(") && !conditions.slice(0, step).some((earlier) => earlier?.includes(stage));
@@ -69,17 +80,20 @@ function followBeginning(conditions, step, spec) {
 export function createProgress(root, { store, spec }) {
   const open = new Map();
   const beginnings = new Map();
+  const readable = new Set();
   let task = null;
 
   root.addEventListener("dslab-steps", (event) => {
     task = /** @type {CustomEvent} */ (event).detail;
     open.clear();
     beginnings.clear();
+    readable.clear();
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
         open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec) });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
+        readable.add(condition);
       } catch {
         // The cell was edited, and a node of the condition is gone. The reader turns this step by hand.
       }
@@ -103,6 +117,16 @@ export function createProgress(root, { store, spec }) {
       const ends = [...open.values()].map(({ foresee }) => foresee(store));
       const [next] = ends.filter((end) => end && order(end, moment) >= 0).sort(order);
       return next && order(next, moment) > 0 ? next : null;
+    },
+    /**
+     * Shortens a jump to `us` that would hide a failure which the task asks the reader to cause.
+     * @param {number | undefined} us
+     * @param {number} editedUs where the run was edited; an earlier failure is not a result of that edit
+     */
+    limitJump(us, editedUs) {
+      if (us === undefined) return us;
+      const missed = [...readable].map((condition) => missedFailureUs(condition, { store, spec }, us) ?? us);
+      return Math.min(us, ...missed.filter((failureUs) => failureUs >= editedUs));
     },
     /** Reports the steps that are begun or done at the cursor. */
     update() {
