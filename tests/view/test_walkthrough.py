@@ -46,6 +46,13 @@ def test_two_late_requests_split_the_vote_as_the_lesson_says(by):
     assert_told_in_order(lab, "The vote in term 1 is split", "n3 wins term 2")
 
 
+def test_a_follower_that_missed_nothing_does_not_catch_up():
+    writes = [at(ms, "request", command=command, to="n1") for ms, command in ((280, "x=1"), (290, "y=2"))]
+    story = story_of(Lab(raft.cluster(3, server=raft.guides.Narrated, latency=1, disk=0), seed=7, schedule=writes))
+    assert "n2 appends and acknowledges y=2 / It also learns what is committed, and applies x=1" in story
+    assert "catches up" not in story
+
+
 def test_only_the_story_differs_from_an_ordinary_server():
     plain, narrated = (
         Lab(raft.cluster(3, server=server), schedule=[at(400, "request", command="x=1")])

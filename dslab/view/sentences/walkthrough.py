@@ -22,7 +22,7 @@ class Walkthrough(Teller):
         elif "term" in changed and self._is_split(node.term):
             said = say(f"The vote in {term_words(node)} is split", "Every server voted for itself, so nobody can win.")
         elif said[0].startswith(f"{node.id} votes for"):
-            said = say(said[0], "It has only one vote per term. Granting it restarts its timer.")
+            said = say(said[0], f"{node.id} has used its one vote in this term, and restarts its timer.")
         else:
             return None
         return turning(said, "walkthrough", said[0], why=True, times=10)
@@ -42,6 +42,8 @@ class Walkthrough(Teller):
             return say(f"{me} appends {new} to its log", "It sends the entry out, but cannot commit it yet.")
         if not appended:
             return say(f"{me} applies {done}", f"The leader's latest message has told {me} of the commit.")
+        was_behind = node.fields["last_applied"] > len(old["log"])  # an entry was committed without it
+        headline = f"{me} catches up with {new}" if was_behind else f"{me} appends and acknowledges {new}"
         if applied:
-            return say(f"{me} catches up with {new}", f"It also learns what is committed, and applies {done}.")
-        return say(f"{me} appends and acknowledges {new}", "It applies an entry only once it learns of the commit.")
+            return say(headline, f"It also learns what is committed, and applies {done}.")
+        return say(headline, "It applies an entry only once it learns of the commit.")
