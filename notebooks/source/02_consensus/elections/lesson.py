@@ -31,7 +31,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins
 # All three servers chose n3, because every number arrived in time. The next lab opens at the end of that election.
 # Can a single slow message change the result?
 #
-# 1. Find the "I am 3" that reaches n2, and drag its arrowhead below n2's timer. Who becomes leader at 50 ms?
+# 1. Find the arrow from n3 to n2, which carries "I am 3". Drag its head below n2's timer. Who leads now?
 #
 # <details><summary>With the keyboard</summary>
 #
@@ -47,8 +47,8 @@ Lab(highest_id.cluster(3, latency=10, clients=0), start=50, picture="Lanes", tit
 #
 # If the message arrives after n2's timer has expired, n2 and n3 both become leaders. Look at it from n2's side. It has
 # waited 40 ms and heard nothing from n3. Perhaps n3 has crashed, or its message is still in transit. n2 cannot know
-# which, so it has to guess. The late message eventually triggers a second election, but until it arrives, both leaders
-# could accept changes.
+# which, so it has to guess. If you press play, the late message triggers a second election. Until it arrives, both
+# leaders could accept changes.
 #
 # The rule needs a synchronous system that loses no message. There, known limits hold for the delay of messages, the
 # speed of servers and the error of their timers. A fast network is not enough, because a paused server is silent too.

@@ -20,7 +20,8 @@ def majority(n):
 # ### Follow one write
 #
 # The leader **appends** a write to its log and sends it to the followers, which store and **acknowledge** it. Once a
-# majority has it, the leader **commits** it. Only then may a server **apply** it to its data.
+# majority has confirmed it in the same term, the leader **commits** it. Only then may a server **apply** it to its
+# data.
 #
 # 1. Press play and follow `x=1` until n1 commits it. How many acknowledgements does n1 need?
 # 2. Press play again. When do the followers apply `x=1`?
@@ -42,7 +43,7 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[writ
 # <details><summary>What happened?</summary>
 #
 # One acknowledgement is enough, because n1's own copy counts too. That is also why `y=2` succeeds without n3.
-# Followers apply an entry later, when the next heartbeat reports the commit.
+# Followers apply an entry later, when the leader's next message reports the commit.
 #
 # n1 keeps resending unacknowledged entries, so n3 receives `y=2` after restarting. Its log survived on disk, and it
 # rebuilds its data by applying both entries.

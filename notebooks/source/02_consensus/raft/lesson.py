@@ -17,11 +17,10 @@ from dslab.protocols import raft
 # A leader regularly sends a *heartbeat* message to the other servers, its *followers*. A follower that hears none
 # before its timer expires becomes a [candidate](#lab-candidate). It starts a new [term](#lab-term), votes for itself,
 # and asks the others for votes with `RequestVote`. Each server has one vote per term, and a candidate with a majority
-# becomes leader.
+# becomes leader. The lab labels each `RequestVote` "vote?".
 #
 # 1. Press play and watch the election. How many votes does n1 need?
-# 2. Delay the "vote?" that reaches n2: drag its arrowhead below the "candidate" that appears there. Why does n1 still
-#    win?
+# 2. Delay the "vote?" that reaches n2: drag its arrowhead down past 200 ms. Why does n1 still win?
 # 3. In the same way, delay the "vote?" from n1 to n3. Who wins now, and in which term?
 #
 # <details><summary>With the keyboard</summary>
@@ -37,8 +36,8 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # %% [markdown] name="raft-elect-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# n1 needs two votes, so its own and n3's are enough. With both requests delayed, every server votes for itself. Nobody
-# wins term 1, and n3 wins term 2 because its timer expires first.
+# n1 needs two votes. When n2 times out and votes for itself, n1 still has its own vote and n3's. With both requests
+# delayed, every server votes for itself. Nobody wins term 1, and n3 wins term 2 because its timer expires first.
 #
 # </details>
 #
@@ -56,8 +55,8 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # log*. An entry's position is its index, counted from 1.
 #
 # The leader adds each command to its log, together with the current term (the number of its election). It sends this
-# entry to its followers. When a majority has stored the new entry in this term, the leader *commits* it: the entry is
-# now final. Only then does the leader run the command and answer the client.
+# entry to the other servers. When a majority has stored the new entry in this term, the leader *commits* it: the entry
+# is now final. Only then does the leader run the command and answer the client.
 #
 # ![](log.svg)
 
