@@ -151,6 +151,19 @@ def test_no_servers_menu_covers_the_ring(page: Page, width: int):
         page.keyboard.press("Escape")
 
 
+@pytest.mark.parametrize("width", [760, 935, 1366])
+def test_the_menu_and_the_request_form_leave_the_ring_in_view(page: Page, width: int):
+    page.set_viewport_size({"width": width, "height": 535})
+    show(page, dict(course_labs("chord-play-lookup"))["chord-play-lookup"])
+    page.get_by_role("button", name="Menu", exact=True).click()
+    ring, menu = (page.locator(name).bounding_box() for name in (".ds-ring-picture", ".ds-menu"))
+    assert round(menu["x"]) >= int(ring["x"] + ring["width"])
+    assert page.locator(".ds-menu").evaluate("menu => menu.scrollWidth <= menu.clientWidth")
+    page.get_by_role("button", name="Request", exact=True).click()
+    ring, form = (page.locator(name).bounding_box() for name in (".ds-ring-picture", "form.ds-act-bar"))
+    assert form["y"] + form["height"] <= ring["y"]
+
+
 @pytest.mark.parametrize(("key", "held_by"), [("blues", "n7n1"), ("polka", "not stored")])
 def test_the_requested_key_stays_in_view_in_a_short_table(page: Page, lab: Lab, key: str, held_by: str):
     page.add_style_tag(content=".ds-dht .ds-inset-scroll { max-height: 45px; }")

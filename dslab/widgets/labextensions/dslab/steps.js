@@ -98,7 +98,7 @@ export function createRow(root, steps, place, conditions = []) {
   const openFrom = (step) => (place.done.has(step) && step < steps.length - 1 ? openFrom(step + 1) : step);
 
   // A step with a question stays, so that the reader can answer it.
-  // The row follows a reader who skips steps, or returns to a skipped one. A step that came true by itself only gets its tick.
+  // The row skips ahead only after a gesture, and goes back to a skipped step only if the one on show is done.
   function done(step, byGesture) {
     const skipsAhead = byGesture && step > place.at, returns = step < place.at && place.done.has(place.at);
     const follows = !place.done.has(step) && (step === openFrom(place.at) || skipsAhead || returns);

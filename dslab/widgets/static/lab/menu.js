@@ -40,6 +40,7 @@ export function createMenu(root, groups, refused = () => {}) {
     if (close()) return;
     const filled = groups().filter(({ items }) => items.some(Boolean));
     el.replaceChildren(...filled.map((group) => menuGroup(doc, group, choose)));
+    el.classList.toggle("is-beside-ring", Boolean(root.querySelector(".ds-ring-picture")?.clientWidth));
     el.hidden = false;
     button.setAttribute("aria-expanded", "true");
     doc.addEventListener("pointerdown", closeFromOutside, true);

@@ -429,7 +429,8 @@ export function explainHop(lookup, hop, history) {
   const contacts = known.filter((item) => !avoided.includes(item.name));
   const detour = metric !== "xor" && lookup.hops.findLast((item) => avoided.includes(item.name) && item.parent === hop.parent)?.name;
   if (here === null || there === null || bits === null) return { left, why: `named by ${hop.parent}` };
-  return { left, table: { known, avoided, metric, bits, here, there }, ...(metric === "xor" ? nearest : furthest)({ lookup, hop, here, there, bits, contacts, detour }) };
+  const why = (metric === "xor" ? nearest : furthest)({ lookup, hop, here, there, bits, contacts, detour });
+  return { left, why, table: { known, avoided, metric, bits, here, there } };
 }
 
 // Clockwise: the furthest contact that does not pass the key.
@@ -442,12 +443,12 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   const better = others.filter((item) => !passes(item.position) && way(item.position) > way(there) && way(item.position) < toKey)
     .sort((a, b) => way(b.position) - way(a.position))[0];
   const word = chosen ? linkWords(chosen) : `${hop.parent}'s choice`;
-  if (detour) return { why: `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${word}` : "another server"}`}` };
-  if (hop.role === "owner" && way(there) < toKey) return { why: `${hop.parent} names it as the owner` };
-  if ((hop.found || hop.role === "owner") && way(there) >= toKey) return { why: toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner` };
-  if (passes(there)) return { why: `${word} lies past the key` };
-  if (better) return { why: `${word} was taken, though ${linkWords(better)} is nearer and not past the key` };
-  return { why: `${word} goes furthest without passing the key` };
+  if (detour) return `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${word}` : "another server"}`}`;
+  if (hop.role === "owner" && way(there) < toKey) return `${hop.parent} names it as the owner`;
+  if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
+  if (passes(there)) return `${word} lies past the key`;
+  if (better) return `${word} was taken, though ${linkWords(better)} is nearer and not past the key`;
+  return `${word} goes furthest without passing the key`;
 }
 
 // Exclusive or: the contact that is nearest to the key.
@@ -459,7 +460,7 @@ function nearest({ lookup, hop, there, bits, contacts, here }) {
   const rank = nearer ? `${ordinal(nearer + 1)} nearest to the key` : "nearest to the key";
   const of = others.length && contacts.some((item) => item.name === hop.name) ? ` among ${hop.parent}'s ${others.length + 1} contacts` : "";
   const closer = far(there) < far(here) ? "" : ` and is no nearer than ${hop.parent}`;
-  return { why: `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}` };
+  return `${rank}${of}; it shares ${shared} of ${bits} leading bits${closer}`;
 }
 
 const linkWords = (item) => (item.words === "successor" && item.numbers[0] === 1 ? "successor" : `${item.words} ${item.numbers.at(-1)}`);
