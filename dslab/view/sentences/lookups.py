@@ -68,7 +68,7 @@ class Lookups(Rings):
         whom = listed(["itself" if target == node.id else target for target in targets])
         said = say((f"{node.id} passes `{shorten(command, 16)}` to {whom}", f"{node.id} passes the request on"),
                    unaware(node.id, silence) if silence
-                   else "It computes from the key's hash where the key belongs.")
+                   else "The key's hash tells it where the key belongs.")
         return turning(said, "passes on", bool(silence), major=bool(silence), why=True, times=1)
 
     def _lookup(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:

@@ -14,8 +14,10 @@ from dslab.protocols import chord, consistent_hashing
 from dslab.protocols.consistent_hashing import placement_steps
 
 # %% [markdown] name="placement-look-task" tags=["play"]
-# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. Press play and watch
-# how n2 finds the key `blues`. The rest of this part builds such a ring step by step.
+# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. You will build such
+# a ring step by step, including the numbered shortcuts across it, which are called fingers.
+#
+# Press play and watch n2 take shortcuts to find the key `blues`.
 
 # %% name="placement-look" tags=["play"] fold=true
 Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to="n2")], start=2_000, until=2_200,
@@ -251,13 +253,13 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 # ### Break the ring, and watch it repair itself
 #
 # In this new ring, a key's owner and the next server each hold a replica. Servers regularly check their neighbours,
-# and skip silent ones.
+# and skip silent ones. Repairs take a while, so wait for each step's tick before you go on.
 #
 # 1. Press *Put*. Which servers get `song`?
-# 2. Click the owner of `song`, and choose *Crash*. Where is `song` copied?
+# 2. Click the owner of `song`, choose *Crash*, and wait for the repair. Where is `song` copied?
 # 3. Press *Get*. Is the value still there?
-# 4. Press *Add a server*. Which key changes its owner?
-# 5. Press *Partition*, and draw a line through the ring. How many servers own `song`?
+# 4. Press *Add a server*, and wait for it to join. Which key changes its owner?
+# 5. Press *Partition*, draw a line through the ring, and let it settle. How many servers own `song`?
 # 6. Press *Heal*, and watch the two rings.
 
 # %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then wait 500 then len(side('n1')) < 10 then wait 3000", "did('partition') then did('heal') then wait 3000"] fold=true
