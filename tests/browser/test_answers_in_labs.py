@@ -28,6 +28,10 @@ def test_a_lab_says_that_its_answer_has_changed_until_it_runs_again(student):
     expect(student.run("placement-own", "print('owner:', owner([], 0))")).to_contain_text("owner: n2")
     expect(outdated).to_have_count(0)
 
+    student.cell("ring-owner-exercise", OWNER.format("n3"))
+    expect(student.run("placement-own", "print(6 * 7)")).to_contain_text("42")
+    expect(outdated).to_have_count(0)
+
 
 def test_an_earlier_parts_answer_is_used_even_if_this_kernel_has_not_run_it(student):
     student.open(ROOT / "notebooks" / "02-consensus.ipynb")

@@ -81,7 +81,7 @@ function answersNeededBy(cell, cells, runs) {
     .flatMap((needed) => [...(cells.indexOf(needed) < cells.indexOf(cell) ? answersNeededBy(needed, cells, runs) : []), needed]);
 }
 
-/** Sets the classes of a notebook's cells; `judged` has, for each check or lab that was run here, the cells that it used. */
+/** Sets the classes of a notebook's cells; `judged` has, for each cell that was run here, the answers and helpers that it used. */
 function mark(panel, runs, judged) {
   if (panel.isDisposed || !panel.content.model?.getMetadata("dslab")) return;
   const cells = [...panel.content.model.cells];
@@ -148,7 +148,7 @@ export async function activate({ NotebookActions, load, panels, panelOf, onNoteb
     runs.note(model);
     const answers = isCheck(model) ? [answerOf(cells, about(model).exercise)].filter(Boolean) : answersUsedBy(cells, model);
     const used = answers.flatMap((answer) => [answer, ...helpersOf(cells, answer, runs.has)]);
-    if (used.length) judged.set(model, used.map((cell) => [cell, sourceOf(cell)]));
+    judged.set(model, used.map((cell) => [cell, sourceOf(cell)]));
     markAll();
   });
   NotebookActions.executed.connect((_, { notebook, cell, success }) => {
