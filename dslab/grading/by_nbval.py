@@ -196,7 +196,14 @@ def pytest_terminal_summary(terminalreporter: Any) -> Generator[None, None, None
     """Ends the report with a verdict for each exercise, since pytest's own count includes set-up cells."""
     yield
     notebooks: dict[str, dict[str, str]] = defaultdict(dict)
-    for outcome in ("passed", "skipped", "failed"):  # the worst outcome of an exercise's cells is its verdict
+    verdicts = {
+        "passed": "passes",
+        "xpassed": "passes",  # after a timeout, nbval expects every later cell to fail
+        "skipped": "fails, but is elective",
+        "xfailed": "is undecided, because an earlier cell timed out",
+        "failed": "fails",
+    }
+    for outcome in verdicts:  # the worst outcome of an exercise's cells is its verdict
         for report in terminalreporter.stats.get(outcome, ()):
             about = dict(getattr(report, "user_properties", ()))
             if "exercise" in about and (about.get("role") == "check" or not report.passed):
@@ -204,5 +211,4 @@ def pytest_terminal_summary(terminalreporter: Any) -> Generator[None, None, None
     for path, outcomes in notebooks.items():
         terminalreporter.section(f"exercises of {path}")
         for exercise, outcome in outcomes.items():
-            verdict = {"passed": "passes", "skipped": "fails, but is elective", "failed": "fails"}[outcome]
-            terminalreporter.line(f"{exercise}: {verdict}")
+            terminalreporter.line(f"{exercise}: {verdicts[outcome]}")
