@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { actLosesLater } from "../../dslab/widgets/static/lab/edits.js";
 import { serverVerbs } from "../../dslab/widgets/static/lab/serververbs.js";
-import { liftedArrival } from "../../dslab/widgets/static/lanes/lifted.js";
+import { liftedArrival, postponedArrivalUs } from "../../dslab/widgets/static/lanes/lifted.js";
 import { laneMoment } from "../../dslab/widgets/static/lanes/points.js";
 import { verbTable } from "./verbs-fixture.js";
 
@@ -46,6 +46,12 @@ test("a lifted arrow keeps its own time in its own gap, and never arrives before
   const times = [0, 110, 130].map((y) => liftedArrival(ROWS, lift, y).us);
   assert.deepEqual(times, [15_000, 15_000, 40_000]);
   assert.equal(liftedArrival(ROWS, { ...lift, dueUs: 30_000 }, 110).us, 20_000);
+});
+
+test("only an arrow that already arrives last is postponed by the distance it is pulled", () => {
+  const times = [100, 130, 160, 180].map((y) => postponedArrivalUs(ROWS, 40_000, 140, y));
+  assert.deepEqual(times, [null, null, 50_000, 60_000]);
+  for (const dueUs of [null, 15_000]) assert.equal(postponedArrivalUs(ROWS, dueUs, 100, 180), null);
 });
 
 test("an act would lose the reader's later actions and those on messages, but not the lesson's others", () => {

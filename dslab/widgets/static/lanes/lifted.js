@@ -11,6 +11,7 @@ const LIFTED_TAIL = 70; // px below the last event, where an arrow can be put af
 const LIFTED_CAVEAT = "The pale part may change when you let go.";
 const CAVEAT_BELOW = 45; // px below the last event, clear of its box
 const LEAST_FALL = 4; // px, since an arrow never points back in time
+const TAIL_PX_PER_MS = 2; // below the last event, the lanes have no scale of their own
 
 /**
  * @typedef {object} Lift a message, and the run without its arrival
@@ -33,6 +34,19 @@ export function liftedArrival(rows, { flight, target, sentUs, dueUs }, height) {
   const isTied = rows.some((row) => row.us === dueUs && row.node === target);
   if (from <= dueUs && dueUs <= to && !isTied) return { us: dueUs, y };
   return { us: Math.max(us, sentUs + 1), y };
+}
+
+/**
+ * Returns the new time of a message that already arrives after everything and is pulled further down, or else null.
+ * @param {LaneRow[]} rows
+ * @param {number | null} dueUs when it arrives before the drag
+ * @param {number} homeY where it was taken
+ * @param {number} y
+ */
+export function postponedArrivalUs(rows, dueUs, homeY, y) {
+  const last = rows.at(-1);
+  const pulled = y - Math.max(homeY, last.y);
+  return dueUs > last.us && pulled > 0 ? dueUs + 1000 * Math.ceil(pulled / TAIL_PX_PER_MS) : null;
 }
 
 /** @param {Document} doc */
