@@ -16,7 +16,7 @@ import { fieldText, isMap } from "./causes.js";
 import { fieldName } from "./events.js";
 /** @import { Context, View } from "../shared/context.js" */
 
-const SO_FAR = { fields: 3, letters: 48, sentences: 12 };
+const SO_FAR = { fields: 3, letters: 48, wrappedLetters: 20, sentences: 12 };
 
 /**
  * @param {Context} ctx
@@ -115,6 +115,8 @@ function fillHoldingCell(cell, value, holdings, letters) {
   const isLong = whole.length > letters;
   setText(cell, isLong ? cutToLetters(differingItems(value, holdings, letters) ?? whole, 2 * letters) : whole);
   setAttrs(cell, { title: isLong && whole });
+  // A value that needs about two lines wraps. Longer ones would push the other servers out of sight.
+  cell.classList.toggle("is-short", whole.length <= SO_FAR.wrappedLetters);
 }
 
 /**
