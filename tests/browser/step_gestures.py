@@ -69,7 +69,7 @@ GESTURES: dict[str, list[str | None]] = {
         "Heal",
     ],
     "raft-own": ["play; watch until 400; Request; Send", "click n1 as the leader; Crash"],
-    "commit-write": ["play", "play", "click n3; Crash; Request; Send", "click n3; Restart"],
+    "commit-write": ["play", "play", "click n3; Crash; Request; Send", "click n3; Restart", BY_HAND],
     "commit-break": ["play", "Start over; click n1 as one server; Crash"],
     "liars-play": ["play", 'edit ["n1"] => ["n1", "n2"]; play', BY_HAND],
     "total-play": ["play"],

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from .beside_python import answer
+from .edits import lift_head, message_on_lanes
 from .perform_steps import Student, perform_steps
 from .step_gestures import DROP_REPLY, GESTURES
 from .tabs import choose_item
@@ -53,6 +54,31 @@ def test_a_drag_stops_at_the_split_brain_that_a_second_election_ends(page):
     student._press("Play")
     student.watch()
     assert leaders.count() == 1
+
+
+def test_a_second_drag_delays_the_last_message_further(page):
+    student = Student(page, "election-break")
+    student.perform(0, GESTURES["election-break"][0])
+    [first] = student.lab.schedule()
+    lift_head(page, message_on_lanes(page, "n3", "n2", ""), lambda: answer(page, student.lab))
+    page.mouse.up()
+    answer(page, student.lab)
+    [second] = student.lab.schedule()
+    assert second["by"] > first["by"]
+
+
+def test_the_table_shows_every_number_that_a_server_has_heard(page):
+    Student(page, "election-break")
+    cell = page.get_by_role("cell", name="n1=1, n2=2, n3=3")
+    assert cell.evaluate("cell => cell.scrollWidth <= cell.clientWidth")
+
+
+def test_play_stops_where_the_restarted_follower_catches_up(page):
+    student = Student(page, "commit-write")
+    for step, gestures in enumerate(GESTURES["commit-write"][:4]):
+        student.perform(step, gestures)
+    assert not student.state().playing
+    assert "It also learns what is committed" in page.locator(".dslab-lab").inner_text()
 
 
 def press_until(page, key, focused):

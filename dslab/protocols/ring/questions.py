@@ -10,7 +10,7 @@ TWO_STARTERS = {
                 "other, and n6 starts no election. How does it end?",
     "options": [
         ("both", "Both n2 and n4 become leaders.",
-         "Then n2 and n4 would both lead. A number stops at the first server that has a higher one.", "C2"),
+         "Neither gets its number back. A number stops at the first server that has a higher one.", "C2"),
         ("four", "n4 leads, although 6 is higher.",
          "n5 receives 4 and sends 5 instead. Then n6 receives 5 and sends 6.", "C2"),
         ("six", "n6 leads, and all others follow it.",

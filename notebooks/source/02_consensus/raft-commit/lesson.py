@@ -27,6 +27,7 @@ def majority(n):
 # 2. Press play again. When do the followers apply `x=1`?
 # 3. Click n3 and choose *Crash*. Press *Request* and *Send* `y=2`. Does c1 get a reply?
 # 4. Click n3 and choose *Restart*. How does it catch up?
+# 5. Compare the three logs. Is anything missing from n3's?
 #
 # <details><summary>With the keyboard</summary>
 #
@@ -34,7 +35,7 @@ def majority(n):
 #
 # </details>
 
-# %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then answered('y=2') and n3.status == 'crashed'", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2"] fold=true
+# %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then n1.commit_index >= 2 and n3.status == 'crashed' then answered('y=2')", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2", ""] fold=true
 write = dslab.at(300, "request", command="x=1", to="n1")
 Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300, tab="Log",
     request="y=2", title="One write")
@@ -46,7 +47,7 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[writ
 # Followers apply an entry later, when the leader's next message reports the commit.
 #
 # n1 keeps resending unacknowledged entries, so n3 receives `y=2` after restarting. Its log survived on disk, and it
-# rebuilds its data by applying both entries.
+# rebuilds its data by applying both entries. All three logs are now the same.
 #
 # </details>
 
@@ -106,8 +107,8 @@ Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=ow
 # %% [markdown] name="commit-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
 #
-# Crash n1. If n1 keeps running, it soon replaces `y=2` on n5. But if it crashes first, n5 wins the election and
-# replaces `x=1` with `y=2`. The property *Leader Completeness* is broken.
+# Crash n1. If n1 keeps running, it soon replaces `y=2` on n5. But if it crashes first, n5 wins the election without
+# `x=1`, which breaks *Leader Completeness*. Press play again to see `y=2` replace it.
 #
 # </details>
 

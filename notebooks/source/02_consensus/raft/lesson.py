@@ -85,7 +85,7 @@ Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
 # </details>
 #
 # A retry can also put a command into the log twice. So every server keeps a deduplication table, as in part 1.2. Here
-# it is called `sessions`:
+# it is called `sessions`. The comments refer to rules in the notes.
 
 # %% name="raft-explain-replies" tags=["explain"]
 show_source(raft.Server.apply)
@@ -374,10 +374,10 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # %% [markdown] name="raft-own-task" tags=["play"]
 # These five servers vote with your function.
 #
-# 1. Play until a server leads. Press *Request* and then *Send*, and wait until all five logs show your entry.
+# 1. Play until a server leads. Press *Request* and then *Send*, and wait until all five commit your entry.
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
-# %% name="raft-own" tags=["play"] done=["did('request') then count(len(log) > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true
+# %% name="raft-own" tags=["play"] done=["did('request') then count(commit_index > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]
