@@ -50,6 +50,7 @@ def _parser() -> Parser:
     what.add_argument("--new", metavar="SERVICE", help="write the skeleton of tickets, stock, list, or a --service")
     what.add_argument("--processes", action="store_true", help="run your own code on TCP and disks, without a sandbox")
     what.add_argument("--search", action="store_true", help="quickly find one failing safety run, without a sandbox")
+    what.add_argument("--figures", action="store_true", help="stop after the figures; safety is not judged")
     what.add_argument("--teams", action="store_true", help="FOLDER has a folder or zip for each; needs --seed, --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: your build-raft.ipynb, to build on")
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
@@ -110,7 +111,17 @@ def _tell_measured_runs(judged: Judged, options: argparse.Namespace, sandbox: bo
         if judged.trial.broken.get(scenario.name, {}).keys() & set(team.stated):
             _explain(team, scenario, options, sandbox)
             break
+    if options.figures or is_sound(judged.trial):  # figures would distract from a broken service
+        _tell_figures(judged)
     sys.stdout.flush()
+
+
+def _tell_figures(judged: Judged) -> None:
+    for check in result_of("", judged, written=())["json"]["checks"]:
+        is_idle = not check["max_points"] and check["status"] != "passed"  # the report lists these bugs
+        if check["exercise"] != "Guarantees" and not is_idle:
+            print(f"{check['title']}. {check['message']}")
+    print(*map(visible, judged.trial.hotspots), sep="\n")
 
 
 def _own(options: argparse.Namespace) -> int:
@@ -118,22 +129,22 @@ def _own(options: argparse.Namespace) -> int:
     path = _report(options.out or options.folder)
     if isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
-    if (runs := MARKINGS[team.marking].safety_runs) and team.platform == "simulator":
-        print(f"The points need up to {runs} safety runs. While you work, --search is quicker.", file=sys.stderr)
     with Examiner(options.seed, sandbox=isolation == "full" if team.program else bool(isolation)) as examiner:
-        search = examiner.begin_search(team)
-        judged = examiner.with_warnings(examiner.measure(team))
+        judged = examiner.measure(team)
         _tell_measured_runs(judged, options, sandbox=bool(isolation))  # to be read while the search goes on
+        if options.figures:
+            print("Safety was not judged. Run the command without --figures to get your points and a report.")
+            return int(bool(failures(judged)))
+        if search := examiner.begin_search(team):  # only now, so that it does not delay the figures
+            print(f"The points need up to {MARKINGS[team.marking].safety_runs} safety runs. While you work, --figures "
+                  "stops here, and --search finds a failing run sooner.", file=sys.stderr)
+        judged = examiner.with_warnings(judged)
         if search:
             judged = examiner.with_safety(judged, search)
     short, most = saved.short_runs(judged.safety), MARKINGS[team.marking].automatic
     if judged.safety:
         tell_failing_runs(judged.safety, options.folder, path.parent, _service_file(options, team.brief.name))
     result = result_of(options.folder.resolve().name, judged, written=())
-    for check in result["json"]["checks"]:
-        is_idle = not check["max_points"] and check["status"] != "passed"  # the report lists these bugs
-        if check["exercise"] != "Guarantees" and not is_idle and is_sound(judged.trial):  # until then, they distract
-            print(f"{check['title']}. {check['message']}")
     print(*map(visible, result["json"]["findings"]), sep="\n")
     saved.attach(short, result)
     write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
@@ -208,6 +219,8 @@ def main(argv: Sequence[str]) -> int:
             raise ProjectError("--raft needs --new, and --names needs --teams")
         if options.language and not options.new:
             raise ProjectError("--language needs --new")
+        if options.figures and options.out:
+            raise ProjectError("--figures writes no report; leave out --out")
         if options.new:
             file = _service_file(options, options.new)
             new_project(options.folder, options.new, options.raft, options.language, service_file=file)

@@ -10,7 +10,7 @@ from dslab.project.briefs import Brief
 from dslab.project.faults import LONG_RUSH, RUSH, Scenario
 from dslab.project.guarantees import AVAILABLE, FLOOR, MAJORITY, Broken, broken_in
 from dslab.project.markings import FIRST, GOALS, Marking
-from dslab.project.measures import Measures, measure, write_share
+from dslab.project.measures import Measures, describe_hotspots, measure, write_share
 from dslab.project.runs import Run, Runner
 from dslab.sim import Node
 from dslab.sim.case import at
@@ -33,12 +33,14 @@ class Trial(NamedTuple):
         broken: for each run by name, the guarantees that it broke, stated or not.
         failures: of the stated ones.
         write_share: `measures.available` for writes alone. Only the erratum to marking 3 measures it.
+        hotspots: sentences that say where to start tuning.
     """
 
     broken: dict[str, dict[str, Broken]]
     failures: dict[str, Failure]
     measures: Measures
     write_share: float = 1.0
+    hotspots: Sequence[str] = ()
 
 
 def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], runner: Runner,
@@ -61,7 +63,7 @@ def try_out(server: type[Node], brief: Brief, scenarios: Sequence[Scenario], run
             run = _shortest(failed[0], name, brief, partial(runner, server, brief)) if repeatable else failed[0]
             failures[name] = Failure(sum(one is not rush for one in failed), run, broken_in(run, brief)[name])
     share = _share_of_writes(faulty, partial(runner, server, brief)) if erratum else 1.0
-    return Trial(broken, failures, measure(rush, faulty), share)
+    return Trial(broken, failures, measure(rush, faulty), share, tuple(describe_hotspots(rush, faulty)))
 
 
 def _share_of_writes(faulty: Sequence[Run], run: Callable[[Scenario], Run]) -> float:

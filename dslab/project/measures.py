@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 import math
 import statistics
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import NamedTuple
 
-from dslab.project.briefs import READ
+from dslab.project.briefs import READ, Operation, told
 from dslab.project.faults import CLIENTS, CUSTOMERS, LAST_REQUEST, SERVERS, THE_END
 from dslab.project.guarantees import served
 from dslab.project.runs import Run
@@ -61,6 +62,18 @@ def measure(rush: Run, faulty: Sequence[Run]) -> Measures:
     return Measures(statistics.fmean(windows), statistics.fmean(recoveries), 1000 * done / (stop - WARM_UP_MS),
                     _p99([rush], WARM_UP_MS), _p99(faulty, 0), len(sent) / operations, size / operations,
                     writes / operations)
+
+
+def describe_hotspots(rush: Run, faulty: Sequence[Run]) -> Iterator[str]:
+    """Names the slowest requests and the most frequent messages among those that the figures count."""
+    for label, latencies in (("without", _latencies([rush], WARM_UP_MS)), ("with", _latencies(faulty, 0))):
+        if latencies:
+            ms, op, run = max(latencies, key=lambda latency: latency[0])
+            outcome = "was still unanswered at the end" if op["completed"] is None else f"took {ms:.0f} ms"
+            yield f'Slowest request {label} faults: {told(op)} in the run "{run.scenario.name}" {outcome}.'
+    counts = Counter(message.type for run in faulty for message in _between_servers(run))
+    shares = [f"{kind[:40]} ({count / counts.total():.0%})" for kind, count in counts.most_common(3)]
+    yield f"Most frequent messages between servers: {', '.join(shares) or 'none'}."
 
 
 def write_share(runs: Sequence[Run], excuse_delays: bool = False) -> float:
@@ -120,8 +133,12 @@ def _phases(run: Run) -> Iterator[tuple[int, int, Sequence[str]]]:
     yield time, run.scenario.calm + LAST_REQUEST, CLIENTS
 
 
+def _latencies(runs: Sequence[Run], after_ms: int) -> list[tuple[float, Operation, Run]]:
+    return [(((op["completed_us"] or 1000 * (run.scenario.calm + THE_END)) - op["invoked_us"]) / 1000, op, run)
+            for run in runs for op in run.trace.history
+            if op["completed"] is None or op["invoked_us"] >= 1000 * after_ms]
+
+
 def _p99(runs: Sequence[Run], after_ms: int) -> float:
-    waits = sorted(((one["completed_us"] or 1000 * (run.scenario.calm + THE_END)) - one["invoked_us"]) / 1000
-                   for run in runs for one in run.trace.history
-                   if one["completed"] is None or one["invoked_us"] >= 1000 * after_ms)
+    waits = sorted(ms for ms, _, _ in _latencies(runs, after_ms))
     return float(waits[math.ceil(0.99 * len(waits)) - 1]) if waits else float(THE_END)
