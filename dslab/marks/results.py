@@ -65,10 +65,12 @@ class Check(_Check, total=False):
     earned: list[list[float]]   # points and weight of each row of its scheme
     # A question of an exam:
     parts: list[list[float]]    # points and most points of each
+    tasks: list[dict[str, str]]  # of each part, as `exam_tasks` identifies them; empty if it cannot
+    accepted: list[str]         # the parts whose answer is in accepted.csv
     template: str
     predicted: float
     misconceptions: list[str]
-    written: bool               # it is marked by hand, and has none of these four
+    written: bool               # it is marked by hand, and has none of these
     scheme: list[list[Any]]     # of a written one: fingerprint and points of each row
     row_titles: list[str]       # and how each row begins
 
@@ -80,6 +82,8 @@ class Submission(TypedDict, total=False):
     submitters: list[list[str]]
     nbgrader_folder: str
     digest: str  # of the file; only `week` notes it
+    zipped: bool  # it was uploaded to Canvas as a zip
+    canvas_user: str  # from the gradebook, if the name has several parses; "" if several students fit
 
 
 class _Entry(TypedDict):
@@ -115,6 +119,7 @@ class Entry(_Entry, Submission, total=False):
     # What `gradebook_rows` adds for the student's page. This never goes into results.json.
     struck: list[dict[str, Any]]
     struck_points: dict[str, float]
+    struck_by_position: bool
     total_by_hand: bool
     added: list[dict[str, Any]]
     late: dict[str, float]
@@ -128,6 +133,24 @@ class Sketch(TypedDict):
 
     uri: str
     problem: str
+
+
+class Replay(TypedDict):
+    """The outcome of replaying a failing run that a team handed in."""
+
+    title: str
+    text: str
+    diff: NotRequired[str]      # from the code that failed to the code that was handed in
+    page: NotRequired[str]      # plays the run
+
+
+class Dossier(TypedDict):
+    """What the marking page shows beside a team's text. It is neither stored nor fingerprinted."""
+
+    notes: list[str]
+    figures: list[tuple[str, str]]  # title and value
+    files: list[tuple[str, str]]    # path and text
+    runs: list[Replay]
 
 
 class Result(TypedDict):
@@ -144,6 +167,7 @@ class Result(TypedDict):
     ungradable: NotRequired[dict[str, str]]  # of the same: by check, why it cannot be graded, and the way out
     empty_tests: NotRequired[list[str]]  # of the same: a sentence for each check that tests less than it seems to
     failing_runs: NotRequired[str]  # of a project: JSON that `watch_project` reads from the page
+    dossier: NotRequired[Dossier]  # of a project
     machine: NotRequired[bool]  # of a project: its "problem" is this machine's fault
 
 
