@@ -31,7 +31,8 @@
 #
 # The services `poll` and `numbers` are only for examples. Your lecturer may give you another service as a file, such as
 # `auction.py` for the service `auction`. Then add `--service auction.py` to each command below, and
-# `service_file="auction.py"` to each call.
+# `service_file="auction.py"` to each call. To propose a service of your own, write such a file and ask your lecturer
+# whether you may use it. `data/projects/auction.py` is an example.
 
 # %% [markdown] name="design-clients" tags=["explain"]
 # ### The servers and their clients
@@ -339,7 +340,15 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # A program, or a service on ZooKeeper or Kafka, gets no hint about its code and no tab *Code*. Play its failing run in
 # the report.
 #
+# The lab judges your guarantees again after every fault that you add. Add faults early, because the clients keep the
+# timetable of the original run. Answers *during* a fault are required only if it resembles one in a measured run: a
+# single crash, pause, mute or partition of at least 1.2 seconds. If a failure may not be your design's fault, for
+# example after a lost disk, the lab shows *not evaluable* and explains why.
+#
 # ### See your points
+#
+# While you tune your design, run `python -m dslab project my-project --figures --seed 1`. It prints your figures, your
+# slowest requests and your most frequent messages, but it does not judge safety.
 #
 # Run `python -m dslab project my-project --seed 1` in the folder that holds your project. It makes both kinds of runs,
 # prints your points, and writes `my-project/report.html`. In the simulator, the same seed gives the same points.
