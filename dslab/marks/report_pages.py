@@ -8,6 +8,7 @@ import re
 import statistics
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -16,7 +17,7 @@ from jinja2 import Environment
 from markupsafe import Markup
 
 from dslab.joiner import join
-from dslab.limits import MB, PAGE_SKETCH_BYTES
+from dslab.limits import MB, PAGE_RUN_BYTES, PAGE_SKETCH_BYTES
 from dslab.marks.assignment import Assignment
 from dslab.marks.feedback_text import adjustments, exercise_title, first_thing, replay, second_run, shown
 from dslab.marks.marking.answers import Answer, answers_in, digest, is_oral
@@ -259,15 +260,16 @@ def _answer(answer: Answer, result: Result) -> Data:
     text, code = visible(text, len(text)), hand_in.get("exam", "")
     sketches = result.get("sketches", {}).get(DESIGN if DESIGN in texts else check["exercise"], [])
     blank = next((reason for field, reason in _WHY_BLANK.items() if field in hand_in), "empty")
+    beside = {"dossier": deepcopy(result["dossier"])} if "dossier" in result else {}
     if is_oral(hand_in, check):
-        text, code, blank, sketches = "", visible(hand_in["name"]), "oral", []
+        text, code, blank, sketches, beside = "", visible(hand_in["name"]), "oral", [], {}
     programs = dict.fromkeys(other["exercise"] for other in hand_in["checks"] if is_build and "page" not in other)
     source = "\n\n".join(texts[name] for name in programs if name in texts)
     rendered = html_of(text) if (is_build or DESIGN in texts) and len(text) <= LONGEST_PAGE else ""
     return {"id": answer.id, "question": answer.question, "version": check.get("version", ""), "text": text,
             "html": rendered, "words": words_in(text) if rendered else len(text.split()), "code": "" if text else code,
             "source": visible(source, len(source)), "blank": blank, "sketches": list(map(dict, sketches)),
-            "sketched": check.get("sketches", "")}
+            "sketched": check.get("sketches", ""), **beside}
 
 
 def _drop_largest(sketches: Sequence[Data]) -> None:
@@ -277,6 +279,19 @@ def _drop_largest(sketches: Sequence[Data]) -> None:
         room -= len(sketch["uri"])
         if room < 0:
             sketch.update(uri="", problem=f"the pictures of the class have more than {PAGE_SKETCH_BYTES // MB} MB")
+
+
+def _take_run_pages(answers: Sequence[Data]) -> dict[str, str]:
+    """Replaces each replayed run's page with a key, and returns the pages. Drops the largest if they don't all fit."""
+    runs = [run for answer in answers if "dossier" in answer for run in answer["dossier"]["runs"] if "page" in run]
+    pages, room = {}, PAGE_RUN_BYTES
+    for number, run in enumerate(sorted(runs, key=lambda run: len(run["page"]))):
+        room -= len(page := run.pop("page"))
+        if room < 0:
+            run["text"] += f"\nIt cannot be played here, because the class's runs exceed {PAGE_RUN_BYTES // MB} MB."
+        else:
+            run["page"], pages[str(number)] = str(number), page
+    return pages
 
 
 def marking_page(assignment: Assignment | str, results: Sequence[Result], key: str | Mapping[str, str] = "",
@@ -303,13 +318,14 @@ def marking_page(assignment: Assignment | str, results: Sequence[Result], key: s
                 questions[answer.question] = _question(answer, (schemes or {}).get(answer.title), guide)
             answers[answer.question][answer.id] = _answer(answer, result)
     _drop_largest([sketch for by_id in answers.values() for entry in by_id.values() for sketch in entry["sketches"]])
+    shuffled = [by_id[name] for by_id in answers.values() for name in sorted(by_id, key=digest)]
+    runs = playable(_take_run_pages(shuffled))
     data = {"format": "dslab-marking", "schema": 1, "assignment": assignment.name, "key": digest(assignment.name, key),
-            "questions": list(questions.values()),
-            "answers": [by_id[name] for by_id in answers.values() for name in sorted(by_id, key=digest)]}
+            "questions": list(questions.values()), "answers": shuffled}
     style = "\n".join(path.read_text("utf-8") for path in sorted(TEMPLATES.glob("marking/*.css")))
     script = _marking_script()
-    return page_from(TEMPLATES, "by-hand.html", style, [script], assignment=assignment.name, sketches=True,
-                     data=Markup(_escaped_json(data)), script=Markup(script))
+    return page_from(TEMPLATES, "by-hand.html", style, [script, *runs["scripts"]], assignment=assignment.name,
+                     sketches=True, data=Markup(_escaped_json(data)), runs=runs["runs_json"], script=Markup(script))
 
 
 def _marking_script() -> str:

@@ -24,6 +24,7 @@ from dslab.marks.text import points_text
 from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
 from dslab.project.briefs import BRIEFS, Brief
+from dslab.project.dossier import dossier_of, notes_on_documents
 from dslab.project.examiner import Examiner
 from dslab.project.files import Place, notes_on_zips, project_in
 from dslab.project.files import find_teams as find_teams
@@ -47,7 +48,7 @@ def _python_files(team: Team) -> dict[str, str]:
     if team.program:
         files = team.program.files
         return {path: files[path].decode("utf-8-sig", "replace") for path in files if path.endswith(".py")}
-    return {f"{name.replace('.', '/')}.py": text for name, text in team.modules.items()}
+    return saved.code_of(team)
 
 
 def default_marking(teams: Mapping[str, Place]) -> int:
@@ -135,7 +136,7 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
     Raises:
         OutputError: a file can't be written.
     """
-    files, unmarked = file_names(sorted(teams), out.path), []
+    files, unmarked, dossiers = file_names(sorted(teams), out.path), [], {}
     assignment = assignment_of(marking, seed)
     hand_ins: list[Entry] = []
     about = described([place.found(name) for name, place in teams.items()])
@@ -154,12 +155,13 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
                 keep_result(out, files[name], result)
             unmarked += [name] * ("machine" in result)
             hand_ins.append({**_with_sketches(result, place)["json"], **about[name]})
-            on_judged(result["json"])
+            dossiers[name] = dossier_of(place, entry := result["json"], briefs)
+            on_judged(entry | {"findings": [*notes_on_documents(place), *entry.get("findings", ())]})
 
     def with_its_runs(one: Entry) -> Result:
         if (kept := kept_result(out.path / FOLDER, files[one["name"]], one["name"])) is None:
             raise OutputError(f"{out.path / FOLDER}: the result of {one['name']} is gone; run the command again")
-        return _with_sketches(kept, teams[one["name"]]) | {"json": one}
+        return _with_sketches(kept, teams[one["name"]]) | {"json": one, "dossier": dossiers[one["name"]]}
 
     write_reports(assignment, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
     out.write("class.html", class_page([one for one in hand_ins if "problem" not in one], names, marking))

@@ -7,13 +7,16 @@ import html
 import json
 import re
 from pathlib import Path
+from typing import Any
 
-from dslab.limits import MB
+from dslab.limits import MB, SAVED_RUN_BYTES
 from dslab.marks.results import Result
 from dslab.outputs import replace_file
+from dslab.programs.source import Source
 from dslab.project.faults import Scenario
 from dslab.project.files import ProjectError
 from dslab.project.safety.search import FailingRun, Safety
+from dslab.project.team import Team
 
 _FIELDS = {"name": str, "seed": int, "more": list, "patience": int, "haste": int, "beat": int}
 _LARGEST = 200 * MB
@@ -24,13 +27,29 @@ def short_runs(safety: Safety | None) -> list[FailingRun]:
     return list(safety.shortest.values()) if safety else []
 
 
-def _to_json(runs: list[FailingRun]) -> str:
-    return json.dumps({run.guarantee: {field: getattr(run.scenario, field) for field in _FIELDS} for run in runs})
+def code_of(team: Team) -> dict[str, str]:
+    """Returns the text of a team's source files, by path."""
+    if team.program:
+        return {path: data.decode("utf-8", "surrogateescape") for path, data in team.program.files.items()}
+    return {f"{name.replace('.', '/')}.py": text for name, text in team.modules.items()}
 
 
-def save(runs: list[FailingRun], folder: Path) -> Path:
-    """Writes a file that is named after its content, so that no later search replaces it."""
-    text = _to_json(runs)
+def _to_json(runs: list[FailingRun], **more: object) -> str:
+    scenarios = {run.guarantee: {field: getattr(run.scenario, field) for field in _FIELDS} for run in runs}
+    return json.dumps(scenarios | more)
+
+
+def _scenarios(stored: Any) -> dict[str, Scenario]:
+    runs = {name: {"beat": 0, **run} for name, run in stored.items() if name != "code"}  # older files have no beat
+    if not runs or any({field: type(value) for field, value in run.items()} != _FIELDS for run in runs.values()):
+        raise ValueError("these are no saved runs")
+    return {guarantee: Scenario(**run) for guarantee, run in runs.items()}
+
+
+def save(runs: list[FailingRun], folder: Path, team: Team | None = None) -> Path:
+    """Saves the runs, and the team's code if it fits. The file is named after its content, so nothing replaces it."""
+    if not team or len(text := _to_json(runs, code=code_of(team))) > SAVED_RUN_BYTES:
+        text = _to_json(runs)
     path = folder / "failing-runs" / f"{hashlib.sha256(text.encode()).hexdigest()[:8]}.json"
     path.parent.mkdir(exist_ok=True)
     replace_file(path, text)
@@ -53,12 +72,20 @@ def read(path: Path) -> dict[str, Scenario]:
         with path.open(encoding="utf-8-sig") as file:
             text = file.read(_LARGEST)
         embedded = re.search(r'<div data-failing-runs="([^"]*)"', text)
-        runs = json.loads(html.unescape(embedded[1]) if embedded else text)
-        runs = {guarantee: {"beat": 0, **run} for guarantee, run in runs.items()}  # older files have no beat
-        if runs and all({field: type(value) for field, value in run.items()} == _FIELDS for run in runs.values()):
-            return {guarantee: Scenario(**run) for guarantee, run in runs.items()}
+        return _scenarios(json.loads(html.unescape(embedded[1]) if embedded else text))
     except OSError as error:
         raise ProjectError(f"{path} can't be read ({error.strerror}); give the path of your report") from None
     except (ValueError, TypeError, AttributeError, RecursionError):
         pass
     raise ProjectError(f"{path} has no failing safety run; give a report that shows one, or a file in failing-runs")
+
+
+def read_handed_in(data: bytes, team: Team) -> tuple[dict[str, Scenario], Team | None]:
+    """Returns a saved file's runs, and the project with the file's untrusted code swapped in, if it has any."""
+    stored, version = json.loads(data), None
+    files = {path: text.encode("utf-8", "surrogateescape") for path, text in stored.get("code", {}).items()}
+    if files and team.program:
+        version = team._replace(program=Source(team.program.name, files))
+    elif files:
+        version = team._replace(modules={path[:-3].replace("/", "."): files[path].decode() for path in files})
+    return _scenarios(stored), version

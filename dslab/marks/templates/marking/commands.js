@@ -1,6 +1,7 @@
 // The table of commands, from which keys, buttons and the help are served.
 import { adoptNext, finish, giveZero, score, showNextQuestion, showUnmarked, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
 import { byId, element, say } from "./dom.js";
+import { toggleCode } from "./dossier.js";
 import { openFiles, saveFile } from "./files_dialog.js";
 import { openFind } from "./find_dialog.js";
 import { openMarker } from "./marker_dialog.js";
@@ -52,7 +53,7 @@ export const COMMANDS = {
   absent: { key: "Delete", help: "Leave out a student with neither notebook nor paper", run: toggleAbsent },
   undo: { key: "U", help: "Undo", run: undoLast },
   flag: { key: "F", help: "Flag the answer, to look at it again", run: toggleFlag },
-  program: { key: "C", help: "Show or fold the student's code", run: () => byId("program").toggleAttribute("open") },
+  program: { key: "C", help: "Show or fold the student's code; widen or narrow a team's", run: toggleCode },
   forward: { key: "→", help: "Skip to the next answer", run: skip },
   back: { key: "←", help: "Go back", run: (sitting) => sitting.back() },
   unmarked: { key: "N", help: "Go to the next unmarked answer", run: showUnmarked },

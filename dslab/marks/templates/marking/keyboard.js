@@ -20,8 +20,8 @@ export function keyName({ key = "", code = "" }) {
 /** Whether the element with the focus has its own use for this key. */
 function belongsTo(target, key) {
   if (key === "Enter") return target.matches("button, summary, a");
-  if (key === "Space") return target.matches("button, summary, input, #reference");
-  return (key === "↑" || key === "↓") && target.matches("#reference");
+  if (key === "Space") return target.matches("button, summary, input, #reference, #dossier");
+  return (key === "↑" || key === "↓") && target.matches("#reference, #dossier, #dossier *");
 }
 
 /** Makes a change, but asks first if the mark is finished. Enter keeps the mark, since it may follow a stray key.

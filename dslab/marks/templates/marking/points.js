@@ -1,11 +1,12 @@
 // What a mark is worth, and which of several marks count. The gradebook follows the same rules.
+/** @import { Dossier } from "./dossier.js" */
 
 /**
  * @typedef {{id: string, title: string, max_points: number, scheme: string, task: string, solution: string,
  *   rows: {html: string, points: number}[]}} Question
  * @typedef {{id: string, question: string, text: string, html: string, words: number, code: string,
  *   source: string, version: string, blank: string, sketches?: {uri: string, problem: string}[],
- *   sketched?: string}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
+ *   dossier?: Dossier, sketched?: string}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
  * @typedef {{assignment: string, key: string, questions: Question[], answers: Answer[]}} PageData
  * @typedef {{scheme: string, rows: number[], other: number, remark: string, done: boolean, at?: number,
  *   settles?: Record<string, number>, first?: Mark | null, sketched?: string}} Mark `rows` has the earned share of each row, from 0 to 1,

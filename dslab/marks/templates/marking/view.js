@@ -1,5 +1,6 @@
 // Draws the task, the answer and the progress. Only HTML that the grader has made safe is set as HTML.
 import { byId, counted, element, setText } from "./dom.js";
+import { drawDossier, withLineNumbers } from "./dossier.js";
 import { labelOf } from "./points.js";
 import { buildScheme, drawMark } from "./scheme_view.js";
 import { placeSketches } from "./sketches.js";
@@ -46,9 +47,10 @@ function drawAnswer(answer) {
   const body = answerBody(answer);
   placeSketches(answer, body);
   byId("text").replaceChildren(body);
+  drawDossier(answer.dossier);
   byId("absent").hidden = answer.blank !== "no notebook";
   byId("program").hidden = !answer.source;
-  setText("source", answer.source.split("\n").map((line, index) => `${String(index + 1).padStart(4)}  ${line}`).join("\n"));
+  setText("source", withLineNumbers(answer.source));
   byId("remarks").replaceChildren();
   byId("answer").scrollTop = 0;
   byId("scheme").scrollTop = 0;
