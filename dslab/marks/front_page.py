@@ -17,6 +17,8 @@ from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.overrides import has_points
+from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
+from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, read_rows
@@ -79,9 +81,15 @@ def _rows(
             row["is_unknown"] = is_left_out or not (match.rows and match.clear)
             if not row["is_unknown"]:
                 row["student"] = str(match.rows)
+            elif ANONYMOUS.search(name):  # nobody can rename these after their students
+                row |= {"is_unknown": False, "is_anonymous": True}
+            if any(is_test_student(settled.roster, place) for place in match.rows):
+                row |= {"state": "does not count", "to_mark": 0, "is_unknown": False}
         yield row
     if settled:
         for place in sorted(set(settled.roster.students) - claimed):
+            if is_test_student(settled.roster, place):
+                continue
             state = "excused" if place in settled.excused else "graded" if place in settled.counted else "no hand-in"
             label = settled.roster.display_name(place)
             yield settled.counted.get(place, {}) | {"label": label, "state": state}
@@ -154,6 +162,8 @@ class Overview:
         rows, named = _rows(folder, hand_ins, waiting, settled, self.names), self.names.in_message
         self.rows = sorted(rows, key=lambda row: row["label"].casefold())
         self.notes = list(map(named, _other_notes(settled))) if settled else []
+        if any("is_anonymous" in row for row in self.rows):
+            self.notes.insert(0, ANONYMOUS_ADVICE)
         self.differences = list(map(named, settled.differences)) if settled else []
         self.changes = None if changes is None else list(map(named, changes))
 

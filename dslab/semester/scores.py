@@ -216,7 +216,7 @@ def _may_have_sat(resit: Work, parts: Sequence[Points], decisions: Sequence[Deci
     waits = {why for part in parts for why in part.waits}
     if "students" in resit.section:
         return is_registered and bool(waits)
-    return bool(waits - {"cell"})  # a table lists those who sat it
+    return bool(waits - {"cell", "unassigned"})  # a table lists those who sat it, and Canvas those who may
 
 
 def _with_resit(earlier: Score, later: Score, resit: Work) -> Score:

@@ -9,7 +9,7 @@ from typing import Any
 
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.class_list import Student
-from dslab.marks.platforms.columns import is_moodles_gradebook
+from dslab.marks.platforms.columns import is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.tables import GradebookError, csv_text, no_formula, read_bytes, text_in
 from dslab.marks.platforms.upload_file import refused_by_moodle
@@ -24,6 +24,12 @@ from dslab.semester.sources import GRADED, OPEN
 from dslab.semester.totals import Mark, written
 
 COLUMN = "Semester total"
+_OVERRIDE = "Override Score"  # Canvas's own column for a final mark
+_ON_NEW_COLUMN = {
+    "canvas": 'Canvas imports "{}" as a new assignment, which would count on top of the work that it sums up; in its '
+              'settings, tick "Do not count this assignment towards the final grade".',
+    "blackboard": 'Blackboard imports a new column as text, so create "{}" there first and download the table again.',
+}
 Marks = Mapping[int, Mark]
 
 
@@ -85,9 +91,14 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
             upload: FinalUpload) -> tuple[str, list[str]]:
     column, grades, notes = plan.section.text("column") or COLUMN, plan.section.text("grade_column"), []
     book = Book(text, path.name)
+    platform = platform_of(book.roster)
+    if "column" not in plan.section and _OVERRIDE in book.roster.written and book.place_of(COLUMN) is None:
+        column = _OVERRIDE
     for one in filter(None, (column, grades)):
         if book.place_of(one) is None:
             notes += [book.add_column(one)[1]] * (one != COLUMN)
+            if platform == "canvas" or (platform == "blackboard" and one == COLUMN):
+                notes.append(_ON_NEW_COLUMN[platform].format(visible(one, 80)))
             book = Book(book.table.text, path.name)
     place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
     if place is None or place == for_grades:

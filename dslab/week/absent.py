@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from dslab.marks.identity.history import History
+from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.uploads.record import is_other_worksheet
@@ -33,10 +34,12 @@ def find_absent(
             "the worksheet and the hand-ins are from different assignments in Moodle, so nothing was changed: "
             "download both from this one"
         )
+    rosters = [roster for roster in (table, course) if roster]
+    for roster in rosters:
+        before, now = with_canvas_users(before, roster), with_canvas_users(now, roster)
     sources, names = origins(before) | origins(now), {hand_in["name"] for hand_in in now}
     if names.issuperset(old["name"] for old in before):
         return []
-    rosters = [roster for roster in (table, course) if roster]
 
     def rows(hand_in: Data, only_clear: bool) -> set[tuple[Roster, int]]:
         found: set[tuple[Roster, int]] = set()

@@ -47,7 +47,7 @@ def _concerns(overview: Overview) -> Iterator[str]:
     if unknown := [row for row in rows if row.get("is_unknown")]:
         yield (
             f"{_who(*unknown)}: no clear row in the gradebook, so the upload lacks these points; name each file "
-            "exactly as its student's id, or download the gradebook again if it lacks the student"
+            "exactly as its student's id, list it under `owners`, or download the gradebook again"
         )
     if absent := [row for row in rows if row.get("absent")]:
         yield f"{_who(*absent)}: not in this download, so the earlier results are kept"

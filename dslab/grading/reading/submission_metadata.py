@@ -10,8 +10,9 @@ from typing import Any, NamedTuple
 from zipfile import ZipInfo
 
 from dslab.grading.reading import archives
-from dslab.grading.reading.discovery import Found
+from dslab.grading.reading.discovery import Found, is_zip
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
+from dslab.marks.platforms.canvas_names import parses
 from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Submission
 
@@ -56,7 +57,9 @@ def described(hand_ins: Sequence[Found]) -> dict[str, Submission]:
                   for name, (archive, place) in files.items() if len(place.parts) > 2}
         found = {name: {"handed_in": stamp, "nbgrader_folder": "/".join(files[name].place.parts[-3:-1])}
                  for name, stamp in stamps.items() if time_of(stamp)}
-    return {name: found.get(name, {}) if 2 * len(found) > len(files) else {} for name in files}
+    if 2 * len(found) <= len(files):
+        found = {name: {"zipped": True} for name, (_, place) in files.items() if is_zip(place) and parses(place.name)}
+    return {name: found.get(name, {}) for name in files}
 
 
 def _file(found: Found) -> _File:

@@ -95,7 +95,9 @@ def _roster(path: Path, rows: Rows) -> Roster:
     return roster
 
 
-def _is_canvas_dummy(roster: Roster, student: Student) -> bool:
+def is_test_student(roster: Roster, row: int) -> bool:
+    """Whether a row is the account that Canvas creates for its Student View."""
+    student = Student(*roster.person(row))
     return "sis login id" in roster.headings and bool(
         plain(student.name) == "test student" or re.fullmatch("[0-9a-f]{40}", student.login))
 
@@ -114,7 +116,7 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
     nameless = []
     for row in roster.students:
         student = Student(*(visible(text, _LONGEST, keep=f"{SPELLING}\xad\u200b") for text in roster.person(row)))
-        if _is_canvas_dummy(roster, student):
+        if is_test_student(roster, row):
             roster.left_out[row] = roster.rows[row]
         elif not key(student.called) or students.setdefault(key(student.called), student) is not student:
             raise GradebookError(f'{path}: row {row + 1} does not tell "{student.called}" from the others; '

@@ -5,6 +5,7 @@ Blackboard and Gradescope take none.
 
 from __future__ import annotations
 
+import io
 import json
 import re
 import zipfile
@@ -44,6 +45,8 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
                 # One page for each number, since a second would stay there for ever. The default group has none.
                 first = {found[hand_in["name"]].number: hand_in for hand_in in reversed(theirs)}
                 theirs = [hand_in for number, hand_in in sorted(first.items()) if number]
+            elif platform == "canvas":
+                theirs = [hand_in for hand_in in theirs if found[hand_in["name"]].number]
             if not theirs:
                 folder.remove(name)
                 continue
@@ -77,10 +80,18 @@ def _files(assignment: str, hand_in: Entry, origin: Origin, page: Callable[[Entr
         yield moodle_name(origin.names[0], origin.number, "feedback"), ".html", page(hand_in)
     elif origin.platform == "canvas":
         # It reads the numbers of the user and of the file, and gives ours the name of the student's own
-        # (infer_comment_context_from_filename). So this has to be a notebook.
+        # (infer_comment_context_from_filename), so ours must be of the same type. It takes the first two numbers,
+        # even those in a group's name.
+        name = origin.names[0]
+        stem = f"{name.replace('_', '-')}{origin.prefix.removeprefix(name)}feedback"
+        if hand_in.get("zipped"):
+            with zipfile.ZipFile(buffer := io.BytesIO(), "w") as archive:
+                archive.writestr(zipfile.ZipInfo("feedback.html"), page(hand_in))
+            yield stem, ".zip", buffer.getvalue()
+            return
         cell = {"cell_type": "raw", "id": "feedback", "metadata": {}, "source": text(hand_in)}
         notebook = {"cells": [cell], "metadata": {}, "nbformat": 4, "nbformat_minor": 5}
-        yield f"{origin.prefix}feedback", ".ipynb", json.dumps(notebook, indent=1).encode()
+        yield stem, ".ipynb", json.dumps(notebook, indent=1).encode()
     elif origin.platform == "brightspace":
         yield f"{origin.prefix}/feedback", ".html", page(hand_in)
     else:  # what `nbgrader release_feedback` expects in the course's folder

@@ -9,6 +9,7 @@ from datetime import datetime
 from itertools import takewhile
 from typing import Any
 
+from dslab.marks.platforms.canvas_names import parses
 from dslab.marks.platforms.times import time_of
 
 _LONGEST = 600  # characters of a name that are looked at
@@ -17,9 +18,9 @@ _NAMES = {
     "moodle": r"(?P<name>[^/]*?)(?:_(?P<number>\d+))?_assignsubmission_",  # the default group has no number
     "blackboard": r"[^/_]*_(?P<name>[^/]+?)_[^\W\d_]+_(?P<time>\d{4}(?:-\d\d){5})",  # "attempt", in any language
     "brightspace": r"(?P<number>\d+-\d+) - (?P<name>[^/]+?) - (?P<time>[^/]*?\d{4}[^/]*?)(?= - |/|$)",
-    "canvas": r"(?P<name>[^_/]*)_(?P<late>(?i:late)_)?(?P<number>\d+)_\d+_",
 }
 _PATTERNS = {platform: re.compile(f"(?:^|/)(?P<prefix>{pattern})") for platform, pattern in _NAMES.items()}
+_PLATFORMS = (*_NAMES, "canvas")
 
 
 @dataclass(frozen=True)
@@ -49,23 +50,32 @@ def origins(hand_ins: Sequence[Mapping[str, Any]]) -> dict[str, Origin]:
 
     A class comes from one platform, so a student can't pass for somebody else by the name of a file.
     """
-    names = [one["name"] for one in hand_ins if "submitters" not in one]
-    matches = {platform: {name: found for name in names if (found := pattern.search(name[:_LONGEST]))}
-               for platform, pattern in _PATTERNS.items()}
+    users = {one["name"]: one.get("canvas_user") for one in hand_ins if "submitters" not in one}
+    matches = {platform: {name: found for name in users if (found := _parse(platform, name, users[name]))}
+               for platform in _PLATFORMS}
     platform = max(matches, key=lambda one: len(matches[one]))
     named = matches[platform]
     if 2 * len(named) <= sum({"on_paper", "typed"}.isdisjoint(one) for one in hand_ins):  # folders made by hand
         named = {name: found for name, found in named.items() if found.start() == 0}
     parts = {name: found.groupdict("") for name, found in named.items()}
+    for name in parts:
+        if platform == "canvas" and users[name] == "":  # several students fit, so the lecturer must decide
+            parts[name]["number"] = ""
     called = _called(platform, [one["name"] for one in parts.values()])
     return {one["name"]: _named(platform, parts[one["name"]], called) if one["name"] in parts else _described(one)
             for one in hand_ins}
 
 
+def _parse(platform: str, name: str, canvas_user: str | None = None) -> re.Match[str] | None:
+    if platform != "canvas":
+        return _PATTERNS[platform].search(name[:_LONGEST])
+    return max(parses(name[:_LONGEST]), key=lambda match: match["number"] == canvas_user, default=None)
+
+
 def split_upload(name: str) -> tuple[tuple[str, ...], str]:
     """Splits a platform's name for a file into what all files of that upload share, and the student's name for it."""
-    for platform, pattern in _PATTERNS.items():
-        if found := pattern.search(name[:_LONGEST]):
+    for platform in _PLATFORMS:
+        if found := _parse(platform, name):
             shared = [found.groupdict("").get(part, "") for part in ("name", "number", "time")]
             separator = {"moodle": "file_", "blackboard": "_", "brightspace": " - "}.get(platform, "")
             return (platform, *shared), name[found.end():].removeprefix(separator)

@@ -60,6 +60,7 @@ class Newest:
     Attributes:
         latest: each cell as the very last download has it.
         locked: the worksheet's locked rows, unless a later gradebook shows them.
+        unassigned: the rows that Canvas shows as N/A, as it does for work that is assigned only to others.
         saved: the file time of the newest gradebook that has the column.
     """
 
@@ -68,6 +69,7 @@ class Newest:
         self.worksheet: dict[int, Shown] = {}
         self.latest: dict[int, Shown] = {}
         self.locked: set[int] = set()
+        self.unassigned: set[int] = set()
         self.saved = 0.0
 
     def take_in(self, download: Download, marks: Mapping[int, str]) -> None:
@@ -77,6 +79,9 @@ class Newest:
         if not (platform := platform_of(download.book)):
             return
         self.latest |= cells
+        if platform == "canvas" and (place := download.place) is not None:
+            self.unassigned -= cells.keys()
+            self.unassigned |= {download.rows[row] for row in marks if cell_of(download.book.rows[row], place) == "N/A"}
         if platform == "worksheet":
             listed = set(download.rows.values())  # it may be one group's, and says nothing of the others
             self.worksheet = {row: cell for row, cell in self.worksheet.items() if row not in listed} | cells

@@ -1,0 +1,170 @@
+"""Canvas's file names, N/A cells, test student and final column, through `week` and `semester`."""
+
+import csv
+import io
+import json
+from pathlib import Path
+from zipfile import ZipFile
+
+import pytest
+
+from dslab.marks.platforms.canvas import with_canvas_users
+from dslab.marks.platforms.origins import origins, split_upload
+from dslab.marks.platforms.roster import Roster
+from dslab.semester.cli import main as semester_main
+from dslab.week.cli import main as week_main
+from tests.grading.assignments import sheet
+
+
+def notebook(result):
+    answer = sheet.answer("majority", f"def majority(n):\n    return {result}")
+    return json.dumps(sheet.notebook() | {"cells": [answer, sheet.check("even", "assert majority(4) == 3", 2)]})
+
+
+RIGHT, WRONG = notebook("n // 2 + 1"), notebook("(n + 1) // 2")
+
+
+def zipped(files):
+    with ZipFile(buffer := io.BytesIO(), "w") as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return buffer.getvalue()
+
+
+def gradebook(cells=("", "", "", ""), more=()):
+    rows = [["Student", "ID", "SIS Login ID", "Section", "hw1 (502)", *more], ["Points Possible", "", "", "", "2.00"]]
+    rows += [[f"{name}, Student", str(11 + at), f"s{name.lower()}", "DS", cells[at]] for at, name in enumerate("ABCD")]
+    return [*rows, ["Student, Test", "99", "0a" * 20, "DS", ""]]
+
+
+def export(rows):
+    with Path("class.csv").open("w", newline="") as file:
+        csv.writer(file).writerows(row + [""] * (len(rows[0]) - len(row)) for row in rows)
+
+
+PLAN = """class = "class.csv"
+late_penalty = 10
+[[work]]
+name = "hw1"
+weight = 100
+reports = "reports"
+assignment = "hw1.ipynb"
+due = "2026-10-30 23:59"
+"""
+
+
+@pytest.fixture
+def week(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    Path("hw1.ipynb").write_text(RIGHT)
+    Path("semester.toml").write_text(PLAN)
+
+    def run(files, rows):
+        export(rows)
+        Path("submissions.zip").write_bytes(zipped(files))
+        week_main(["hw1", "submissions.zip", "--semester", "semester.toml", "--workers", "1", "--allow-reduced"])
+        return " ".join("".join(capsys.readouterr()).split())
+
+    return run
+
+
+def final_marks(entries=""):
+    """Returns each student's total, or None if it is provisional."""
+    Path("semester.toml").write_text(PLAN + entries)
+    assert semester_main(["semester.toml", "--out", "marks"]) < 2
+    rows = csv.DictReader(Path("marks/marks.csv").read_text("utf-8-sig").splitlines())
+    return [float(row["total"]) if row["status"] == "final" else None for row in rows]
+
+
+def read(path):
+    return Path(path).read_text("utf-8")
+
+
+@pytest.mark.parametrize(
+    ("name", "user", "late"),
+    [
+        ("red_team_LATE_11_701_hw1", "11", True),
+        ("team_12_11_701_hw1", "11", False),
+        ("team_3_11_701_02_consensus", "11", False),
+        ("lab_1_2_red_LATE_13_701_hw1", "13", True),
+        ("team_2026_14_701_hw1", "14", False),
+        ("team_11_12_701_hw1", "", False),
+        ("astudent_11_701_20261234_hw1", "11", False),
+        ("astudent_late_11_701_hw1", "11", True),
+        ("astudent_11_12_701_hw1", "11", False),
+        ("left_55_701_bstudent_12_702_hw1", "55", False),
+        ("team_11_701_12_702_hw1", "11", False),
+    ],
+)
+def test_the_gradebook_decides_which_number_is_the_user(name, user, late):
+    origin = origins(with_canvas_users([{"name": name}], Roster(gradebook(), 0)))[name]
+    assert (origin.platform, origin.number, origin.late) == ("canvas", user, late)
+
+
+@pytest.mark.parametrize("group", ["team", "team_3", "lab_1_2", "red_team_LATE"])
+@pytest.mark.parametrize("file", ["node.py", "02_consensus.ipynb", "20261234_hw1.ipynb"])
+def test_realistic_ids_need_no_gradebook(group, file):
+    assert split_upload(f"{group}_48213_991234_{file}") == (("canvas", group.removesuffix("_LATE"), "48213", ""), file)
+
+
+@pytest.mark.parametrize("name", ["student_a_2026_10_30_hw1", "ds_hw_1_2026_fall/sa", "anon_x7Kq2_701_2026_hw1"])
+def test_other_names_with_numbers_have_no_user(name):
+    assert not origins([{"name": name}])[name].platform
+
+
+@pytest.mark.slow
+def test_groups_zips_and_the_test_student(week):
+    files = {
+        "team_12_11_701_hw1.zip": zipped({"hw1.ipynb": RIGHT, "notes.txt": "x"}),
+        "red_team_LATE_13_702_20261234_hw1.ipynb": RIGHT,
+    }
+    assert "2 graded (1 late), 2 without a hand-in" in week(files, gradebook())
+    with ZipFile("reports/canvas-feedback.zip") as feedback:
+        assert feedback.namelist() == ["team-12_11_701_feedback.zip", "red-team_LATE_13_702_feedback.ipynb"]
+        with ZipFile(feedback.open("team-12_11_701_feedback.zip")) as inner:
+            assert b"<html" in inner.read("feedback.html")
+    said = week(files | {"studenttest_99_703_hw1.ipynb": WRONG}, gradebook())
+    assert "2 graded (1 late), 2 without a hand-in" in said and "renew that list" not in said
+    assert final_marks() == [100, 0, 90, 0]
+
+
+@pytest.mark.slow
+def test_a_name_that_fits_two_students_waits_for_its_owner(week):
+    assert "`owners`" in week({"team_11_12_701_hw1.ipynb": RIGHT}, gradebook())
+    assert final_marks()[:2] == [None, None]
+    assert final_marks('owners = { "team_11_12_701_hw1" = "sb" }') == [0, 100, 0, 0]
+
+
+@pytest.mark.slow
+def test_unassigned_work_waits_for_a_decision(week):
+    week({"astudent_11_701_hw1.ipynb": RIGHT}, gradebook(("N/A", "", "N/A", "")))
+    assert final_marks() == [100, 0, None, 0]
+    assert "Canvas shows N/A" in read("marks/summary.html")
+    decision = '\nstudent = "sc"\nwork = "hw1"\nreason = "Agreed."\n'
+    assert final_marks(f"[[adjustment]]{decision}points = 0") == [100, 0, 0, 0]
+    final_marks(f"[[excused]]{decision}")
+    assert "Canvas shows N/A" not in read("marks/summary.html")
+    export(gradebook())
+    assert final_marks() == [100, 0, 0, 0]
+
+
+@pytest.mark.slow
+def test_anonymous_grading_is_named_and_can_be_ended(week):
+    files = {"anon_x7Kq2_701_hw1.ipynb": RIGHT, "LATE_anon_Pm3Zs_702_hw1.ipynb": RIGHT}
+    said = week(files, gradebook(["N/A"] * 4))
+    assert said.count("end anonymous grading") == 1 and "name each file" not in said
+    assert final_marks() == [None] * 4
+    assert "Canvas hides whose" in read("marks/summary.html")
+    week({"astudent_11_701_hw1.ipynb": RIGHT, "bstudent_LATE_12_702_hw1.ipynb": RIGHT}, gradebook())
+    assert final_marks() == [100, 90, 0, 0]
+
+
+@pytest.mark.slow
+def test_the_final_mark_does_not_silently_become_an_assignment(week):
+    week({"astudent_11_701_hw1.ipynb": RIGHT}, gradebook())
+    for more in ([], ["Override Score"], ["Semester total (503)", "Override Score"]):
+        export(gradebook(more=more))
+        assert final_marks() == [100, 0, 0, 0]
+        headings, _, first, *_ = csv.reader(read("marks/gradebook.csv").splitlines())
+        assert (headings[4:], first[4:]) == (more[:1] or ["Semester total"], ["100"])
+        assert ("as a new assignment" in read("marks/summary.html")) == (not more)
