@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -37,6 +38,7 @@ def for_container(assignment: Assignment) -> Assignment:
 def safe_layers() -> tuple[str, ...]:
     """Returns the layers that work here. Raises ClassroomError unless they protect the solutions and the results."""
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
+    # Running as nobody cannot replace Landlock: that user can read the grader's temporary copies of hidden files.
     if confinement.why_too_reduced(layers) or not {"seccomp", "no_new_privs", "rlimits"}.issubset(layers):
         raise ClassroomError(f"this container can't isolate answers ({confinement.isolation(layers)})")
     if "mount" not in layers and landlock.abi_version() < 3:  # it lets a file's owner truncate it
@@ -89,6 +91,15 @@ def results_json() -> str:
         output = (f"Not graded: {error}. This 0 is not your mark. Please tell your instructor, who can export the "
                   "submissions and use `python -m dslab grade`.")
         return json.dumps({"score": 0, "output": output, "output_format": "text", "stdout_visibility": "hidden"})
+
+
+def check_container() -> None:
+    """Fails the image's build if uploads would be refused, so that the lecturer finds out before any student does."""
+    try:
+        safe_layers()
+    except ClassroomError as error:
+        sys.exit(f"This autograder would grade nothing: {error}. Collect the notebooks without an autograder, export "
+                 "the submissions and run `python -m dslab grade`.")
 
 
 if __name__ == "__main__":

@@ -66,5 +66,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     points = sum(check.points for check in assignment.checks if not check.by_hand)
     print(f"{options.out} holds your solutions: upload it only under Configure Autograder.\n"
           f"It gives {points:g} of the {assignment.total:g} points. Allow it 2 GB of memory and 40 minutes.\n"
-          f"We have not tried the real service. So give Test Autograder your own notebook: it must get {points:g}.")
+          "It grades nothing without Landlock (Linux 5.13 or later), which Gradescope does not promise.\n"
+          "We have not tried the real service, so run Test Autograder on your own notebook before students submit: "
+          f"it must get {points:g}.")
     return 0

@@ -1,6 +1,7 @@
 """Gradescope's zip, unpacked into its folder layout and run under a container's refusals."""
 
 import json
+import os
 import platform
 import shlex
 import shutil
@@ -103,6 +104,46 @@ def test_without_landlock_nothing_is_graded(upload):
     upload.write_text(notebook())
     results = run("--no-landlock")
     assert results["score"] == 0 and "no Landlock" in results["output"] and "tests" not in results
+
+
+@pytest.mark.parametrize(("options", "status"), [([], 0), (["--no-landlock"], 1)])
+def test_without_landlock_the_build_fails(built, options, status):
+    (check,) = [line for line in (built / "source/setup.sh").read_text().splitlines() if "check_container" in line]
+    variables = os.environ | {"runtime": f"{built}/runtime", "VIRTUAL_ENV": f"{built}/runtime/venv"}
+    command = [sys.executable, ROOT / "tests/inputs/outside/like_docker.py", *options, "bash", "-c", check]
+    done = subprocess.run(command, cwd=built / "source", env=variables, capture_output=True, text=True, check=False)
+    assert done.returncode == status, done.stderr
+    assert ("would grade nothing" in done.stderr and "no Landlock" in done.stderr) == bool(status)
+
+
+READ_HIDDEN_FILE = """
+import os, sys, tempfile
+from pathlib import Path
+from dslab.grading.reading.support_files import write_beside
+from dslab.grading.running.runner import KEPT
+from dslab.sandbox import confinement
+
+def answer():
+    try:
+        text = Path("..", KEPT, "case.txt").read_bytes()
+    except PermissionError:
+        text = b"refused"
+    os.write(1, b"%d %b" % (os.getuid(), text))
+
+with tempfile.TemporaryDirectory(prefix="dslab-", dir="/tmp") as folder:
+    write_beside([("case.txt", b"4711")], Path(folder, KEPT))
+    child = confinement.start(answer, keep=[1], scratch=Path(tempfile.mkdtemp(dir=folder)), readable=[],
+                              limits=confinement.Limits(2**28, 10, 2**20, 64),
+                              layers=["seccomp", "no_new_privs", "rlimits", *sys.argv[1:]])
+    os.waitpid(child, 0)
+"""
+
+
+@pytest.mark.skipif(not CAN_RUN or os.geteuid() != 0, reason="only root can become another user")
+@pytest.mark.parametrize(("layers", "read"), [(["landlock"], "refused"), ([], "4711")])
+def test_running_as_nobody_does_not_replace_landlock(layers, read):
+    """The reason for the refusal, in a scratch folder that is laid out like a worker's."""
+    assert subprocess.check_output([sys.executable, "-c", READ_HIDDEN_FILE, *layers], text=True) == f"65534 {read}"
 
 
 @pytest.mark.parametrize("missing", ["seccomp", "no_new_privs", "rlimits"])

@@ -20,4 +20,7 @@ uv pip install --compile-bytecode -r pyproject.toml --extra lab --extra rpc --co
 chmod -R a+rX,go-w "$runtime"
 chmod a+x ..
 
+# Remove this check if uploads run on another kind of machine than this build. Each upload repeats it.
+(cd .. && PYTHONPATH="$runtime" "$VIRTUAL_ENV/bin/python" -P -c 'from dslab.grading import autograder; autograder.check_container()')
+
 # For example: uv pip install pandas
