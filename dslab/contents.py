@@ -53,6 +53,7 @@ class Part:
     elective: bool = False
     outcome: int | None = None
     question_outcome: int | None = None  # of its short exam questions, if they ask for less than it teaches
+    problem_outcome: int | None = None  # the same for its reserved problem; in both, 0 means no outcome
 
 
 @dataclass(frozen=True)
@@ -125,6 +126,9 @@ def choice_digest(folder: Path) -> str:
     parts = {path.parent.name: read(path) for path in folder.glob("source/[0-9][0-9]_*/[!._]*/part.toml")}
     labels = {name: [keys["number"], keys.get("outcome"), keys.get("question_outcome")]
               for name, keys in parts.items() if "number" in keys}
+    for name, label in labels.items():
+        if "problem_outcome" in parts[name]:  # a course without this key keeps its digest
+            label.append(parts[name]["problem_outcome"])
     text = json.dumps([read(folder / "source" / "course.toml"), labels], sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
@@ -179,7 +183,8 @@ def _read(folder: Path) -> list[Notebook]:
 
 def _notebook(data: dict[str, Any]) -> Notebook:
     parts = [Part(part["title"], part["cell"], [Exercise(**one) for one in part["exercises"]],
-                  **{key: part[key] for key in ("name", "number", "elective", "outcome", "question_outcome")
+                  **{key: part[key]
+                     for key in ("name", "number", "elective", "outcome", "question_outcome", "problem_outcome")
                      if key in part})
              for part in data["parts"]]
     return Notebook(data["name"], data["title"], data["place"], parts, data.get("outcome"))

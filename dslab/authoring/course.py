@@ -16,7 +16,7 @@ _COURSE_KEYS = ("section", "workshops", "outcomes", "week", "weights", "minimum"
                 "welcome", "quiz")
 _SECTION_KEYS = ("name", "parts", "elective", "covers")
 _PART_KEYS = ("number", "summary", "outcome", "needs", "former_titles", "topics", "terms", "defines", "book",
-              "formerly", "question_outcome", "switches", "expected_problems", "expected_reading")
+              "formerly", "question_outcome", "problem_outcome", "switches", "expected_problems", "expected_reading")
 
 
 @dataclass(frozen=True)

@@ -83,8 +83,9 @@ def _notebook(source: Source, course: Course) -> dict[str, Any]:
         outcome = read_settings(part.folder / "part.toml").get("outcome", int) if part.folder else None
         parts.get(part.cells[0].name, {}).update(name=part.name, number=part.number, elective=part.elective,
                                                  outcome=outcome)
-        if part.folder and (other := read_settings(part.folder / "part.toml").get("question_outcome", int)):
-            parts.get(part.cells[0].name, {})["question_outcome"] = other
+        for key in ("question_outcome", "problem_outcome"):
+            if part.folder and (other := read_settings(part.folder / "part.toml").get(key, int)) is not None:
+                parts.get(part.cells[0].name, {})[key] = other
     return {"name": source.name, "title": title, "place": notebook_place(source.path).as_posix(),
             "outcome": course.catalogue.table(source.name).get("outcome", int), "parts": list(parts.values())}
 

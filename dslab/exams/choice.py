@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from dslab.exams.compose import PLANS, plan_for, why_no_exam
 from dslab.exams.syllabus import Syllabus, read_syllabus
-from dslab.exams.templates import topic_of, topics
+from dslab.exams.templates import templates_of, topic_of, topics
 from dslab.marks.text import visible
 
 
@@ -76,6 +76,20 @@ def topics_named(texts: Sequence[str], option: str, syllabus: Syllabus | None = 
     if texts and not chosen:
         raise ValueError(f"{option}: it names no topic; `python -m dslab exam topics` lists them")
     return list(dict.fromkeys(chosen))
+
+
+def exclusions(texts: Sequence[str]) -> tuple[list[str], list[str]]:
+    """Split --without into topics and templates, or raise ValueError. A topic with no template left is excluded too."""
+    words = re.findall(r"[^\s,;]+", " ".join(texts)) or texts
+    without = topics_named([word for word in words if "/" not in word], "--without")
+    templates = [word.lower().replace("-", "_") for word in words if "/" in word]
+    for name in templates:
+        topic = topics_named([name.partition("/")[0]], "--without")[0]
+        if name not in (known := templates_of(topic)):
+            raise ValueError(f'--without: there is no template "{visible(name, 60)}"; choose from {", ".join(known)}')
+        if set(known) <= set(templates):
+            without.append(topic)
+    return without, templates
 
 
 def parts_left_out(allowed: Collection[str], syllabus: Syllabus | None = None) -> list[str]:

@@ -53,7 +53,7 @@ def _line(text: str) -> str:
 
 def _add_wishes(exam: argparse.ArgumentParser) -> None:
     for option, words in (("--topics", "ask these: names, parts such as 2.3, or sections (default: the seed draws)"),
-                          ("--without", "do not ask these")):
+                          ("--without", "do not ask these topics, or templates such as retries/tickets")):
         exam.add_argument(option, nargs="+", action="extend", default=[], metavar="TOPIC", help=words)
     exam.add_argument("--versions", type=whole_number(1, 26), default=0, metavar="N",
                       help="1 for a common paper, or a few (default: other questions for each student)")
@@ -94,9 +94,11 @@ def _parser() -> Parser:
         exam.add_argument("--problems", nargs="+", action="extend", default=[], metavar="PART_OR_FILE",
                           help="ask these written problems: of parts such as 2.4, and of files of your own")
         _add_wishes(exam)
+        exam.add_argument("--avoid", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
+                          help="earlier sittings, oldest first, whose problems and templates should not repeat")
         if kind == "final":
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
-                              help="the --out of the midterm, so that no template repeats; once for each sitting")
+                              help="like --avoid, but accepts only a midterm")
         exam.set_defaults(run=_write, midterm=[])
     _add_quiz(kinds.add_parser("quiz", help="write a quiz on the code that each student handed in for the builds"))
     kinds.add_parser("topics", help="list the topics with their learning outcomes").set_defaults(run=_list_topics)
@@ -136,16 +138,18 @@ def _is_built(folder: Path) -> bool:
     return (folder / COURSE_DATA).is_file() and (folder / OUTLINE).is_file()
 
 
-def _midterm(path: Path) -> list[Data]:
-    if (folder := Folder(path)).kind != "midterm" or not folder.usual():
-        raise ExamError(f"{path}: it holds no midterm; give the folder that `python -m dslab exam midterm` wrote")
-    return folder.templates()
+def _earlier_sittings(options: argparse.Namespace) -> Iterator[Folder]:
+    for path in options.midterm + options.avoid:
+        kinds = ["midterm"] if path in options.midterm else list(PLANS)
+        if (folder := Folder(path)).kind not in kinds or not folder.usual():
+            raise ExamError(f"{path}: it holds no {' or '.join(kinds)}; pass the --out folder of the earlier exam")
+        yield folder
 
 
 def _wishes(options: argparse.Namespace, syllabus: Syllabus) -> Wishes:
     try:
         chosen = choice.topics_named(options.topics, "--topics", syllabus)
-        without = choice.topics_named(options.without, "--without")
+        without, templates = choice.exclusions(options.without)
     except ValueError as error:
         raise ExamError(str(error)) from None
     has_topics = syllabus.stored or (chosen and syllabus.has_exam(options.kind))
@@ -154,18 +158,19 @@ def _wishes(options: argparse.Namespace, syllabus: Syllabus) -> Wishes:
     if set(chosen or syllabus.stored or plan_for(options.kind, syllabus).topics) <= set(without):
         raise ExamError("--without: no topic is left; leave out fewer")
     cover = {field: text for field in FIELDS if (text := getattr(options, field)) is not None}
-    return Wishes([one for one in chosen if one not in without], without, options.versions, cover, syllabus)
+    return Wishes([one for one in chosen if one not in without], without, options.versions, cover, syllabus,
+                  excluded=templates)
 
 
-def _problems(options: argparse.Namespace, seed: str, wishes: Wishes, syllabus: Syllabus) -> list[Problem]:
-    """The seed draws none that the midterm had, and none from a part whose topic is not to be asked."""
-    used = [one["id"] for path in options.midterm for one in Folder(path).written]
-    used += choice.parts_left_out(wishes.topics or set(syllabus.topics) - set(wishes.without), syllabus)
+def _problems(options: argparse.Namespace, folder: Folder, seed: str, wishes: Wishes,
+              syllabus: Syllabus) -> list[Problem]:
+    """The seed avoids those of earlier sittings, and draws none from a part whose topic is not to be asked."""
+    used = choice.parts_left_out(wishes.topics or set(syllabus.topics) - set(wishes.without), syllabus)
     if wishes.topics:
         sections = {syllabus.taught_in(topic).partition(".")[0] for topic in wishes.topics}
         used += [part for part in syllabus.parts if str(section_of(part)) not in sections]
     return written.problems_for(options.kind, seed, options.problems, options.written, used, len(wishes.topics),
-                                syllabus, [problem["id"] for problem in Folder(options.out).written])
+                                syllabus, [problem["id"] for problem in folder.written], folder.avoided)
 
 
 def _students(path: Path) -> list[Student]:
@@ -187,7 +192,7 @@ def _write_quiz(options: argparse.Namespace) -> int:
     if folder.entries:
         _tell_additions(options, folder, listed, added)
         print(f"quizzes on {' and '.join(folder.builds)} in {options.out}: {len(folder.entries)}")
-        print("; ".join(f"{name.lower()}: {text}" for name, text in cover(folder.usual())))
+        _tell_time(folder, sum(question["minutes"] for question in folder.usual()["questions"]))
         print(f"for tutors, with a link to each student's key: {options.out / 'keys' / 'examiner.html'}")
         _tell_files(options, folder)
     return status
@@ -198,17 +203,20 @@ def _write(options: argparse.Namespace) -> int:
     if not options.out.exists():
         _wishes(options, syllabus)  # a mistake leaves no new folder behind
     students = _students(options.students) if options.students else []
-    inputs = [*filter(None, [options.students]), *options.midterm, *written.files_among(options.problems)]
+    inputs = [*filter(None, [options.students]), *options.midterm, *options.avoid,
+              *written.files_among(options.problems)]
     with exams_folder(options.out, inputs) as out:
         folder = Folder(options.out)
         syllabus = folder.as_written(syllabus)
         wishes = _wishes(options, syllabus)
         if not (students or wishes.versions or folder.usual()):
             raise ExamError("give the class with --students, or write a common paper first with --versions")
-        folder.midterms = [_midterm(path) for path in options.midterm] or folder.midterms
+        if earlier := list(_earlier_sittings(options)):
+            folder.midterms = [sitting.templates() for sitting in earlier]
+            folder.avoided = [written.identity(problem) for sitting in earlier for problem in sitting.written]
         seed = options.seed or folder.seed or secrets.token_urlsafe(16)
         if options.written or options.problems:
-            reworded = folder.ask(_problems(options, seed, wishes, syllabus))
+            reworded = folder.ask(_problems(options, folder, seed, wishes, syllabus))
             if reworded:
                 print(f"The course has reworded the problems of {', '.join(reworded)}. These exams keep their text and "
                       "marking schemes; for the new ones, give another folder.", file=sys.stderr)
@@ -252,24 +260,43 @@ def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, ad
               file=sys.stderr)
 
 
+def _tell_time(folder: Folder, estimate: int) -> None:
+    """Print the cover, compare its time with the estimate, and name the students whose time differs."""
+    usual = folder.usual()
+    print("; ".join(f"{name.lower()}: {text}" for name, text in cover(usual)))
+    print(f"The questions take an estimated {estimate} minutes, and students have {usual['minutes']}.")
+    if estimate > 1.1 * usual["minutes"]:  # the estimate is too rough to warn about less
+        print("Students will probably run out of time. Raise --minutes, or write a new folder with fewer questions.",
+              file=sys.stderr)
+    for minutes in sorted({entry["minutes"] for entry in folder.entries} - {usual["minutes"]}):
+        names = [entry["student"].called for entry in folder.entries if entry["minutes"] == minutes]
+        print(f"{minutes} minutes for: {', '.join(names)}")
+
+
 def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str], syllabus: Syllabus) -> None:
     _tell_additions(options, folder, listed, added)
     usual = folder.usual()
     print(f"exams in {options.out}: {len(folder.entries)}")
     print(f"topics: {', '.join(folder.topics())}")
     if folder.written:
-        print(*written.summary(options.kind, folder.written, len(folder.topics()), usual["minutes"]), sep="\n")
-    print("; ".join(f"{name.lower()}: {text}" for name, text in cover(usual)))
-    for line in coverage(usual, folder.outcomes(syllabus), syllabus):
+        print(*written.summary(folder.written, len(folder.topics())), sep="\n")
+    plan = PLANS[options.kind]
+    _tell_time(folder, round(plan.minutes * len(usual["questions"]) / plan.questions)
+               + sum(problem["minutes"] for problem in folder.written))
+    left_out = choice.parts_left_out(set(syllabus.topics) - set(choice.exclusions(options.without)[0]), syllabus)
+    for line in coverage(usual, folder.outcomes(syllabus), syllabus, left_out + folder.avoided):
         print(line)
     for problem in folder.written:
+        if written.identity(problem) in folder.avoided:
+            print(f"{problem['id']} was asked in an earlier sitting, so students may have its solution. To replace it, "
+                  "write a new folder with other --problems.", file=sys.stderr)
         if lacks_points(problem["html"]) and not syllabus.stored:
             print(f"{problem['id']}: its tasks show no points. To show them, begin every row of its marking scheme "
                   'with the letter of one task, as in "- (a) ", and write a new folder.')
     if folder.versions:
         print("to print without names:", ", ".join(str(options.out / f"print-{one}.html") for one in folder.versions))
     print(f"for a second examiner, with the solutions: {options.out / 'keys' / 'examiner.html'}")
-    if options.kind == "final" and (folder.midterms or syllabus.has_exam("midterm")):
+    if folder.midterms or (options.kind == "final" and syllabus.has_exam("midterm")):
         print(*Midterms(folder.midterms).notes(folder.templates()), sep="\n")
     _tell_files(options, folder)
 

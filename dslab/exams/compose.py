@@ -198,8 +198,13 @@ def digest(*data: Any) -> str:
     return hashlib.sha256(json.dumps(data, sort_keys=True).encode()).hexdigest()[:12]
 
 
-def _question(topic: str, random: Random, taken: set[str], seen: Sequence[str] = ()) -> Data:
-    names = list(templates_of(topic))
+def _allowed_templates(topic: str, excluded: Collection[str]) -> list[str]:
+    return [name for name in templates_of(topic) if name not in excluded]
+
+
+def _question(topic: str, random: Random, taken: set[str], seen: Sequence[str] = (),
+              excluded: Collection[str] = ()) -> Data:
+    names = _allowed_templates(topic, excluded)
     name = random.choice([one for one in names if one not in seen] or [max(names, key=seen[::-1].index)])
     return _unlike(name, random, taken)
 
@@ -221,7 +226,7 @@ def _exam(kind: str, title: str, minutes: int, student: str, questions: list[Dat
 
 
 def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None = None,
-             seen: Sequence[str] = (), asked: Sequence[str] = ()) -> Data:
+             seen: Sequence[str] = (), asked: Sequence[str] = (), excluded: Collection[str] = ()) -> Data:
     """One student's exam, with its solutions.
 
     Args:
@@ -231,15 +236,17 @@ def exam_for(kind: str, seed: str, login: str, name: str, taken: set[str] | None
         taken: digests of the variants that other students have; this student's are added.
         seen: the templates that this student has had, from the earliest. If a topic has no other, the earliest returns.
         asked: the topics of the sitting, if they were chosen or others have their exams. Otherwise the seed draws them.
+        excluded: templates that nobody gets.
     """
     plan, taken = PLANS[kind], set() if taken is None else taken
     asked = asked or topics_for(kind, seed)
-    questions = [_question(topic, Random(_secret(seed) + json.dumps([kind, login, topic]).encode()), taken, seen)
-                 for topic in asked]
+    questions = [_question(topic, Random(_secret(seed) + json.dumps([kind, login, topic]).encode()), taken, seen,
+                           excluded) for topic in asked]
     return _exam(kind, plan.title, minutes_for(kind, len(asked)), name, questions)
 
 
-def versions_for(kind: str, seed: str, count: int, asked: Sequence[str], seen: Mapping[str, int]) -> list[Data]:
+def versions_for(kind: str, seed: str, count: int, asked: Sequence[str], seen: Mapping[str, int],
+                 excluded: Collection[str] = ()) -> list[Data]:
     """The versions of a common paper, as exams for nobody. They share their templates, and differ in the parameters.
 
     Args:
@@ -248,7 +255,8 @@ def versions_for(kind: str, seed: str, count: int, asked: Sequence[str], seen: M
     def random(*purpose: str) -> Random:
         return Random(_secret(seed) + json.dumps([kind, "versions", *purpose]).encode())
 
-    choices = [random(topic).sample(list(templates_of(topic)), len(templates_of(topic))) for topic in asked]
+    allowed = {topic: _allowed_templates(topic, excluded) for topic in asked}
+    choices = [random(topic).sample(allowed[topic], len(allowed[topic])) for topic in asked]
     names, taken = [min(ones, key=lambda name: seen.get(name, 0)) for ones in choices], set[str]()
     return [_exam(kind, PLANS[kind].title, minutes_for(kind, len(asked)), "",
                   [_unlike(name, random(name, letter), taken) for name in names]) | {"version": letter}

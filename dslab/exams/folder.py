@@ -46,6 +46,7 @@ class Wishes(NamedTuple):
         cover: by the fields of cover.py, the texts that are to change.
         syllabus: the course; by default, the one that came with the package.
         quizzes: of a quiz on the students' own code, each one's exam. No topics are drawn for it.
+        excluded: templates that nobody gets.
     """
 
     topics: Sequence[str] = ()
@@ -54,6 +55,7 @@ class Wishes(NamedTuple):
     cover: Mapping[str, str] = {}
     syllabus: Syllabus | None = None
     quizzes: Mapping[Student, Data] = {}
+    excluded: Sequence[str] = ()
 
 
 def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
@@ -69,7 +71,9 @@ class Folder:
             if the sitting has versions, also the letter of the "version", and the "name" on it.
         versions: by letter, each version's "minutes". Its questions are in keys/versions.
         cover: the lecturer's texts for it.
-        midterms: of a final, `templates()` of each sitting of the midterm.
+        midterms: `templates()` of each earlier sitting that this one avoids, whatever its kind.
+        avoided: the `identity` of each written problem in those sittings.
+        excluded: templates that nobody gets.
         written: the written problems, which all students share.
         builds: of a quiz, those that it asks about.
 
@@ -85,6 +89,8 @@ class Folder:
         self.seed: str = about["seed"]
         self.entries: list[Data] = [one | {"student": Student(*one["student"])} for one in about["entries"]]
         self.midterms: list[list[Data]] = about.get("midterms", [])
+        self.avoided: list[str] = about.get("avoided", [])
+        self.excluded: list[str] = about.get("excluded", [])
         self.written: list[Problem] = about.get("written", [])
         self.builds: list[str] = about.get("builds", [])
         self.versions: dict[str, int] = about.get("versions", {})
@@ -151,7 +157,7 @@ class Folder:
             if without_points(problem["html"]) == stored["html"]:
                 problem["html"] = stored["html"]
             if problem["id"] == stored["id"] and ":" not in stored["id"]:
-                problem["title"] = stored["title"]
+                problem["title"], problem["outcomes"] = stored["title"], stored["outcomes"]
                 if without_points(problem["html"]) != without_points(stored["html"]):
                     problem.update(stored)
                     reworded.append(stored["id"])
@@ -245,6 +251,11 @@ class Folder:
         Raises:
             ExamError: the wishes are not those of the exams here.
         """
+        for name in sorted(set(wishes.excluded) - set(self.excluded)):
+            if any(name in row["templates"] for row in self.templates()):
+                raise ExamError(f"{self.path}: its exams already use {name}; write a new folder, or strike out the "
+                                "template after grading")
+            self.excluded.append(name)
         if topics := self.topics():
             has = f"{len(self.versions)} version(s)" if self.versions else "other questions for each student"
             if wishes.versions not in (0, len(self.versions)):
@@ -301,7 +312,7 @@ class Folder:
         about = {"schema": SCHEMA, "kind": self.kind, "seed": self.seed, "entries": self.entries,
                  "midterms": self.midterms}
         more = {"written": self.written, "versions": self.versions, "cover": self.cover, "outcomes": self._outcomes,
-                "builds": self.builds}
+                "builds": self.builds, "avoided": self.avoided, "excluded": self.excluded}
         out.write("keys/class.json", json.dumps(about | {name: value for name, value in more.items() if value}))
 
     def _beside_written(self, exam: Data, minutes: int) -> Data:
@@ -311,7 +322,7 @@ class Folder:
     def _add(self, out: Output, student: Student, file: str, taken: set[str], seen: Sequence[str],
              topics: Sequence[str], minutes: int) -> Data:
         exam = self._beside_written(exam_for(self.kind, self.seed, key(student.called), student.name or student.called,
-                                             taken, seen, topics), minutes)
+                                             taken, seen, topics, self.excluded), minutes)
         for question, first in zip(exam["questions"], self.usual().get("questions", ()), strict=False):
             question["title"] = first["title"]  # a topic may have been renamed
         out.write(f"keys/exams/{file}.json", json.dumps(exam))
@@ -337,7 +348,7 @@ class Folder:
         return keys
 
     def _add_versions(self, out: Output, count: int, topics: Sequence[str], minutes: int) -> None:
-        for exam in versions_for(self.kind, self.seed, count, topics, Midterms(self.midterms).counts()):
+        for exam in versions_for(self.kind, self.seed, count, topics, Midterms(self.midterms).counts(), self.excluded):
             out.write(f"keys/versions/{exam['version']}.json", json.dumps(self._beside_written(exam, minutes)))
             self.versions[exam["version"]] = minutes
 

@@ -1,4 +1,4 @@
-"""The templates that each student had in the midterm, so that the final can give the others."""
+"""The templates that each student had in earlier sittings, so that a final or a resit can give the others."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import Any
 
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.headings import key
+from dslab.marks.text import some
 
 Data = dict[str, Any]
 _SURE, _NAME, _ID, _MAILBOX = 8, 4, 2, 1  # each outweighs all that follow it
@@ -31,7 +32,7 @@ def _marks(student: Student) -> Iterator[tuple[int, str]]:
 
 
 class Midterms:
-    """Finds the students of a final in the sittings of the midterm, whose class lists may have had another form.
+    """Finds the students of an exam in earlier sittings, whose class lists may have had another form.
 
     Args:
         sittings: from the earliest; each has, for each student, "student" and "templates". Where all had the same
@@ -66,23 +67,23 @@ class Midterms:
         return Counter(name for sitting in self._sittings for one in sitting for name in one["templates"])
 
     def notes(self, final: Sequence[Data]) -> Iterator[str]:
-        """Whose final repeats a template or may do so. `final` has the form of a sitting."""
+        """Whose exam repeats a template or may do so. `final` has the form of a sitting."""
         if not self._sittings:
             yield ("The midterm is not known, so this final may repeat a student's templates; "
-                   "write it into a new folder with --midterm and the midterm's folder.")
+                   "write it into a new folder with --avoid and the midterm's folder.")
             return
         if final and final[-1]["student"] == NOBODY:
             repeated = [name.partition("/")[0] for name in final[-1]["templates"] if name in self.counts()]
-            yield (f"In these topics, some students had this template in the midterm, with other parameters: "
-                   f"{', '.join(repeated)}. To avoid that, write the final into a new folder, with --midterm and "
-                   "--without these." if repeated else "This final repeats no template of the midterm.")
+            yield ("In these topics, an earlier sitting used the same template with other parameters: "
+                   f"{', '.join(repeated)}. To prevent that, write a new folder and list them after --without."
+                   if repeated else "This exam repeats no template from the earlier sittings.")
             return
         seen = [(Student(*one["student"]), self.seen_by(Student(*one["student"])), one["templates"]) for one in final]
         unknown = [student.called for student, had, _ in seen if not had]
         repeated = [student.called for student, had, has in seen if set(had) & set(has)]
-        yield f"finals that repeat no template of the student's midterm: {len(seen) - len(unknown) - len(repeated)}"
+        yield f"students who get no template from their earlier sittings: {len(seen) - len(unknown) - len(repeated)}"
         if unknown:
-            yield f"Not found in the midterm, so a template may repeat if they sat it: {', '.join(unknown)}."
+            yield f"Not found in an earlier sitting, so a template may repeat if they sat it: {some(unknown)}."
         if repeated:
-            yield ("A template repeats for these students, whose final was written without their midterm, or who are "
-                   f"in two sittings of it: {', '.join(repeated)}.")
+            yield ("A template repeats for these students, because its topic has no other left or their exam was "
+                   f"already written: {', '.join(repeated)}.")

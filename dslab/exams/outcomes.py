@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import csv
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from statistics import mode
 from typing import Any, NamedTuple, TypedDict
@@ -56,7 +56,7 @@ def record_outcomes(exam: Mapping[str, Any], syllabus: Syllabus) -> Record:
     """Return the outcomes that a course gives an exam now."""
     outcomes = [syllabus.outcome_of_part(question["part"]) if "listings" in exam else
                 syllabus.outcome_of_topic(question["template"]) for question in exam["questions"]]
-    outcomes += [syllabus.outcome_of_part(problem["id"]) for problem in exam.get("written", [])]
+    outcomes += [syllabus.outcome_of_problem(problem["id"]) for problem in exam.get("written", [])]
     return {"texts": {str(number): text for number, text in sorted(syllabus.contents.outcomes.items())},
             "served": [[outcome] if outcome else [] for outcome in outcomes]}
 
@@ -106,15 +106,17 @@ def by_outcome(rows: Sequence[Asked], record: Record | None = None) -> list[Exam
     return sums
 
 
-def coverage(exam: Mapping[str, Any], record: Record, syllabus: Syllabus) -> Iterator[str]:
+def coverage(exam: Mapping[str, Any], record: Record, syllabus: Syllabus,
+             excluded: Collection[str] = ()) -> Iterator[str]:
     """Tell the points of each outcome, and for each without any, the parts that could examine it."""
     sums = by_outcome(by_question({**exam, "outcomes": record}), record) if record["texts"] else []
     if sums:
         yield "points by outcome: " + "; ".join(f"{row.outcome}: {round(row.points, 2):g}" for row in sums)
-    covered = [part for part in syllabus.parts if section_of(part) in syllabus.sections(exam["kind"])]
+    covered = [part for part in syllabus.parts
+               if part not in excluded and section_of(part) in syllabus.sections(exam["kind"])]
     for row in sums:
         if not row.points:
-            parts = ", ".join(part for part in covered if str(syllabus.outcome_of_part(part)) == row.outcome)
+            parts = ", ".join(part for part in covered if str(syllabus.outcome_of_problem(part)) == row.outcome)
             advice = (f"To examine it, write a new folder with --problems and one of {parts}." if parts else
-                      "No reserved problem of this exam's sections serves it; assess it elsewhere, or add your own.")
+                      "No reserved problem available to this exam examines it; assess it elsewhere, or add your own.")
             yield f'Outcome {row.outcome} has no points: "{row.text}". {advice}'

@@ -103,12 +103,18 @@ class Syllabus:
         return stated[part] if stated.get(part) in self.contents.outcomes else None
 
     def outcome_of_topic(self, name: str) -> int | None:
-        """Return the same for the questions of a topic."""
-        number = self.taught_in(name)
+        """Return the outcome that a topic's questions examine. A workshop's only trace a run, so they have none."""
+        part = self.contents.parts.get(self.taught_in(name))
+        return self._examined(part.question_outcome, part.outcome) if part else None
+
+    def outcome_of_problem(self, number: str) -> int | None:
+        """Return the outcome that a part's reserved problem examines, if any."""
         part = self.contents.parts.get(number)
-        if part and part.question_outcome in self.contents.outcomes:
-            return part.question_outcome
-        return self.outcome_of_part(number)
+        return self._examined(part.problem_outcome, part.outcome) if part else None
+
+    def _examined(self, stated: int | None, default: int | None) -> int | None:
+        outcome = default if stated is None else stated
+        return outcome if outcome in self.contents.outcomes else None
 
 
 def read_syllabus(folder: Path | None = None) -> Syllabus:

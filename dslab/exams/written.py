@@ -9,11 +9,12 @@ from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from random import Random
 
-from dslab.exams.compose import FEW_DRAWS, PLANS, Plan, plan_for, sitting_random, topics_for, why_no_exam
+from dslab.exams.compose import FEW_DRAWS, PLANS, Plan, digest, plan_for, sitting_random, topics_for, why_no_exam
 from dslab.exams.question import POINTS
 from dslab.exams.syllabus import Syllabus, read_syllabus, section_of
 from dslab.exams.templates import topic_of
 from dslab.exams.written_sources import Problem, ProblemError, read_problems, reserved_problems
+from dslab.exams.written_tasks import without_points
 
 _PART = re.compile(r"[0-9]{1,2}\.[0-9]{1,2}")
 _TRIES = 100
@@ -85,7 +86,7 @@ def _drawn(plan: Plan, given: list[Problem], pool: list[Problem], wanted: float,
 
 def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None,
                  used: Collection[str] = (), beside: int = 0, syllabus: Syllabus | None = None,
-                 stored: Sequence[str] = ()) -> list[Problem]:
+                 stored: Sequence[str] = (), earlier: Sequence[str] = ()) -> list[Problem]:
     """The problems of a sitting, each with its minutes.
 
     Args:
@@ -94,6 +95,7 @@ def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None
         used: the ids of problems that are not drawn.
         beside: the number of short questions, if the lecturer has chosen them. `percent` is then of all points.
         stored: the ids of the problems that the sitting has already. A draw that gives these is preferred to all.
+        earlier: the ids of earlier sittings' problems, oldest first. They return only once no other is left.
 
     Raises:
         ProblemError: see `named`; or there is none to draw.
@@ -107,12 +109,18 @@ def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None
         wanted = POINTS * plan.questions * share / (1 - share)
     if percent and (not problems or _points(problems) < wanted - _NEAR):
         taken, random = {*used, *(one["id"] for one in problems)}, sitting_random(kind, seed, "problems")
-        pool = [one for one in reserved_problems(list(plan.sections), syllabus).values() if one["id"] not in taken]
+        allowed = [one for one in reserved_problems(list(plan.sections), syllabus).values() if one["id"] not in taken]
+        pool = [problem for problem in allowed if problem["id"] not in earlier]
         draws = [problems + _drawn(plan, problems, pool, wanted, random) for _ in range(_TRIES)]
         draws.sort(key=lambda some: max(_NEAR, abs(_points(some) - wanted)))
         near = draws[:_TRIES // 2]  # the nearest of all could always have the same problem
         same = [draw for draw in near if [problem["id"] for problem in draw] == list(stored)]
         problems = max(same or random.sample(near, FEW_DRAWS), key=lambda draw: len(_points_by_outcome(draw)))
+        if all(problem in problems for problem in pool):
+            repeats = [problem for problem in allowed if problem not in pool and problem["id"] in (stored or earlier)]
+            for problem in sorted(repeats, key=lambda problem: -earlier[::-1].index(problem["id"])):
+                if not problems or _points(problems) + problem["points"] / 2 <= wanted:
+                    problems.append(problem)
     if percent and not problems:
         raise ProblemError("--written: no reserved problem is left for these topics; name some with --problems")
     return [one | {"minutes": one["minutes"] or max(1, round(one["points"] * PLANS[kind].minutes / usual))}
@@ -138,12 +146,12 @@ def topics_beside(kind: str, seed: str, problems: Sequence[Problem], without: Co
     def unlike(topics: Sequence[str]) -> tuple[bool, int, float]:
         own = mix(topics)
         points = _points_by_outcome(problems)
-        for outcome in filter(None, map(outcomes.get, topics)):
-            points[outcome] += POINTS
+        for topic in topics:
+            points[outcomes[topic] or 0] += POINTS  # topics without an outcome must not dominate either
         excess = sum(max(0, share - points.total() / 3) for share in points.values()) / POINTS
         repeats = sum(topic_of(topic).part == problem["id"] for topic in topics for problem in problems)
         distance = sum((own[what] - times * count / len(usual)) ** 2 for what, times in mix(usual).items())
-        return (bool(plan.one_of) and set(topics).isdisjoint(plan.one_of), -len(points),
+        return (bool(plan.one_of) and set(topics).isdisjoint(plan.one_of), -len(points.keys() - {0}),
                 distance + 2 * (excess + repeats))
 
     random = sitting_random(kind, seed, "fewer")
@@ -154,15 +162,17 @@ def topics_beside(kind: str, seed: str, problems: Sequence[Problem], without: Co
     return [topic for topic in usual if topic in best]
 
 
-def summary(kind: str, problems: Sequence[Problem], questions: int, allowed: int) -> Iterator[str]:
-    """Lines that tell the instructor what the written half is, beside so many short questions and minutes."""
+def summary(problems: Sequence[Problem], questions: int) -> Iterator[str]:
+    """Lines that tell the instructor what the written half is, beside so many short questions."""
     for count, one in enumerate(problems, questions + 1):
         yield f"question {count}: {one['id']}, {one['title']} ({one['points']:g} points, {one['minutes']} minutes)"
     points = _points(problems) + POINTS * questions
-    minutes = round(sum(one["minutes"] for one in problems) + PLANS[kind].minutes * questions / PLANS[kind].questions)
-    yield (f"written: {_points(problems):g} of {points:g} points ({_points(problems) / points:.0%}). The whole exam "
-           f"takes an estimated {minutes} minutes."
-           + " Give it more time with --minutes, or ask less." * (minutes > 1.1 * allowed))
+    yield f"written: {_points(problems):g} of {points:g} points ({_points(problems) / points:.0%})"
+
+
+def identity(problem: Problem) -> str:
+    """Identify a problem across sittings: by its part, or by its text, because a lecturer may reuse a file name."""
+    return digest(without_points(problem["html"])) if ":" in problem["id"] else problem["id"]
 
 
 def _text(shown: str) -> str:

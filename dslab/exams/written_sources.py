@@ -25,6 +25,7 @@ _IN_FRONT = re.compile(rf"^\**[(\[]?{_AMOUNT}{_UNIT}[)\]]?\**:?\**\s", re.IGNORE
 _WITHIN = re.compile(rf"(?im)\*\*\({_AMOUNT}\)\*\*|[(\[]{_AMOUNT}{_UNIT}[)\]]|\s\({_AMOUNT}\)$")
 _HEADING = re.compile(r"#{1,6}[ \t]*([^#\s].*?)[ \t#]*")
 _ITEM = re.compile(r"(?:[-*+•]|\d+[.)])\s+")
+_TASK_LABEL = re.compile(r"(?i)[-*+•>\s]*(?:part |task |question )?\(?([a-h]|\d)[).][*:]*(?:\s|$)")
 _FIELD = re.compile(r"(minutes|section|outcomes?)\s*:\s*(.*)", re.IGNORECASE)
 _SECRET = re.compile(r"[#*_ ]*(?:(marking scheme|mark scheme|scheme|marking|marks|rubric)|(?:model |sample )?"
                      r"(?:solution|answer)s?)[*_ ]*(?:[:.][*_ ]*(.*))?", re.IGNORECASE)
@@ -124,6 +125,29 @@ def _numbers(path: Path, at: int, name: str, text: str, syllabus: Syllabus) -> l
     return sorted(set(map(int, words)))
 
 
+def _task_labels(lines: Sequence[Line]) -> dict[int, str]:
+    return {at: label[1].lower() for at, text in lines if (label := _TASK_LABEL.match(text))}
+
+
+def _hidden_tasks(pieces: dict[str, list[Line]], remarks: Sequence[Line]) -> Iterator[tuple[int, str]]:
+    """Yield the line and the evidence wherever the solution or the scheme seems to have swallowed a task."""
+    asked, solved = list(_task_labels(pieces["task"]).values()), _task_labels(pieces["solution"])
+    asked += [letter for _, text in pieces["task"] for letter in re.findall(r"(?<!\w)\(([a-h])\)", text.lower())]
+    for at, label in _task_labels(pieces["solution"] + pieces["scheme"]).items():
+        if label.isalpha():
+            is_task = "a" in asked or at in dict(remarks)
+        else:  # a solution may number its own steps
+            is_task = at in solved and "1" in asked and "1" not in solved.values()
+        if is_task and label not in asked:
+            yield at, f"students would not see task ({label})"
+    # Tasks without labels show only in that each has its own solution or scheme.
+    (start, first), *others = pieces["headings"]
+    text_lines = {at for at, text in [*remarks, *pieces["solution"]] if text} - {at for at, _ in others}
+    for at, heading in others:
+        if heading == first and any(start < line < at for line in text_lines):
+            yield at, f'this is a second "{heading}", but students see nothing from line {start} on'
+
+
 def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]], syllabus: Syllabus) -> Problem:
     (start, title), task, fields = heading, pieces["task"], {}
     while task and ((field := _FIELD.fullmatch(task[0][1].strip())) or not task[0][1].strip()):
@@ -137,6 +161,9 @@ def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]
     if not scheme:
         raise _error(path, start, f'"{title}" has no marking scheme; add a line "## Marking scheme", and below it rows '
                                   'such as "- Names both rules. (2)"')
+    # An exam that is already written keeps its text, and must still accept late students.
+    if f"{path.name}:{place}" not in syllabus.stored and (hidden := min(_hidden_tasks(pieces, remarks), default=None)):
+        raise _error(path, hidden[0], f"{hidden[1]}; put all tasks first, then one marking scheme and one solution")
     points = total(row["points"] for row in scheme)
     if stated := _AT_THE_END.search(title):
         title = title[:stated.start()]
@@ -199,8 +226,9 @@ def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]
                 raise _error(path, at, 'this may begin a solution; write "## Solution" above it, or use other words')
             piece = "scheme" if secret[1] else "solution"
             found[-1][1][piece] += [(at, ""), (at, secret[2] or "")]
+            found[-1][1]["headings"].append((at, re.split("[:.]", line)[0].strip("#*_ ").capitalize()))
         elif not is_code and (heading := _HEADING.fullmatch(line)):
-            found.append(((at, heading[1]), {"task": [], "scheme": [], "solution": []}))
+            found.append(((at, heading[1]), {"task": [], "scheme": [], "solution": [], "headings": []}))
             piece = "task"
         elif found and piece == "task" and not is_code and _is_nearly_secret(line):
             raise _error(path, at, 'this may begin a solution; write "## Solution" in its place, or use other words')
@@ -269,5 +297,5 @@ def reserved_problems(sections: Sequence[int], syllabus: Syllabus | None = None)
             former = read_settings(part.folder / "part.toml").names("former_titles") if part.folder else []
             title = former[0] if former else part.title
             found[part.number] = _reserved(part.file, cells[0].line, part.number, title, cells[0].text,
-                                           syllabus.outcome_of_part(part.number))
+                                           syllabus.outcome_of_problem(part.number))
     return found

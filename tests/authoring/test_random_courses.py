@@ -98,7 +98,7 @@ def check_exams(folder, required):
             assert bool(asked) != bool(why_no_exam(kind, syllabus)) and len(set(asked)) == len(asked)
             for topic in asked:
                 assert {topic_of(topic).part, *topic_of(topic).needs} <= set(outcomes), topic
-                assert syllabus.outcome_of_topic(topic) == outcomes[topic_of(topic).part]
+                assert syllabus.outcome_of_topic(topic) == (outcomes[topic_of(topic).part] or None)
 
 
 def check_weights(folder, sections, workshops):

@@ -18,7 +18,8 @@ def contents_of(omitted=(), elective=(), covers=None):
     for path in sorted(course().sources + course().omitted):
         name = notebook_name(path)
         parts = [Part(part.name, "", [], part.name, part.number, part.number in elective,
-                      part.settings.get("outcome", int), part.settings.get("question_outcome", int))
+                      part.settings.get("outcome", int), part.settings.get("question_outcome", int),
+                      part.settings.get("problem_outcome", int))
                  for part in shipped() if part.section == name and part.number not in omitted]
         if name not in omitted:
             outcome = course().catalogue.table(name).get("outcome", int)

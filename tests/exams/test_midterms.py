@@ -41,7 +41,7 @@ def test_the_final_gives_the_other_twin_and_says_where_it_cannot(tmp_path, capsy
     assert write("final", "F", "a", *midterm)[0] == 2 and not (tmp_path / "F").exists()
     write("midterm", "M", "ab", "--seed", "the first long phrase")
     assert "if they sat it: c@uni.example." in write("final", "F", "ca", *midterm)[1]
-    assert "midterm: 2" in write("final", "F", "b")[1]  # the folder remembers
+    assert "earlier sittings: 2" in write("final", "F", "b")[1]  # the folder remembers
     assert [templates("M")[one] & templates("F")[one] for one in "ab"] == [set(), set()]
     assert "midterm is not known" in write("final", "G", "a", "--seed", "another long phrase")[1]
     before = templates("G")

@@ -79,7 +79,7 @@ def points(results):
 def test_every_topic_is_listed_with_an_outcome(capsys):
     assert run("exam", "topics") == 0
     said = capsys.readouterr().out
-    assert all(re.search(f"(?m)^{topic} .* {outcome_of_topic(topic)} ", said) for topic in topics())
+    assert all(re.search(f"(?m)^{topic} .* {outcome_of_topic(topic) or '-'} ", said) for topic in topics())
     assert all(text in said for text in OUTCOMES)
 
 
@@ -145,7 +145,7 @@ def test_only_the_examiner_gets_solutions(home):
 def test_the_points_of_the_outcomes_add_up(home):
     headings, *rows, total = table(home / "E" / "keys" / "outcomes.csv")
     assert headings[4:11] == [f"{number}: {text}" for number, text in enumerate(OUTCOMES, 1)]
-    assert total[3:] == ["32", "6", "2.5", "0", "20.5", "0", "0", "0", "3"] and rows[-1][1] == "'=Clocks"
+    assert total[3:] == ["32", "0", "8.5", "0", "20.5", "0", "0", "0", "3"] and rows[-1][1] == "'=Clocks"
     assert all(sum(float(cell or 0) for cell in row[4:]) == float(row[3]) for row in rows)
 
 

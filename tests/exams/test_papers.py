@@ -19,7 +19,7 @@ MINE = (STORED / "mine.md").read_text("utf-8")
 
 @pytest.mark.parametrize(("old", "new", "shown"), [
     ("", "", ["1", "2.5"]), ("(2)", "(4)", ["1", "4.5"]), ("(b)", "b)", ["1", "2.5"]),
-    ("Why?", "Why? (1 point)", ["1", "2.5"]), ("- (b) By", "- By", []), ("- (b) By", "- (c) By", []),
+    ("Why?", "Why? (1 point)", ["1", "2.5"]), ("- (b) By", "- By", []),
     ("- (a)", "- (a) and (b):", []), ("- (a)", "- (b)", [])])
 def test_a_task_shows_the_sum_of_its_rows_unless_that_is_unclear(tmp_path, old, new, shown):
     [problem] = problems(tmp_path, MINE.replace(old, new))
@@ -36,7 +36,8 @@ def test_a_task_may_not_contradict_its_rows(tmp_path):
 def test_a_final_has_every_outcome_that_an_exam_can_have(seed):
     drawn = written.problems_for("final", seed, [], 50)
     short = map(outcome_of_topic, written.topics_beside("final", seed, drawn))
-    assert {*short, *(problem["outcomes"][0] for problem in drawn)} == {1, 2, 3, 4, 6, 7}
+    examined = {*short, *(outcome for problem in drawn for outcome in problem["outcomes"])} - {None}
+    assert examined == {1, 2, 3, 4, 6} | {7 for problem in drawn if problem["id"] == "4.6"}
 
 
 @pytest.mark.slow

@@ -97,7 +97,7 @@ def test_a_stored_exam_outlasts_a_change_of_the_course(exam, tmp_path, capsys, h
     assert exam(contents_of(["3.5"]), command) == 0
     before = {name: (keys / name).read_text("utf-8") for name in ("outcomes.csv", "examiner.html", "versions/A.json")}
     _, short, written, _ = csv.reader(before["outcomes.csv"].splitlines())
-    assert (short[2], short[3 + 7], written[2], written[3 + 7]) == ("part 3.6", "6", "part 3.6", "10")
+    assert (short[2], short[-1], written[2], written[3 + 2]) == ("part 3.6", "6", "part 3.6", "10")
     if has_record:
         (keys / "outcomes.csv").unlink()
     else:

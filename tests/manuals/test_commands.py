@@ -238,6 +238,8 @@ def test_an_exam_with_a_written_half():
     dslab("exam problems midterm")
     dslab("exam problems 2.4")
     dslab("exam midterm --students CLASS.csv --written --out EXAMS")
+    dslab("exam midterm --students CLASS.csv --written --avoid EXAMS --out RESIT")
+    dslab("exam final --students CLASS.csv --written --avoid EXAMS RESIT --out FINAL")
     write("HAND_INS/anna.ipynb", Path("EXAMS/notebooks/anna.ipynb").read_text("utf-8"))
     dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
     page = data_in(Path("REPORTS"))
