@@ -290,7 +290,7 @@ dslab.watch_project()
 # that opens the run in a lab.
 #
 # It also saves the run in `my-project/failing-runs`. Keep that file, because explaining a failing run earns up to ten
-# points. Also keep a copy of the code that failed, outside your project's folder.
+# points. The file also holds the code that failed, up to 2 MB, so your marker can play the run after your repair.
 
 # %% name="build-search" tags=["skip-writes-files"]
 dslab.search_project("my-project", seed=1)
@@ -503,11 +503,12 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # | The defence | **0** You can't explain your run. | **3** You say what happens. | **5** Every member explains why. | **8** You also predict a changed run correctly. |
 #
 # Under *Three failures*, you follow runs that your service survives. Under *A failing run*, you follow one that broke
-# an earlier version of it. Quote the lines in which that version differs, and hand in the run's file from
-# `failing-runs`, so that others can repeat the run.
+# an earlier version of it. Quote the lines in which that version differs, and name the run's file in
+# `failing-runs`, so that your marker can play it. Markers see `design.md`, its pictures and your code, but no PDF.
 #
 # If your design never failed, remove one of its safety steps in a copy of your project, and search that copy. This
-# earns the same points. Keep the copy outside your project's folder, and hand in the safe code.
+# earns the same points. Keep the copy outside your project's folder, and move only the run's file into your own
+# `failing-runs`.
 #
 # Your report names the course's classes that your server inherits from. That changes no automatic points, but it helps
 # your lecturer to see which part of the protocol is yours.
