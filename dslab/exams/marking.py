@@ -9,7 +9,7 @@ import argparse
 import json
 import sys
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from fractions import Fraction
 from pathlib import Path
@@ -21,11 +21,12 @@ from markupsafe import Markup
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
 from dslab.exams import pages
+from dslab.exams.accepted import AcceptedAnswers
 from dslab.exams.compose import digest
 from dslab.exams.folder import ExamError, Folder
 from dslab.exams.notebook import code_in, label, missing_questions, problems_of, stray_line, texts_in, written_in
 from dslab.exams.question import POINTS
-from dslab.exams.scoring import points_of, read_answer, share
+from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
 from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_versions
@@ -35,9 +36,10 @@ from dslab.grading.reading.submission_metadata import described
 from dslab.grading.scoring.points import unreadable
 from dslab.marks import journal
 from dslab.marks.assignment import Assignment, Cell, Points, number, total
+from dslab.marks.exam_tasks import Tasks
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import front_page_in
-from dslab.marks.items import items_csv
+from dslab.marks.items import items_csv, parts_csv
 from dslab.marks.marking.sketches import Sketches, add_sketches
 from dslab.marks.platforms.class_list import roster_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER
@@ -71,7 +73,7 @@ def _rounded(points: Fraction) -> Points:
     return number(round(float(points), 2))
 
 
-def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
+def marked(exam: Data, hand_in: HandIn, accepted: Collection[tuple[str, str]] = ()) -> tuple[list[Data], list[Flag]]:
     """For each question its points and parts, as `pages.review_page` takes them; and what was odd."""
     written, questions, flags = written_in(hand_in), [], []
     for count, question in enumerate(exam["questions"], 1):
@@ -81,7 +83,7 @@ def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
             questions.append({"points": 0, "parts": []})
             continue
         parts: list[Data] = []
-        most = Fraction(POINTS, len(question["parts"]))
+        most, earned = Fraction(POINTS, len(question["parts"])), Fraction(0)
         for place, (part, solution) in enumerate(zip(question["parts"], question["solution"]["parts"], strict=True)):
             texts = written.get(name := label(count, place), [""])
             answer = read_answer(part, texts[-1])
@@ -89,15 +91,18 @@ def marked(exam: Data, hand_in: HandIn) -> tuple[list[Data], list[Flag]]:
                 flags.append(flag("unreadable-answer", f'the answer to {name} could not be read: "{texts[-1][:60]}"'))
             if len({read_answer(part, text) for text in texts}) > 1:
                 flags.append(flag("several-answers", f"{name} has several answers, and the last one counts"))
+            is_accepted = (name, answer) in accepted
+            points = most if is_accepted else most * share(part["form"], solution["key"], answer)
+            earned += points
             parts.append({"written": visible(texts[-1], 60), "answer": answer, "most": _rounded(most),
-                          "points": _rounded(most * share(part["form"], solution["key"], answer))})
+                          "points": _rounded(points), "accepted": is_accepted})
         if "" in [part["answer"] for part in parts] and (line := stray_line(hand_in, count, question)):
             flags.append(flag("unreadable-answer", f'question {count} lacks an answer, but has the line "{line[:60]}"'))
-        questions.append({"points": _rounded(points_of(question, [part["answer"] for part in parts])), "parts": parts})
+        questions.append({"points": _rounded(earned), "parts": parts})
     return questions + [{"text": visible(text, LONGEST_PAGE)} for text in texts_in(hand_in, exam).values()], flags
 
 
-def _check(cell: Cell, count: int, question: Data, given: Data) -> Check:
+def _check(cell: Cell, count: int, question: Data, given: Data, tasks: Tasks) -> Check:
     """A question in results.json."""
     if not question["parts"]:
         return _to_mark(replace(cell, page=_defence_page(count)), _DEFENCE, "")
@@ -107,11 +112,13 @@ def _check(cell: Cell, count: int, question: Data, given: Data) -> Check:
              for place, (part, solution) in enumerate(zip(given["parts"], question["solution"]["parts"], strict=True))
              if part["points"] < part["most"]]
     shown = [name for place, answer in enumerate(answers) for name in pages.mistakes(question, place).get(answer, ())]
-    predicted: Any = {"predicted": question["difficulty"]} if "difficulty" in question else {}
+    more: Any = {"predicted": question["difficulty"], "tasks": tasks.of(question)} if "difficulty" in question else {}
+    if accepted := [label(count, place) for place, part in enumerate(given["parts"]) if part["accepted"]]:
+        more["accepted"] = accepted
     return {"id": cell.id, "exercise": cell.exercise, "title": cell.title, "status": status, "hidden": False,
             "points": given["points"], "max_points": POINTS, "message": "\n".join(lines),
             "parts": [[part["points"], part["most"]] for part in given["parts"]],
-            "template": question["template"], **predicted, "misconceptions": sorted(set(shown))}
+            "template": question["template"], **more, "misconceptions": sorted(set(shown))}
 
 
 def _defence_page(count: int) -> str:
@@ -148,6 +155,9 @@ class Marking:
                                   by_hand=True, page=f"Question {count}: {one['title']}")
                              for count, one in enumerate(folder.written, len(cells) + 1))
         cells += self.written
+        papers = map(folder.version, folder.versions) if folder.versions else map(folder.exam, folder.entries)
+        self._tasks = Tasks(() if folder.builds else papers)
+        self._accepted = AcceptedAnswers(folder, self._tasks)
         self._absent: set[str] = set()
         self.missing = {entry["code"]: numbers for entry in folder.entries  # of a quiz: who lacks which questions
                         if folder.builds and (numbers := missing_questions(folder.exam(entry)))}
@@ -213,8 +223,8 @@ class Marking:
 
     def _graded(self, name: str, entry: Data, hand_in: HandIn) -> tuple[Entry, str]:
         exam = self.folder.exam(entry)
-        given, flags = marked(exam, hand_in)
-        checks = [_check(cell, count, *one) for count, (cell, *one)
+        given, flags = marked(exam, hand_in, set(self._accepted.on(exam)))
+        checks = [_check(cell, count, question, answers, self._tasks) for count, (cell, question, answers)
                   in enumerate(zip(self.assignment.checks, exam["questions"], given, strict=False), 1)]
         checks += [_to_mark(cell, problem, answer["text"]) for cell, problem, answer
                    in zip(self.written, self.folder.written, given[len(checks):], strict=True)]
@@ -290,8 +300,9 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
         files = file_names([one["name"] for one in hand_ins], reports.path)
-        check_reports(reports, files, "questions.csv", "appeals/{}.html", "finished/{}.json")
+        check_reports(reports, files, "questions.csv", "parts.csv", "appeals/{}.html", "finished/{}.json")
         reports.write("questions.csv", items_csv(hand_ins))  # an earlier export renews it with its marks
+        reports.write("parts.csv", parts_csv(hand_ins))
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
                       hand_ins=hand_ins, schemes=marking.schemes)
     return hand_ins
@@ -333,6 +344,8 @@ def main(argv: Sequence[str]) -> int:
     hand_ins = [one for one in hand_ins if "on_paper" not in one]
     for one in hand_ins:
         points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
+        if accepted := [name for check in one["checks"] for name in check.get("accepted", ())]:
+            points += f"  accepted: {', '.join(accepted)}"
         print(f"{one['name']}: " + (f"not graded: {one['problem']}" if "problem" in one else points))
     graded = {one.get("exam") for one in hand_ins}
     for entry in folder.entries:

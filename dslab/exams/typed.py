@@ -6,6 +6,7 @@ A cell is taken only if a spreadsheet can't have changed its meaning. Any other 
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -16,6 +17,7 @@ from dslab.exams.paper import NO_PART, TABLE
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell
+from dslab.marks.mark_tables import PART_HEADING, QUESTION_HEADING
 from dslab.marks.platforms.class_list import roster_of
 from dslab.marks.platforms.headings import cell_of, key, plain
 from dslab.marks.platforms.roster import TITLE_ROWS
@@ -26,7 +28,6 @@ from dslab.marks.text import visible
 Data = dict[str, Any]
 NOT_TYPED, ABSENT = "the answer sheet has not been typed yet", "absent"
 _TABLES = (".csv", ".tsv", ".xlsx", ".xls", ".ods")
-_PART = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
 _WHOLE = re.compile(r"([-+−]?[0-9]{1,12})(?:[.,]00?)?")  # "1,200" and "1.200" may be 1.2
 _BLANK, _UNREADABLE = ("-", "–", "—"), "?"
 _SHOWN = 20  # faults at a time
@@ -63,12 +64,12 @@ def is_table(path: Path) -> bool:
 
 
 def _heading(cell: str) -> str:
-    found = _PART.fullmatch(text := plain(cell))
+    found = PART_HEADING.fullmatch(text := plain(cell))
     return found[1] if found else text
 
 
 def _parts_in(row: Sequence[str]) -> int:
-    return sum(bool(_PART.fullmatch(plain(cell))) for cell in row)
+    return sum(bool(PART_HEADING.fullmatch(plain(cell))) for cell in row)
 
 
 def _fit(rows: Rows) -> int:
@@ -109,7 +110,7 @@ class _Table:
         if not {"student", "code"} & set(self.headings):
             raise ExamError(f"{path}: it has no headings student, Q1a, Q2a and so on; type the answers into a copy of "
                             f"{folder.path / TABLE}")
-        self.parts = [name for name in self.headings if _PART.fullmatch(name)]
+        self.parts = [name for name in self.headings if PART_HEADING.fullmatch(name)]
         if twice := [name for name in (*self.parts, "student", "code", "version") if self.headings.count(name) > 1]:
             raise ExamError(f'{path}: two columns are headed "{self._written(twice[0])}"; remove one')
         self.codes = {entry["code"]: entry for entry in folder.entries}
@@ -117,6 +118,15 @@ class _Table:
 
     def _written(self, name: str) -> str:
         return visible(self.rows[self.top][self.headings.index(name)], 20)
+
+    def notes(self) -> Iterator[str]:
+        """Names the columns that grading does not read."""
+        unread = [name for name in self.headings if name not in ("", "student", "name", "code", "version", *self.parts)]
+        if marks := [name for name in unread if QUESTION_HEADING.match(name)]:
+            yield (f"{self.path}: the marks under {', '.join(map(self._written, marks))} count once you pass this file "
+                   "to `gradebook` with --marks, or name it under `marks` in the semester file.")
+        if others := [self._written(name) for name in unread if name not in marks]:
+            yield f"{self.path}: these columns were not read: {', '.join(others)}."
 
     def _entry(self, cells: dict[str, str]) -> Data | str:
         """Whose row it is, or why that is not clear. A spreadsheet may change a student's number, but not the code."""
@@ -190,6 +200,8 @@ def typed_rows(paths: Sequence[Path], folder: Folder, handed_in: Collection[str]
     rows: dict[str, Row] = {}
     faults: list[str] = []
     for table in (_Table(path, folder) for path in dict.fromkeys(paths)):
+        for note in table.notes():
+            print(note, file=sys.stderr)
         for row in table.read():
             other = rows.setdefault(row.code, row)
             if other.problem == NOT_TYPED:  # each tutor's copy lists the whole class

@@ -3,6 +3,7 @@
 import statistics
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from string import ascii_lowercase
 from typing import Any, NamedTuple
 
 from dslab.marks.assignment import total
@@ -73,3 +74,17 @@ def items_csv(hand_ins: Sequence[Data]) -> str:
                      mean_of([check["predicted"] for check in checks if "predicted" in check], ""), correlation,
                      ", ".join(f"{name}: {count}" for name, count in sorted(shown.items())), len(pairs) - len(shares)])
     return csv_text(rows)
+
+
+def parts_csv(hand_ins: Sequence[Data]) -> str:
+    """Returns a row per task, with its name for a strike, how the class did, and where each student had it."""
+    answered: dict[tuple[str, str, str], dict[str, float]] = defaultdict(dict)
+    for hand_in in hand_ins:
+        for check in () if "problem" in hand_in else hand_in["checks"]:
+            for place, task in enumerate(check.get("tasks", ())):
+                points, most = check["parts"][place]
+                where = f"{hand_in['name']}: {check['id'].removeprefix('question-')}{ascii_lowercase[place]}"
+                answered[f"{check['template']}:{task['letter']}", task["tests"], task["prompt"]][where] = points / most
+    rows = [[no_formula(name), len(shares), mean_of(list(shares.values())), no_formula(tests), no_formula(prompt),
+             no_formula(", ".join(shares))] for (name, tests, prompt), shares in sorted(answered.items())]
+    return csv_text([["task", "students", "share of points", "misconception", "example", "on the papers"], *rows])

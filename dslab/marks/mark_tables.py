@@ -32,6 +32,8 @@ _MAXIMUM = re.compile(r"max(im\w+)?( ?(points|pts|marks?|score|grade|punkt\w+))?
                       r"|possible( points)?|von|(erreichbare|mogliche) punkte|hochstpunktzahl|bestwertung|bareme")
 _OUT_OF = re.compile(r"(?i)(?:(?<!\d)/|\b(?:out of|of|von|sur|max[a-z]*\.?:?|pts:)|\((?=[\d.,]+ ?p)|\(0 ?[-–])"
                      r" ?(\d{1,4}(?:[.,]\d+)?)(?!\d)(?: ?p[a-z]*)?")
+QUESTION_HEADING = re.compile(r"(?:q|question) ?(\d{1,2})")
+PART_HEADING = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
 
 
 def _is_mark(text: str) -> bool:
@@ -160,9 +162,38 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
     table = _listing(name, rows, scope)
     if not table.rows and not table.headings and table.left_out:
         raise GradebookError(f"{name}: no row is a student and points; write one such row for each student")
+    questions = {at: found[1] for at, heading in enumerate(table.headings)
+                 if (found := QUESTION_HEADING.fullmatch(plain(_OUT_OF.sub("", heading))))}
+    # Beside a column of points, they only explain its sum. A table that an earlier version read keeps its meaning.
+    are_all_marks = {*table.places(*_VALUES, "excused", "question")} <= {*questions} and name not in scope.accepted
+    if questions and are_all_marks and not kinds_in(name) & {"add", "deduct"}:
+        return _read_columns(table, questions)
     if table.rows:
         (_take_columns if table.headings else _take_plain)(table)
     return _read(table)
+
+
+def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
+    """Reads a table with one row per student and one column per question. It may hold an exam's typed answers too."""
+    table.taken |= dict.fromkeys(questions, "points")
+    marks = []
+    for number, row in table.rows.items():
+        table.check_commas(number, _VALUES)
+        for at, question in questions.items():
+            if (text := cell_of(row, at)) in ("", "-"):
+                continue
+            where = f"{table.name}, row {number + 1}, column {column_name(table.headings, at)}"
+            if (points := number_of(text)) is None or text[0] == "+" or points < 0:
+                raise GradebookError(f'{where}: "{visible(text, 40)}" is not a mark; write the points that were '
+                                     "earned, or leave the cell empty")
+            most = next(map(number_of, _OUT_OF.findall(table.headings[at])), None)
+            marks.append(Mark(table.name, where, *table.whom(number), "points", points, question, "", "", most))
+    of_answers = [at for at, heading in enumerate(map(plain, table.headings))
+                  if heading in ("code", "version") or PART_HEADING.fullmatch(heading)]
+    for at in table.places("remark"):  # it belongs to no single question, so it is reported as unread
+        table.kinds[at] = ""
+    check_unread(table, 'head it with its question, such as "Q8"', of_answers)
+    return marks, table.how_read(), table.notes
 
 
 def read_points(name: str, rows: Rows, scope: Scope, most: float, column: str = "") -> Reading:

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Iterator, Sequence
+from string import ascii_lowercase
 from typing import Any
 
 from dslab.marks.assignment import number, total
+from dslab.marks.exam_tasks import is_shuffled
 from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError
@@ -53,21 +55,44 @@ def sum_text(before: float, change: float, after: float) -> str:
 
 
 def _struck_in(hand_in: Data, name: str) -> list[tuple[Data, str]]:
-    """The checks that a name strikes out, each with the letter of its part or ""."""
+    """The checks that a name strikes out, each with its part's letter on this student's paper or ""."""
     if found := checks_named(hand_in, name):
         return [(check, "") for check in found if _can_be_struck(check)]
     part = _PART.fullmatch(key(name))
     checks = [check for check in checks_named(hand_in, part[1]) if "template" in check] if part else []
     if checks and "parts" not in checks[0]:
         raise GradebookError(f"--strike {name}: these reports do not have the points of parts; grade the exams again")
-    return [(check, part[2]) for check in checks if part and ord(part[2]) - ord("a") < len(check["parts"])]
+    return [(check, printed) for check in checks for place, printed in enumerate(ascii_lowercase[:len(check["parts"])])
+            if part and part[2] == (check["tasks"][place]["letter"] if check.get("tasks") else printed)]
 
 
-def strike_notes(hand_ins: Sequence[Data], names: Sequence[str]) -> list[str]:
-    """Sentences on struck-out questions that differ between students.
+def _is_unidentified(check: Data) -> bool:
+    """Returns whether a question's tasks are unknown. Only drawn questions are "predicted"; a quiz shares no tasks."""
+    return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
+
+
+def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> Iterator[str]:
+    """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
+    if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
+        way_out = ("strike out the whole template instead, or give marks for the question" if "tasks" in unknown[0] else
+                   "grade the exams again, and take the task's letter from parts.csv")
+        problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
+        if is_new:
+            raise GradebookError(f"{problem}; {way_out}")
+        yield f"{problem}, so the strike goes by position and the marks are provisional; {way_out}."
+    tasks = {check["template"]: check["tasks"][ord(part) - ord("a")] for check, part in struck
+             if part and check.get("tasks")}
+    for template, task in sorted(tasks.items()):
+        tests = f', which tests "{task["tests"]}"' if task["tests"] else ""
+        yield (f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; parts.csv '
+               "shows where each student had it, and whether other tasks share its wording.")
+
+
+def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collection[str] = ()) -> list[str]:
+    """Sentences on struck-out questions that differ between students. The last export had the `earlier` names.
 
     Raises:
-        GradebookError: nobody has one of these questions.
+        GradebookError: nobody has one of these questions, or a new name is for a part that cannot be identified.
     """
     graded, notes = [one for one in hand_ins if not one.get("problem")], []
     for name in names:
@@ -75,6 +100,7 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str]) -> list[str]:
         if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):
             raise GradebookError(f"--strike {name}: no hand-in has such a question; give its number, such as 3 or 3b, "
                                  "a template of questions.csv, or the id of a check")
+        notes += _task_notes(name, [piece for found in had for piece in found], key(name) not in map(key, earlier))
         templates = sorted({check.get("template", "") for found in had for check, _ in found})
         if len(templates) > 1:
             notes.append(f"--strike {name}: students had different templates there ({some(templates)}), and all are "
@@ -108,6 +134,8 @@ def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Da
         struck.append({"title": _title([check], part), "before": before, "points": after, "most": most})
         said.append(f"{sum_text(points, change, points := total([points, change]))} "
                     f"({visible(struck[-1]['title'], 80)} is struck out)")
+    if any(part and _is_unidentified(check) for check, part, *_ in pieces):
+        hand_in = hand_in | {"struck_by_position": True}
     return hand_in | {"points": points, "struck": struck, "struck_points": now}, said
 
 
