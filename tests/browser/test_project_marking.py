@@ -30,6 +30,6 @@ def test_the_marker_sees_the_project_beside_its_text(page, tmp_path, monkeypatch
     marker.press("c Tab Tab Enter")
     expect(page.get_by_text('service = "numbers"')).to_be_visible()
     marker.press("Tab " * page.locator("#team-files summary").count() + "Enter")
-    expect(page.frame_locator("#player iframe").get_by_role("button", name="Play").first).to_be_visible()
+    expect(page.frame_locator("#replays iframe").get_by_role("button", name="Play").first).to_be_visible()
     marker.press("Escape a Enter", progress="1 of 2", code="owls")
     expect(page.locator("#dossier")).to_be_hidden()  # the defence names the team, which would unmask its text

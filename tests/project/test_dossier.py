@@ -7,6 +7,7 @@ import sys
 
 import pytest
 
+from dslab import search_project
 from dslab.marks import report_pages
 from dslab.programs.source import Source
 from dslab.project import explained_runs
@@ -15,9 +16,11 @@ from dslab.project.dossier import dossier_of, notes_on_documents
 from dslab.project.faults import PUBLISHED, SERVERS, Scenario
 from dslab.project.files import Place
 from dslab.project.guarantees import Broken
+from dslab.project.hosting import loaded_here
 from dslab.project.report import not_judged
+from dslab.project.runs import simulated
 from dslab.project.safety import saved
-from dslab.project.safety.search import FailingRun
+from dslab.project.safety.search import FailingRun, draw_run
 from dslab.project.team import read_team
 from tests.project.teams import WORKED
 from tests.project.test_teams_files import FILES, write, zipped
@@ -108,6 +111,24 @@ def test_the_saved_code_is_replayed_in_the_sandbox(tmp_path):
 def test_tests_published_runs_and_older_files_are_replayed_on_the_handed_in_code(name, verdicts):
     said = [run["text"].partition(" in the handed-in code.")[0] for run in dossier(WORKED / name)["runs"]]
     assert said == [f"This run breaks {verdict}" for verdict in verdicts]
+
+
+@pytest.mark.slow
+@needs_sandbox
+def test_the_marker_gets_the_failure_that_the_search_printed_even_after_a_repair(tmp_path, capsys):
+    folder = shutil.copytree(WORKED / "weak", tmp_path / "owls", ignore=shutil.ignore_patterns("*.md"))
+    search_project(folder)
+    shutil.copy(WORKED / "strong/service.py", folder)
+    verdict = dossier(folder)["runs"][0]["text"].splitlines()[0]
+    assert verdict.split("in the code saved with it. ")[1] in capsys.readouterr().out
+
+
+@pytest.mark.slow
+def test_every_fault_of_the_search_may_be_replayed():
+    team = read_team(WORKED / "strong")
+    for number in (1, 2, 4, 5, *range(3, 40, 5)):  # four attacks, and the eight races
+        scenario = simulated(loaded_here(team), team.brief, draw_run("1", number)).scenario
+        assert {action["do"] for action in scenario.more} <= set(explained_runs._VERBS)
 
 
 def test_a_dossier_changes_no_fingerprint_and_its_largest_runs_give_way(monkeypatch):

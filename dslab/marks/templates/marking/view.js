@@ -47,7 +47,7 @@ function drawAnswer(answer) {
   const body = answerBody(answer);
   placeSketches(answer, body);
   byId("text").replaceChildren(body);
-  drawDossier(answer.dossier);
+  drawDossier(answer);
   byId("absent").hidden = answer.blank !== "no notebook";
   byId("program").hidden = !answer.source;
   setText("source", withLineNumbers(answer.source));
