@@ -2,7 +2,7 @@ FROM debian:bookworm
 
 # For programs in other languages, add golang-go, nodejs, default-jdk-headless, rustc or ruby.
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends ca-certificates git procps etcd-server \
+    && apt-get install --yes --no-install-recommends ca-certificates git procps tzdata etcd-server \
         python3-venv build-essential haproxy chromium-headless-shell \
     && rm -rf /var/lib/apt/lists/*
 

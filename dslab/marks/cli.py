@@ -24,7 +24,7 @@ from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
 from dslab.marks.platforms.headings import WORDS, key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Record, read_bytes, rows_in, text_in
-from dslab.marks.platforms.times import time_of
+from dslab.marks.platforms.times import ZONE_HINT, time_of, time_text, zone_named
 from dslab.marks.reports import grades_table, read_results, write_for_students
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
@@ -129,6 +129,12 @@ def _time(text: str) -> datetime:
     return time
 
 
+def _zone(text: str) -> str:
+    if (zone := zone_named(text)) is None:
+        raise argparse.ArgumentTypeError(f"{text!r} {ZONE_HINT}")
+    return zone.key
+
+
 def _percent(text: str) -> float:
     if not re.fullmatch(r"\d+(\.\d+)?%?", text) or float(text.rstrip("%")) > 100:
         raise argparse.ArgumentTypeError(f"{text!r} is not a number from 0 to 100")
@@ -162,6 +168,7 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
                         help='saved marks, or students with a "bonus", a "deduction" or a "new total"; one or more')
     parser.add_argument("--attempt", choices=("last", "best"), help="which one counts (default: last)")
     parser.add_argument("--due", type=_time, metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
+    parser.add_argument("--time-zone", type=_zone, metavar="ZONE", help="for times that name none: America/New_York")
     parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="of all points, for each day begun")
     parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="by which every deadline is moved")
     parser.add_argument("--extensions", type=Path, action="extend", nargs=files_per_option, default=[],
@@ -206,9 +213,9 @@ def prepare_export(options: argparse.Namespace) -> Export:
             hint = ". A rule of the semester file ends when you delete it there" if options.semester else ""
             raise GradebookError(f"{error}{hint}") from None
     rules = export.rules
-    given = {"due": options.due and options.due.isoformat(" ", "minutes"), "late_penalty": options.late_penalty,
+    given = {"due": options.due and time_text(options.due), "late_penalty": options.late_penalty,
              "grace_minutes": options.grace, "attempt": options.attempt, "struck": options.struck,
-             "rows_for": options.rows_for}
+             "rows_for": options.rows_for, "time_zone": options.time_zone}
     for name, value in given.items():
         if value is not None:
             setattr(rules, name, value)

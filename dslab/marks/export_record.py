@@ -19,6 +19,7 @@ from datetime import datetime, timedelta
 from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from dslab.marks.after_marking import write_after_marking
 from dslab.marks.gradebook_column import filled
@@ -30,8 +31,10 @@ from dslab.marks.overrides import grounds
 from dslab.marks.platforms.headings import cell_of, key, number_of
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, Rows, read_bytes, read_rows, rows_in, text_in
+from dslab.marks.platforms.times import time_of
 from dslab.marks.results import Entry, unmarked
 from dslab.marks.text import points_text, some, visible
+from dslab.marks.time_zones import CourseZone
 from dslab.outputs import Output
 
 Data = dict[str, Any]
@@ -54,12 +57,24 @@ class Kept:
     rows_for: str = ""
     marks: list[dict[str, str]] = field(default_factory=list)
     extensions: list[dict[str, str]] = field(default_factory=list)
+    time_zone: str = ""
+
+    def deadline(self, extensions: Sequence[tuple[str, Rows]] = ()) -> Deadline | None:
+        """Returns the deadline, if any. Without `time_zone`, a zone that `due` names in full is the best guess."""
+        zone = ZoneInfo(self.time_zone) if self.time_zone else None
+        if not self.due:
+            return None
+        due = time_of(self.due) or datetime.fromisoformat(self.due)
+        guess = due.tzinfo if isinstance(due.tzinfo, ZoneInfo) else None
+        return Deadline(due, self.late_penalty or 0, extensions, timedelta(minutes=self.grace_minutes),
+                        CourseZone(zone or guess, is_guess=not zone))
 
     def options(self) -> str:
         """The rules in the words of the command line."""
         words = [f'--due "{self.due}"'] if self.due else []
         if self.due or self.late_penalty:
             words.append(f"--late-penalty {self.late_penalty or 0:g}")
+        words += [f"--time-zone {self.time_zone}"] * bool(self.time_zone)
         words += [f"--grace {self.grace_minutes:g}"] * bool(self.grace_minutes)
         words += ["--attempt best"] * (self.attempt == "best") + [f"--strike {one}" for one in self.strike]
         words += ["--struck average"] * (self.struck == "average")
@@ -116,7 +131,8 @@ class Export:
         texts += [one[part] for one in last["students"] for part in _KNOWN_BY]
         texts += [self.flags.options(), last.get("semester", "")]
         _ = "".join([last["column"], *self.rules.strike, *texts, self.rules.options(), *map(_shown, last["students"])])
-        for time in filter(None, [self.rules.due, *last["times"].values(), *last.get("granted", {}).values()]):
+        _ = self.rules.deadline(), self.flags.deadline()
+        for time in filter(None, [*last["times"].values(), *last.get("granted", {}).values()]):
             datetime.fromisoformat(time)
         if last["schema"] > SCHEMA:
             raise ValueError
@@ -255,15 +271,15 @@ class Export:
                 self._take_new_rows(table)
         marks, extensions = ([(one["name"], self._read(one)) for one in ones]
                              for ones in (rules.marks, rules.extensions))
-        deadline = Deadline(datetime.fromisoformat(rules.due), rules.late_penalty or 0, extensions,
-                            timedelta(minutes=rules.grace_minutes)) if rules.due else None
+        deadline = rules.deadline(extensions)
         times = {name: datetime.fromisoformat(time) for name, time in self.last.get("times", {}).items()}
         granted = {name: datetime.fromisoformat(time) if time else None
                    for name, time in self.last.get("granted", {}).items()}
         strict = {table["name"] for table in (*rules.marks, *rules.extensions) if "read" in table}
         accepted = [name for name, _ in (*marks, *extensions) if name not in strict]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
-                     (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history)
+                     (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history,
+                     earlier_strikes=self.last.get("rules", {}).get("strike", ()))
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""
@@ -414,7 +430,7 @@ def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry],
             print("grades.csv, the students' pages and the feedback keep the rules of the last export: "
                   f"{export.rules.options() or 'it had none'}", *changes,
                   *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
-                  *notes, sep="\n", file=sys.stderr)
+                  *settled.on_zone, *notes, sep="\n", file=sys.stderr)
             return settled
         for note in unrecorded(out, hand_ins):
             print(note, file=sys.stderr)

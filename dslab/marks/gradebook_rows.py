@@ -10,7 +10,16 @@ from datetime import datetime
 from typing import Any, cast
 
 from dslab.marks.identity.history import History
-from dslab.marks.lateness import Deadline, days_late, deadline_slips, extended, is_late_by, with_penalty
+from dslab.marks.lateness import (
+    Deadline,
+    days_late,
+    deadline_slips,
+    extended,
+    is_late_by,
+    with_penalty,
+    zone_dependent,
+    zone_notes,
+)
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_marks
 from dslab.marks.marking.combine import Combined
@@ -29,6 +38,7 @@ from dslab.marks.overrides import (
     with_mark,
     with_strikes,
 )
+from dslab.marks.platforms.canvas import with_canvas_users
 from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.lists import Scope, Target
 from dslab.marks.platforms.origins import origins
@@ -54,6 +64,7 @@ class Rules:
         granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
         proven: the tables that the last export could apply. A row of theirs that no longer fits stops nothing.
         expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
+        earlier_strikes: those of `strike` that the last export had.
     """
 
     marks: Sequence[tuple[str, Rows]] = ()
@@ -69,6 +80,7 @@ class Rules:
     proven: Collection[str] = ()
     history: History = field(default_factory=History)
     expects_deadline: bool = False
+    earlier_strikes: Collection[str] = ()
 
 
 class Settled:
@@ -92,12 +104,15 @@ class Settled:
         differences: those on cells of the platform that have other points.
         unfit: the rows with a mark that was left out, because it no longer fits the hand-in.
         extended: by hand-in, its own deadline.
+        zone_dependent: the rows whose late penalty depends on a guessed time zone.
+        on_zone: the note on that guess, if there is one.
 
     Raises:
         GradebookError: a row of the marks or of the extensions can't be meant as it is.
     """
 
     def __init__(self, results: Sequence[Data], roster: Roster, rules: Rules, excused: Collection[int] = ()) -> None:
+        results = with_canvas_users(results, roster)
         self.roster, self.origins, self._rules = roster, origins(results), rules
         self.hand_ins = {one["name"]: one for one in sorted(results, key=lambda one: one["name"])}
         self.most = next((one["max_points"] for one in results if "max_points" in one), None)
@@ -127,7 +142,7 @@ class Settled:
         self.differences: list[str] = []
         marks = sorted(self._read_marks(), key=lambda numbered: self._turn(*numbered))
         self._give_marks(marks, written=True)
-        self.notes[:0] = strike_notes(list(self.hand_ins.values()), rules.strike)
+        self.notes[:0] = strike_notes(list(self.hand_ins.values()), rules.strike, rules.earlier_strikes)
         for name, one in self.hand_ins.items():
             self.hand_ins[name], sums = with_strikes(one, rules.strike, rules.average)
             self.lines += [f"{self._called(name)}: {said}" for said in sums]
@@ -149,6 +164,8 @@ class Settled:
         for row, marks in own.items():
             self._give_own(row, marks, on_time)
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
+        self.zone_dependent, self.on_zone = self._check_zone(rules.deadline) if rules.deadline else (set(), [])
+        self._note_on_rules(*self.on_zone)
         self._note_excused(excused)
         self._note_submissions()
         self._note_rows(self._note_the_rest)
@@ -452,7 +469,7 @@ class Settled:
             self.notes.append(f"{called}: the hand-in was late, but nothing is taken off a new total.")
         return late
 
-    def _read_granted(self, due: datetime) -> None:
+    def _read_granted(self, deadline: Deadline) -> None:
         """Adds the extensions and overrides of Moodle's worksheet to the instructor's. The latest time counts."""
         for name, match in self.matches.items():
             worksheet, rows = self.roster.in_worksheet(name, match)
@@ -460,12 +477,20 @@ class Settled:
                 self.granted[name] = max(filter(None, times), key=datetime.timestamp) if all(times) else None
             elif rows and worksheet.status is not None:
                 self.granted.pop(name, None)
-            if (until := self.granted.get(name)) and days_late(until, self.extended.get(name, due)):
+            if (until := self.granted.get(name)) and deadline.days_after(until, self.extended.get(name, deadline.due)):
                 self.extended[name] = until
                 self.lines.append(f"{self._called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
-        if due.tzinfo and due.utcoffset() != due.astimezone().utcoffset() and self.roster.times():
-            self._note_on_rules("the worksheet's times name no time zone, and were read in this machine's, but --due "
-                                "is in another; write --due as Moodle shows it to you, without a zone.")
+
+    def _check_zone(self, deadline: Deadline) -> tuple[set[int], list[str]]:
+        """Returns the rows whose late penalty depends on a guessed time zone, and a note on the guess."""
+        times = [deadline.due, *self.times.values(), *self.extended.values()]
+        if not self.times or not any(time.tzinfo for time in times):  # all on one clock, whichever it is
+            return set(), []
+        names = zone_dependent(deadline, self._scope, self.times, self.granted)
+        rows = {row for row, hand_in in self.counted.items()
+                if row not in self.excused and not hand_in.get("total_by_hand")
+                and names.intersection(self._claims.get(row, ()) if self._rules.best else [hand_in["name"]])}
+        return rows, zone_notes(deadline, times, [visible(self.roster.called(row), 120) for row in sorted(rows)])
 
     def _disputed_lateness(self, name: str, deadline: Deadline | None) -> str:
         """Says how late a hand-in is on the platform and here, unless grace or an extension explains both."""
@@ -481,8 +506,9 @@ class Settled:
         if not all(theirs):  # one member's extension counts for a team
             return f"on time there, {ours}" if days else ""
         dues = [deadline.due, self.granted.get(name)] if name in self.extended else [deadline.due]
-        is_same = any(due and is_late_by(words, time, due) for words in theirs for due in dues)
-        is_waived = not days and days_late(time, deadline.due, deadline.grace)
+        localize = deadline.zone.localize
+        is_same = any(due and is_late_by(words, localize(time), localize(due)) for words in theirs for due in dues)
+        is_waived = not days and deadline.days_late(time)
         is_explained = name in self.extended if is_waived else is_same
         return "" if is_explained else f'"{visible(theirs[0], 60)}" there, {ours}'
 
@@ -496,13 +522,14 @@ class Settled:
                     else "Nothing was taken off, because the work has no --due; add it")
             self._note_on_rules(f"the platform sees lateness differently: {some(disputed)}. {todo}.")
 
-    def _on_later_time(self, name: str, before: datetime, time: datetime, due: datetime) -> list[str]:
+    def _on_later_time(self, name: str, before: datetime, time: datetime, deadline: Deadline) -> list[str]:
         """Returns a note if a later time came without a new file, or a new file has made a punctual student late."""
         said = (f"{self._called(name)}: the submission's time was {before:%Y-%m-%d %H:%M} at the last export, and is "
                 f"{time:%Y-%m-%d %H:%M} now")
         if not self._rules.history.has_new_file(self.hand_ins[name]):
             return [f"{said}; make sure that the newer file was graded."]
-        if days_late(time, due) and not days_late(before, due):
+        until = self.extended.get(name)
+        if deadline.days_late(time, until) and not deadline.days_late(before, until):
             return [f"{said}, which is late; if you allowed a second attempt, give an extension."]
         return []
 
@@ -510,7 +537,7 @@ class Settled:
         (own, lines, notes), listed, unknown = extended(deadline, self._scope), self.roster.times(), []
         self.lines += lines
         self.extended, lateness = own, []
-        self._read_granted(deadline.due)
+        self._read_granted(deadline)
         for name, one in self.hand_ins.items():
             origin, match = self.origins[name], self.matches[name]
             known = [listed.get(row) for row in match.rows if match.clear]
@@ -521,11 +548,10 @@ class Settled:
                              f"{time:%Y-%m-%d %H:%M}, so its lateness may be wrong; unless you changed it yourself, "
                              "download the worksheet and the hand-ins again.")
             if time and (before := self.times.get(name)) and days_late(time, before):
-                notes += self._on_later_time(name, before, time, own.get(name, deadline.due) + deadline.grace)
+                notes += self._on_later_time(name, before, time, deadline)
             self.times |= {name: time} if time else {}
             # Canvas tells only that a hand-in is late, so the least is taken off.
-            days = (days_late(time, own.get(name, deadline.due), deadline.grace) if time
-                    else int(origin.late and name not in own))
+            days = deadline.days_late(time, own.get(name)) if time else int(origin.late and name not in own)
             if days and name in self.granted and not self.granted[name] and name not in own:
                 days = 0
                 notes.append(f"{self._called(name)}: Moodle has an extension or an override without a clear date, so "

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -13,9 +13,10 @@ from dslab.marks.assignment import number, total
 from dslab.marks.platforms.headings import kind_of, number_of, row_text
 from dslab.marks.platforms.lists import Listing, Scope
 from dslab.marks.platforms.tables import GradebookError, Rows
-from dslab.marks.platforms.times import time_of
+from dslab.marks.platforms.times import abbreviation, time_of, time_text
 from dslab.marks.platforms.unread import check_unread
 from dslab.marks.text import some
+from dslab.marks.time_zones import CourseZone
 
 Data = dict[str, Any]
 _UNITS = ("days", "hours", "minutes")
@@ -29,7 +30,7 @@ _READINGS = ((86400, 3600, 7260), (3600, 60, 3720), (60, 1, 60), (1, 0, 60))
 
 @dataclass(frozen=True)
 class Deadline:
-    """When hand-ins are due; times without a zone are in this machine's.
+    """When hand-ins are due.
 
     Attributes:
         penalty: per cent of the assignment's points, for each day that has begun.
@@ -41,6 +42,16 @@ class Deadline:
     penalty: float = 0
     extensions: Sequence[tuple[str, Rows]] = ()
     grace: timedelta = timedelta()
+    zone: CourseZone = field(default_factory=CourseZone)
+
+    def days_after(self, time: datetime, due: datetime) -> int:
+        """Counts the days begun between two times as they were written, without any grace."""
+        return days_late(self.zone.localize(time), self.zone.localize(due))
+
+    def days_late(self, time: datetime, *extensions: datetime | None) -> int:
+        """Counts a hand-in's late days, after the grace and the latest of its extensions."""
+        due = max([*filter(None, extensions), self.due], key=self.zone.timestamp)
+        return days_late(self.zone.localize(time), self.zone.localize(due), self.grace)
 
 
 def duration_of(text: str, unit: str = "") -> timedelta | None:
@@ -89,26 +100,29 @@ def _until(table: Listing, row: int) -> str:
     return f"{date} " + (clock if ":" in clock else re.sub(r"\d+", r"\g<0>:00", clock))
 
 
-def _time_in(table: Listing, row: int, due: datetime) -> datetime | None:
+def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
     """The deadline that a row gives; None if it has none."""
     table.check_commas(row, _UNITS)
+    zone, due = deadline.zone, deadline.zone.localize(deadline.due)
     texts = {unit: text for unit in _UNITS if (text := table.text(row, unit))}
     spans = [duration_of(text, unit) for unit, text in texts.items()]
     if None in spans:
         raise GradebookError(f"{table.where(row)}: it has no clear number of {' or '.join(texts)}; write one from 0 up")
-    later = _on_the_wall(due) + sum(filter(None, spans), timedelta()) if spans else None
+    later = due + sum(filter(None, spans), timedelta()) if spans else None
     if not (text := _until(table, row)):
         return later
     if number_of(text) is not None:
         raise GradebookError(f'{table.where(row)}: {text} may be days or hours; head its column "extra days" or "extra '
                              'hours", or write a time such as 2026-03-31 23:59')
-    time = _on_the_wall(due) + span if (span := duration_of(text)) else time_of(text)
+    time = due + span if (span := duration_of(text)) else time_of(text)
     if time is None:
         raise GradebookError(f"{table.where(row)}: it has no clear time; write it as 2026-03-31 23:59")
-    if later and later.timestamp() != time.timestamp():
+    if zone.is_trial:
+        return time
+    if later and later.timestamp() != zone.timestamp(time):
         raise GradebookError(f"{table.where(row)}: this may mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
                              "keep one")
-    if time.timestamp() < due.timestamp():
+    if zone.timestamp(time) < due.timestamp():
         raise GradebookError(f"{table.where(row)}: it has a time before --due; write a later one")
     return time
 
@@ -120,43 +134,68 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
         GradebookError: a row or a column can't be meant as it is, or can mean two things.
     """
     found: dict[str, datetime] = {}
-    lines, notes = [], []
+    lines, notes, timestamp = [], [], deadline.zone.timestamp
     for name, rows in deadline.extensions:
         table = Listing(name, rows, scope, _is_time)
         if not table.rows and not table.headings and table.left_out:
             raise GradebookError(f"{name}: no row has a student and a time; write one such row for each student")
         if table.rows:
             _take_columns(table, deadline.due)
-        times = {row: _time_in(table, row, deadline.due) for row in table.rows}
+        times = {row: _time_in(table, row, deadline) for row in table.rows}
         lines += table.how_read()
         for row, time in times.items():
             if time:
                 student, target = table.whom(row)
                 whose = "" if target.row is None else ", for the whole team" if target.hand_ins else ", no hand-in"
-                lines.append(f"{student}: due {time:%Y-%m-%d %H:%M}{whose}")
-                if days := days_late(time, deadline.due):
+                lines.append(f"{student}: due {time_text(time)}{whose}")
+                if days := deadline.days_after(time, deadline.due):
                     table.note_refusal(row)
                 if days > 60:
                     notes.append(f"{table.where(row)}: this extends the deadline by {days} days; check the date.")
-                if any(found.get(one, time) != time for one in target.hand_ins):
+                if any(timestamp(found.get(one, time)) != timestamp(time) for one in target.hand_ins):
                     notes.append(f"{student}: there are several extensions, and the latest time counts.")
-                found |= {one: max(time, found.get(one, time), key=datetime.timestamp) for one in target.hand_ins}
+                found |= {one: max(time, found.get(one, time), key=timestamp) for one in target.hand_ins}
         notes += table.notes or [f"{name}: this table of extensions has no rows; fill it in."] * (not table.rows)
         if empty := [str(row + 1) for row, time in times.items() if not time]:
             notes.append(f"{name}: rows without a time, which extend nothing: {some(empty, 100)}.")
     return found, lines, notes
 
 
-def _on_the_wall(time: datetime) -> datetime:
-    return time.astimezone().replace(tzinfo=None) if time.tzinfo else time
+def zone_dependent(deadline: Deadline, scope: Scope, times: Mapping[str, datetime],
+                   granted: Mapping[str, datetime | None]) -> set[str]:
+    """Returns the hand-ins whose late penalty would differ if a guessed time zone were wrong."""
+    def penalties(zone: CourseZone) -> set[tuple[str, float]]:
+        trial = replace(deadline, zone=zone)
+        own = extended(trial, scope)[0]
+        return {(name, min(100, trial.penalty * trial.days_late(time, own.get(name), granted.get(name))))
+                for name, time in times.items()}
+
+    assumed = penalties(deadline.zone)
+    return {name for zone in deadline.zone.alternatives() for name, _ in penalties(zone) - assumed}
+
+
+def zone_notes(deadline: Deadline, times: Sequence[datetime], students: Sequence[str]) -> list[str]:
+    """Says how times without a clear zone were read, and which students' penalties depend on that."""
+    zone, short = deadline.zone, {abbreviation(time): time for time in times if abbreviation(time)}
+    if not students and not (zone.is_guess and (short or not all(time.tzinfo for time in times))):
+        return []
+    guesses = [f"{name} was read as UTC{time:%z}" for name, time in short.items()
+               if zone.timestamp(time) == time.timestamp()]
+    todo = f"Replace any abbreviation that is not used in {zone.zone} with its zone's full name"
+    if zone.is_guess:
+        assumed = zone.zone or f"this machine's (UTC{deadline.due.astimezone():%z})"
+        guesses.insert(0, f"the course's time zone was assumed to be {assumed}")
+        todo = 'Set --time-zone to a name such as "America/New_York"'
+    effect = f"The late penalty is provisional for {some(students)}" if students else "No mark depends on that"
+    return [f"{', and '.join(guesses)}. {effect}. {todo}."]
 
 
 def days_late(time: datetime, due: datetime, grace: timedelta = timedelta()) -> int:
-    """How many days have begun since the end of the minute that `due` names, by the clock on the wall."""
+    """How many days have begun since the end of the minute that `due` names, by the clock in its zone."""
     time = time.replace(second=0, microsecond=0)
     if time.timestamp() <= due.timestamp() + grace.total_seconds():
         return 0
-    return max(1, math.ceil((_on_the_wall(time) - _on_the_wall(due) - grace) / timedelta(days=1)))
+    return max(1, math.ceil((datetime.fromtimestamp(time.timestamp(), due.tzinfo) - due - grace) / timedelta(days=1)))
 
 
 def is_late_by(words: str, time: datetime, due: datetime) -> bool:

@@ -39,7 +39,7 @@ def told_at(section: Section) -> Iterator[None]:
 
 def in_our_words(text: str) -> str:
     """A message of `gradebook`, with keys in place of its options."""
-    for name in ("strike", "due", "rows-for", "drop", "extensions"):
+    for name in ("strike", "due", "rows-for", "drop", "extensions", "time-zone"):
         text = text.replace(f"--{name}", f"`{name.replace('-', '_')}`")
     return text
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.platforms.times import time_of
+from dslab.marks.platforms.times import ZONE_HINT, time_of, zone_named
 from dslab.marks.text import some, visible
 from dslab.pasted import parse_toml, pasted_hint
 
@@ -28,7 +28,7 @@ _SOURCE = ("reports", "table", *_OF_REPORTS, "column", *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
-         "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule"),
+         "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone"),
     "group": ("name", "weight", "best", "minimum"),
     "work": ("name", "weight", "group", "minimum", "teams", "part", *_OF_RESIT, *_SOURCE),
     "part": ("name", *_SOURCE),
@@ -136,6 +136,14 @@ class Section:
             raise self.error(f'`{name}` is no clear time; write it as "2026-03-31 23:59"')
         return time
 
+    def zone(self, name: str) -> str:
+        """The full name of a time zone."""
+        if name not in self:
+            return ""
+        if (zone := zone_named(self.text(name))) is None:
+            raise self.error(f"`{name}` {ZONE_HINT}")
+        return zone.key
+
     def paths(self, name: str) -> list[Path]:
         """Files or folders, from the folder of semester.toml. They need not be there."""
         if any(sign < " " for text in self.texts(name) for sign in text):
@@ -157,6 +165,7 @@ class Source:
     due: datetime | None
     late_penalty: Fraction | None
     grace: Fraction | None
+    time_zone: str = ""
 
 
 @dataclass(eq=False)
@@ -379,7 +388,7 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
         raise section.error(f"`{kind}` is empty; write a path")
     if kind == "table":
         section.need("max_points", "20")
-    return Source(section.text("name") or path.stem, section, path, due, penalty, grace)
+    return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"))
 
 
 def _check_paths(works: list[Work]) -> None:

@@ -12,6 +12,7 @@ from dslab.marks.export_record import Export, Kept
 from dslab.marks.manual_marks import is_begun
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import read_rows
+from dslab.marks.platforms.times import time_text
 from dslab.marks.text import points_text
 from dslab.semester.plan import Source
 
@@ -25,7 +26,8 @@ def saved_marks(reports: Path) -> list[Path]:
 def _values(source: Source) -> dict[str, str | float]:
     """Return the file's rules that have one value, by their names in `Kept`."""
     values: dict[str, str | float | None] = {
-        "due": source.due.isoformat(" ", "minutes") if source.due else None,
+        "due": time_text(source.due) if source.due else None,
+        "time_zone": source.time_zone or None,
         "late_penalty": None if source.late_penalty is None else float(source.late_penalty),
         "grace_minutes": None if source.grace is None else float(source.grace),
         "attempt": source.section.text("attempt", "last", "best") or None,

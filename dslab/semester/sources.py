@@ -18,11 +18,14 @@ from dslab.marks.lateness import with_penalty
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_points
 from dslab.marks.overrides import lacks_short_answers
+from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
+from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.platforms.columns import platform_of
 from dslab.marks.platforms.headings import key, number_of
 from dslab.marks.platforms.lists import Listing, Target
 from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
+from dslab.marks.platforms.times import time_text
 from dslab.marks.reports import read_results
 from dslab.marks.results import MACHINE, Entry, by_hand, has_no_full_sheet, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
@@ -49,6 +52,7 @@ _WAITS = {
                "an answer needs a newer Python; grade again with one, or give its points under `marks`"),
     "typed": ("Your answers have not been entered yet.", "the answers are not typed yet; type them, and grade again"),
     "unfit": ("A mark has to be entered again.", "a row of marks no longer fits the hand-in; correct or delete it"),
+    "strike": ("A struck-out part has to be checked.", "a struck-out part cannot be identified; see the note on it"),
     "platform": ("The learning platform shows another mark, and your instructor has not decided which one counts.",
                  "the platform has another mark; paste one of the lines in this student's note"),
     "cell": ("No points have been entered yet.", "the table has no points; enter them, 0, or EX for excused"),
@@ -57,8 +61,11 @@ DOUBTS = {
     "problem": ("Your hand-in could not be graded, and your instructor has not decided on it yet.",
                 "the hand-in could not be graded; get another file, or give an adjustment of 0 points or a new_total"),
     "whose": ("It is not clear yet which hand-in is yours, if any.",
-              "a hand-in without a clear owner may be theirs; give Moodle's `worksheet` with the students' names, or "
-              "its `owners`"),
+              "a hand-in without a clear owner may be theirs; name its `owners`, or end anonymous grading and "
+              "download Canvas's hand-ins or Moodle's `worksheet` again"),
+    "unassigned": ("It is not clear yet whether this work was assigned to you.",
+                   "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]], "
+                   "give an adjustment of 0 points to count it as missing, or export the gradebook again"),
     "paper": ("No answers of yours have been entered yet.",
               "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
               "new_total = 0 to whoever did not come, or for a resit name its `students`"),
@@ -69,6 +76,9 @@ DOUBTS = {
               "the short questions have no marks; enter them, or give an adjustment of 0 points or a new_total"),
     "time": ("It is not known yet whether your hand-in was on time.",
              "the time of the hand-in is not known; give Moodle's `worksheet`, or late_penalty = 0"),
+    "zone": ("Whether your hand-in was late, and by how much, depends on a time zone that is not confirmed yet.",
+             "the late penalty depends on a guessed time zone; set `time_zone` at the top of the file, and write any "
+             "other zone's name in full"),
     "whole": ("A mark for the whole notebook has not been assigned to its exercises yet.",
               "a mark for the whole hand-in does not count for single `exercises`; give an adjustment of 0 points"),
     "lost": ("Earlier marks or penalties have not been entered yet.",
@@ -246,7 +256,9 @@ class _Reports:
         excused |= self.comparison.excused
         self.people.owners = self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
-        self.deadline, rules = rules.deadline, replace(rules, expects_deadline=course.has_late_penalty)
+        # The file does not say how old a strike is, so one that cannot be placed only makes marks provisional.
+        rules = replace(rules, expects_deadline=course.has_late_penalty, earlier_strikes=rules.strike)
+        self.deadline = rules.deadline
         with told_at(self.section):
             self.settled = Settled(results, self.people, rules, excused)
         self.settled.notes[:0] = self.notes
@@ -326,7 +338,7 @@ class _Reports:
             if one.kind not in ("until", "days") or not rules.deadline:
                 continue
             until: datetime | None = one.section.time("until")
-            if until and until.timestamp() < rules.deadline.due.timestamp():
+            if until and rules.deadline.zone.timestamp(until) < rules.deadline.zone.timestamp(rules.deadline.due):
                 early = f"`until` is before the deadline, {rules.deadline.due:%Y-%m-%d %H:%M}"
                 if not is_part:
                     raise one.section.error(f"{early}; write a later time")
@@ -334,7 +346,7 @@ class _Reports:
                 continue
             rows = self.course.named(one.section.texts("student"), one.section)
             rows += [row for name in one.section.texts("team") for row in self.people.find([name], ["group"])]
-            cells = ("until", until.isoformat(" ")) if until else ("extra days", points_text(float(one.amount)))
+            cells = ("until", time_text(until, "auto")) if until else ("extra days", points_text(float(one.amount)))
             if body := [[self.people.called(row), cells[1]] for row in rows]:
                 tables.append((one.section.where, [["login", cells[0]], *body]))
         if not rules.deadline:
@@ -371,7 +383,10 @@ class _Reports:
                 "unread": not one and any(unmarked(their) for their in theirs if "marking" in their),  # a project
                 "whose": any(not settled.matches[name].clear for name in names) or not is_decided and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
+                "unassigned": not (is_decided or names) and row in self.comparison.uploads.newest.unassigned,
                 "unfit": row in settled.unfit,
+                "strike": one and one.get("struck_by_position") and not one.get("total_by_hand"),
+                "zone": row in settled.zone_dependent,
                 "sheet" if row in no_sheet else "paper": not one and not names and (
                     row in may_be_on_paper or row in no_sheet),
                 "lost": one and one["name"] in lost and one["points"] == self.raw[one["name"]]["points"],
@@ -403,11 +418,15 @@ class _Reports:
     def _unclaimed(self) -> tuple[bool, bool]:
         """Whether a hand-in is nobody's, and whether one is of somebody outside the class."""
         stray = foreign = False
+        testers = [[row] for at, row in self.people.own_rows.items() if self.book and is_test_student(self.book, at)]
         for name, match in self.settled.matches.items():
             one, shown = self.settled.hand_ins[name], quoted(name)
-            if name in self.people.owners or name in self.blank:
+            if name in self.people.owners or name in self.blank or match.rows in testers:
                 continue
-            if not match.rows and self.export.history.knows(name) and self.export.history.has_left(name, self.people):
+            if not match.rows and ANONYMOUS.search(name):
+                stray = True
+                self.notes += [] if ANONYMOUS_ADVICE in self.notes else [ANONYMOUS_ADVICE]
+            elif not match.rows and self.export.history.knows(name) and self.export.history.has_left(name, self.people):
                 foreign |= not self._has_left_canvas(name)
                 self.notes.append(f"the hand-in {shown} is from somebody who has left the class, so it does not count.")
             elif not match.rows or not all(map(self.people.submitter, one.get("submitters", ()))):
@@ -471,7 +490,7 @@ class _Reports:
         own = {part: one[part] for part in ("struck", "added", "late") if part in one}
         said = adjustments(cast("Entry", own))
         if name in self.settled.extended:
-            said.insert(0, f"Your deadline was {self.settled.extended[name]:%Y-%m-%d %H:%M}.")
+            said.insert(0, f"Your deadline was {time_text(self.settled.extended[name])}.")
         changes = [*(mark["points"] for mark in one.get("added", ())), -one.get("late", {}).get("penalty", 0),
                    *one.get("appeals", ())]
         return Points(GRADED, exact(one["points"]), self._most(self.raw[name]) if name in self.raw else most,

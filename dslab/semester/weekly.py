@@ -12,6 +12,7 @@ from dslab.marks.export_record import OWN_DEADLINES, Export, fingerprint
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.platforms.roster import fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_rows
+from dslab.marks.platforms.times import time_text
 from dslab.marks.reports import read_results
 from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
@@ -137,7 +138,7 @@ class SemesterColumn:
         if len(sections) == 1 and "drop" not in sections[0]:  # or else the file still relies on the flags
             export.flags = not_in_file(export.flags, self.pieces[0][1], export)
         extended = {name: time for name, time in settled.extended.items() if time != settled.granted.get(name)}
-        if own := [[name, time.isoformat(" ")] for name, time in extended.items() if name in settled.hand_ins]:
+        if own := [[name, time_text(time, "auto")] for name, time in extended.items() if name in settled.hand_ins]:
             table = export.copy(export.folder / OWN_DEADLINES, csv_text([["student", "until"], *own]).encode())
             export.rules = replace(export.rules, extensions=[*export.rules.extensions, table])
 

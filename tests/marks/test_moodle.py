@@ -261,7 +261,7 @@ def test_what_happened_after_the_download_is_named_and_reopening_costs_nothing(d
 def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
     download("solo-slim")
     text = sheet("solo-worksheet")
-    assert "without a zone" in fill(text, "--due", "2026-12-15 23:59+09:10")
+    assert "time zone was assumed to be this machine's" in fill(text, "--due", "2026-12-15 23:59+09:10")
     assert "spreadsheet program" in fill(text.encode("cp1252", "replace").decode("cp1252"))
     assert "spreadsheet program" in fill("\n".join(";".join(row) for row in csv.reader(text.splitlines())))
 

@@ -9,6 +9,7 @@ import pytest
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.history import History
 from dslab.marks.platforms import upload_file
+from dslab.marks.time_zones import CourseZone
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Newest
 from dslab.marks.uploads.questions import Questions
@@ -40,6 +41,9 @@ BUGS = [  # each with the kind of failure, and a seed that shows it early
     (People.match, "len(teams) == 1", "False", "wrong cell", 9),
     (absent.find_absent, "if counts(old)", "if False", "wrong cell", 1),
     (History.has_old_time, '"digest" in hand_in', "False", "old worksheet goes unnoticed", 0),
+    (CourseZone.localize, "time.timestamp(), self.zone", "time.timestamp() - 86400, self.zone", "wrong cell", 0),
+    (Settled._check_zone, "not self.times or", "True or", "final in a guessed zone", 0),
+    (Newest.take_in, '== "N/A"', '== "?"', "final despite N/A", 1),
     (Output.writing, "        self.remember(", "    self.remember(", "the class is stopped", 1),  # only after a kill
 ]
 

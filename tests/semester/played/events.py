@@ -23,6 +23,14 @@ from tests.semester.played.platforms import Canvas
 
 RULES = {"extension": (1, 2, 7), "excused": ("Ill.",), "adjustment": (-2, 1, 3), "bonus": (1, 6), "new_total": (3, 9)}
 TITLES = ({"hw1": "Homework 1", "hw2": "Exercises hw2"}, {"hw1": "hw1", "hw2": "Quorums"}, {"hw1": "hw1", "hw2": "hw2"})
+ZONES = ("Pacific/Auckland", "America/New_York", "Asia/Kolkata")  # New York's clocks change just after the deadline
+DUE_FORMATS = (
+    "{utc:%Y-%m-%d %H:%M} UTC",
+    "{local:%Y-%m-%d %H:%M %Z}",
+    "{local:%Y-%m-%d %H:%M} {local.tzinfo}",
+    "{local:%Y-%m-%d %H:%M}",
+)
+GROUPS = {1: "team_102", 2: "red_team", 3: "the_late_shift"}  # 102 is also the second student's number in Canvas
 
 
 def grade(lecturer, work, random, *flags):
@@ -264,7 +272,19 @@ def draw(seed):
     """Return a semester's events, each with a seed of its own, so that it stays the same when others are left out."""
     random = Random(seed)
     weights, length = (ROUTINE, 5) if is_routine(seed) else (EVENTS, 18)
-    return [(event, random.getrandbits(32)) for event in random.choices(list(weights), weights.values(), k=length)]
+    events = [(event, random.getrandbits(32)) for event in random.choices(list(weights), weights.values(), k=length)]
+    events.insert(random.randrange(length), (platform_events.forget_zone, 0))
+    return events
+
+
+def choose_conventions(lecturer, seed):
+    """Cycle through the time zones, the ways to write a deadline, and Canvas's names for files."""
+    turn = seed // 2
+    if turn % 5 < len(DUE_FORMATS):  # every fifth course never mentions a zone
+        lecturer.zone, lecturer.is_zone_set = ZONES[turn % len(ZONES)], True
+        lecturer.due_format = DUE_FORMATS[turn % 5]
+    if not lecturer.is_moodle and turn % 2 == 0:
+        lecturer.platform.groups = GROUPS
 
 
 def play(seed, events=None, keep=None):
@@ -274,6 +294,7 @@ def play(seed, events=None, keep=None):
     for work in works:
         work.has_zeros = random.random() < 0.3 and not is_routine(seed)
     lecturer = Lecturer(Canvas(works) if seed % 2 else Moodle(works, random.choice([*TITLES, *TITLES, None])))
+    choose_conventions(lecturer, seed)
     for student, letter in enumerate("ABCD", 1):
         lecturer.enrol(student, f"Student {letter}")
     with TemporaryDirectory() as folder, chdir(folder):
@@ -289,6 +310,8 @@ def play(seed, events=None, keep=None):
             finish(lecturer, random)
             if is_routine(seed):
                 require(not lecturer.last.warnings, "false alarm", lecturer.last.warnings)
+            for work in lecturer.works:
+                platform_events.unassign(lecturer, work)
         except BrokenPromiseError as failure:
             if keep:
                 shutil.copytree(folder, keep)

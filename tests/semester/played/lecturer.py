@@ -4,9 +4,10 @@ import json
 import re
 from collections import Counter, defaultdict
 from copy import deepcopy
-from datetime import timedelta
+from datetime import UTC, timedelta
 from itertools import count
 from pathlib import Path
+from zoneinfo import ZoneInfo
 
 from tests.semester.played import commands, oracle
 from tests.semester.played.downloads import LastDownloads
@@ -25,6 +26,8 @@ class Lecturer:
         self.tables_by_flag = False
         self.pasted = defaultdict(dict)  # by work and student, the lines that settle differences
         self.top_lines = []  # of the semester file
+        self.zone, self.is_zone_set = "UTC", False  # the platform's, and whether the semester file has it
+        self.due_format = "{local:%Y-%m-%d %H:%M}"
         self.columns = {}  # by work, the title that she has given under `column`
         self.last_downloads = defaultdict(LastDownloads)  # by work
         self.downloaded = defaultdict(dict)  # by work, each cell as the last download that could show it had it
@@ -95,6 +98,8 @@ class Lecturer:
 
     def write_files(self):
         lines = ['class = "class.csv"', *self.top_lines]
+        if self.is_zone_set:
+            lines.insert(0, f'time_zone = "{self.zone}"')
         for work in self.works:
             Path(f"{work.name}.ipynb").write_text(notebook(work), "utf-8")
             lines += [*self._work_entry(work), *self._decisions(work)]
@@ -108,7 +113,9 @@ class Lecturer:
             yield f'column = "{self.columns[name]}"'
         yield f'assignment = "{name}.ipynb"'
         if work.days_moved is not None:
-            yield f'due = "{DUE + timedelta(days=work.days_moved):%Y-%m-%d %H:%M}"\nlate_penalty = {work.late_penalty}'
+            local = DUE.replace(tzinfo=ZoneInfo(self.zone)) + timedelta(days=work.days_moved)
+            due = self.due_format.format(local=local, utc=local.astimezone(UTC))
+            yield f'due = "{due}"\nlate_penalty = {work.late_penalty}'
         if self.is_moodle:
             yield f'worksheet = "{name}.csv"'
         if work.is_struck:

@@ -60,6 +60,44 @@ def move_deadline(lecturer, work, _student, random):
     lecturer.upload(work)
 
 
+def forget_zone(lecturer, _work, _student, _random):
+    """`semester` runs once without `time_zone`. Any mark that it still calls final must be right."""
+    if not lecturer.is_zone_set:
+        return
+    lecturer.run("semester", "--out", "marks")
+    right = lecturer.final_rows()
+    lecturer.is_zone_set = False
+    lecturer.run("semester", "--out", "marks")
+    lecturer.is_zone_set = True
+    for student, row in lecturer.final_rows().items():
+        if row["status"] == "final":
+            require(row["total"] == right[student]["total"], "final in a guessed zone", f"s{student}: {row['total']}")
+        elif right[student]["status"] == "final":
+            require("`time_zone`" in lecturer.last.said, "unnamed guess of a zone", lecturer.last.said)
+            lecturer.counts["marks waiting for a zone"] += 1
+
+
+def unassign(lecturer, work):
+    """Canvas shows N/A for those without a mark. Only their totals wait, and only until they are excused."""
+    students = {student for student in lecturer.platform.names if work.mark(student) is None}
+    if lecturer.is_moodle or not students:
+        return
+    before = lecturer.final_rows()
+    lecturer.platform.unassigned |= {(work.name, student) for student in students}
+    lecturer.download_class()
+    lecturer.run("semester", "--out", "marks")
+    for student, row in lecturer.final_rows().items():
+        if student in students:
+            require(row["status"] == "provisional", "final despite N/A", f"s{student} in {work.name}")
+        else:
+            require(row == before[student], "false alarm", f"s{student}: {row}")
+    work.excused |= dict.fromkeys(students, "Not assigned.")
+    lecturer.run("semester", "--out", "marks")
+    for student, row in lecturer.final_rows().items():
+        check_final_mark(lecturer, student, row, may_be_exported=True)
+    lecturer.counts["N/A excused"] += len(students)
+
+
 def _download_both(lecturer, work):
     lecturer.download_table(work)
     if lecturer.is_moodle:

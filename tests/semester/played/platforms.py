@@ -86,13 +86,22 @@ class Canvas(Platform):
 
     most_days_late = 1  # a file's name says only LATE
 
+    def __init__(self, works):
+        super().__init__(works)
+        self.groups = {}  # by student, the group after which their files are named
+        self.unassigned = set()  # pairs of a column and a student
+
     def file_name(self, work, student):
         hand_in, name = work.handed_in[student], self.names[student].lower().replace(" ", "")
+        name = self.groups.get(student, name)
         late = "LATE_" if hand_in.days_late else ""
         return f"{name}_{late}{100 + student}_{500 + hand_in.serial}_{work.name}-{hand_in.serial}.ipynb"
 
     def shown(self, work, mark):
         return mark
+
+    def _cell(self, column, student):
+        return "N/A" if (column, student) in self.unassigned else cell_for(self.cells[column].get(student))
 
     def download_class(self):
         """Return the pieces of work whose cells came with it."""
@@ -103,7 +112,7 @@ class Canvas(Platform):
             ["    Points Possible", "", "", "", "", *map(cell_for, columns.values())],
         ]
         for student, name in self.names.items():
-            cells = [cell_for(self.cells[column].get(student)) for column in columns]
+            cells = [self._cell(column, student) for column in columns]
             rows.append([name, 100 + student, 9000 + student, self.mails[student], "DS", *cells])
         write_table("class.csv", rows)
         return self.works
@@ -112,6 +121,7 @@ class Canvas(Platform):
         for row in read_table(path):
             if row["ID"] and (student := int(row["ID"]) - 100) in self.names:
                 for heading in list(row)[5:]:
-                    self.put(heading.partition(" (")[0], student, mark_in(row[heading]))
+                    if (column := heading.partition(" (")[0], student) not in self.unassigned:
+                        self.put(column, student, mark_in(row[heading]))
 
     upload_totals = upload

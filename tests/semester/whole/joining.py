@@ -5,7 +5,7 @@ from fractions import Fraction
 
 from tests.places import INPUTS
 from tests.semester.whole import oracle, story
-from tests.semester.whole.platforms import read_table, write_table
+from tests.semester.whole.platforms import ZONE, read_table, write_table
 
 STORED = INPUTS / "released" / "38b0abc" / "semester.zip"
 WAYS = ("all rules in the file", "rules from the exports")  # in this order, since an export's rules stay
@@ -38,6 +38,7 @@ def export(dslab, work, home, platform, rules):
     if days := [[platform.known_as(one), days] for (one, of), days in story.EXTRA_DAYS.items() if of == work]:
         write_table(home / f"{work} extensions.csv", [["student", "extra days"], *days])
         rules = rules | {"extensions": [f"{work} extensions.csv"]}
+    rules = rules | {"time_zone": ZONE.key}
     options = [word for key, values in rules.items() for value in (values if isinstance(values, list) else [values])
                for word in (f"--{key.replace('_', '-')}", home / value if key in ("marks", "extensions") else value)]
     dslab("gradebook", home / "reports" / work, home / "lists" / f"{work}.csv", "--out", home / f"{work} filled.csv",
@@ -55,7 +56,9 @@ def join(dslab, home, platform, tasks, way):
     """Write the semester's file and run it."""
     exported = way == WAYS[1]
     write_table(home / "class.csv", platform.gradebook(), "utf-8-sig")
-    text = table("", **{"class": "class.csv", "column": "Module", "pass": story.PASS}) + table("[scale]", **story.SCALE)
+    zone = {"time_zone": ZONE.key} if platform.name == "folders" else {}  # only nbgrader's stamps are in UTC
+    text = table("", **zone, **{"class": "class.csv", "column": "Module", "pass": story.PASS})
+    text += table("[scale]", **story.SCALE)
     text += table("[[group]]", name="Sheets", weight=story.WEIGHTS["Sheets"], best=story.BEST_SHEETS)
     for work, task in tasks.items():
         write_table(home / "lists" / f"{work}.csv", platform.listed(work, story.enrolled(work)), "utf-8-sig")

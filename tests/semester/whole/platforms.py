@@ -4,8 +4,11 @@ import csv
 import unicodedata
 import zipfile
 from datetime import UTC
+from zoneinfo import ZoneInfo
 
 from tests.semester.whole.story import CLASS, DUE, PROJECTS, enrolled, handed_in_at, handing_in
+
+ZONE = ZoneInfo("America/New_York")
 
 
 def write_table(path, rows, encoding="utf-8"):
@@ -41,7 +44,8 @@ class Folders:
         return self.gradebook(students)
 
     def files(self, student, work, name, content):
-        folder, at = f"submitted/{student.login}/{work}", handed_in_at(student, work).astimezone(UTC)
+        folder = f"submitted/{student.login}/{work}"
+        at = handed_in_at(student, work).replace(tzinfo=ZONE).astimezone(UTC)
         return {f"{folder}/{name}": content, f"{folder}/timestamp.txt": f"{at:%Y-%m-%d %H:%M:%S.%f} UTC"}
 
     def team_file(self, team):
