@@ -19,8 +19,11 @@ from dslab.marks.text import points_text, visible
 from dslab.outputs import OutputError, check_file, marked, write_file
 from dslab.project.briefs import BRIEFS
 from dslab.project.classroom import default_marking, find_teams, judge_class
+from dslab.project.conflicts import describe_lost_files
+from dslab.project.dossier import notes_on_documents
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, RUSH, Scenario, hidden
+from dslab.project.files import Place
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import diagnosis_of, loaded_here
 from dslab.project.judge import is_sound
@@ -111,6 +114,10 @@ def _tell_measured_runs(judged: Judged, options: argparse.Namespace, sandbox: bo
         if judged.trial.broken.get(scenario.name, {}).keys() & set(team.stated):
             _explain(team, scenario, options, sandbox)
             break
+    for failure in judged.trial.failures.values():
+        if lost := describe_lost_files(failure.run, failure.broken):
+            print(f'In the run "{failure.run.scenario.name}", {lost}')
+            break
     if options.figures or is_sound(judged.trial):  # figures would distract from a broken service
         _tell_figures(judged)
     sys.stdout.flush()
@@ -143,11 +150,13 @@ def _own(options: argparse.Namespace) -> int:
             judged = examiner.with_safety(judged, search)
     short, most = saved.short_runs(judged.safety), MARKINGS[team.marking].automatic
     if judged.safety:
-        tell_failing_runs(judged.safety, options.folder, path.parent, _service_file(options, team.brief.name))
+        tell_failing_runs(judged.safety, options.folder, path.parent, _service_file(options, team.brief.name), team)
     result = result_of(options.folder.resolve().name, judged, written=())
     print(*map(visible, result["json"]["findings"]), sep="\n")
     saved.attach(short, result)
     write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
+    for note in notes_on_documents(Place(options.folder, follow=True)):
+        print(visible(note))
     print(f"{points_text(result['json']['points'])} of {most} points under these faults. The report is {path}")
     return int(bool(failures(judged) or flood_in(judged)))
 

@@ -123,6 +123,17 @@ def _abbreviate(result: object, why: str) -> str:
     return text if len(text) <= LONGEST_ANSWER else f"{text[:half]} ... {text[-half:]}"
 
 
+def describe_lost_files(run: Run, broken: Broken) -> str:
+    """Names the first program that crashed with nothing synced before a wrong answer, or returns ""."""
+    unsynced = {node for node, cls in run.system.classes.items() if "program" in cls.shown_as}
+    for event in run.trace.events[: broken.event or 0]:
+        if event.kind == "write":
+            unsynced.discard(event.node)
+        elif event.kind == "crash" and event.node in unsynced:
+            return f"{event.node} crashed at {event.time_us // 1000} ms before any fsync, so it lost all its files."
+    return ""
+
+
 def describe_conflict(run: Run, brief: Brief, guarantee: str, broken: Broken) -> str:
     """Returns the conflicting answers and the requests for their key, or "" if no answer is wrong."""
     if not (answers := conflicting_answers(run, brief, guarantee, broken)):
@@ -136,4 +147,4 @@ def describe_conflict(run: Run, brief: Brief, guarantee: str, broken: Broken) ->
             f"  {told(answer)} got {result} from {reply.source} (sent at {reply.sent_us // 1000} ms, "
             f"received at {answer['completed_us'] // 1000} ms)."
         )
-    return "\n".join([*lines, *_describe_requests(run.trace, broken)])
+    return "\n".join([*lines, *_describe_requests(run.trace, broken), *describe_lost_files(run, broken).splitlines()])

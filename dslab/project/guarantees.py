@@ -10,6 +10,13 @@ from dslab.project.faults import CLIENTS, SILENT_MS, VIEWERS, Fault, living_with
 from dslab.project.keyed import Keyed
 from dslab.project.runs import Run
 
+GUARANTEES = {
+    "no errors": "No server stops with an error", "true answers": "Every answer is true",
+    "nothing lost": "Nothing is lost", "session": "A client never sees less than before",
+    "fresh reads": "A read shows all that was answered before it began",
+    "majority": "Clients that reach a majority get answers", "cut-off reads": "A client that is cut off can read",
+    "cut-off writes": "A client that is cut off can write",
+}
 FLOOR = ("no errors", "true answers", "nothing lost")  # every service states these
 OPTIONAL = ("session", "fresh reads")
 # Each includes those before it: whom the service answers during a fault.

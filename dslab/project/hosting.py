@@ -32,6 +32,8 @@ _LOADING = "globals().update(load("  # our own line in the sandbox, which means 
 
 
 def _stopped(error: BaseException) -> ProjectError:
+    if "'__file__' is not defined" in str(error):
+        error.args = (f"{error}, because servers run without your folder; keep data in a Python file and import it",)
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.endswith(".py>")]
     line = getattr(error, "answer_line", None) or ((frames[-1].lineno, frames[-1].line) if frames else None)
     return ProjectError(f"the code stops with {getattr(error, 'answer_name', type(error).__name__)}: {error}"

@@ -92,7 +92,10 @@ def load(texts: Mapping[str, str]) -> dict[str, Any]:
     def own_import(name: str, names: Any = None, _: Any = None, fromlist: Any = (), level: int = 0) -> Any:
         if level:
             here = names["__name__"].removeprefix("team_")
-            name = resolve_name("." * level + name, here if here in packages else here.rpartition(".")[0])
+            if not (package := here if here in packages else here.rpartition(".")[0]):
+                absolute = f"from {name} import" if name else "import"
+                raise ImportError(f"{here}.py is not in a package, so write `{absolute} {', '.join(fromlist)}`")
+            name = resolve_name("." * level + name, package)
         top = name.partition(".")[0]
         if top not in texts and (top not in packages or _is_installed(top)):
             return builtins.__import__(name, names, None, fromlist)

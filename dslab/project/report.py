@@ -16,6 +16,7 @@ from dslab.project import inheritance, judge
 from dslab.project.bugs import FAMILIES
 from dslab.project.conflicts import describe_conflict, offending_key
 from dslab.project.guarantees import AVAILABLE, MAJORITY, Broken
+from dslab.project.guarantees import GUARANTEES as GUARANTEES
 from dslab.project.judge import Trial
 from dslab.project.judged import Judged as Judged
 from dslab.project.judged import count_runs, flood_in, points_by_safety
@@ -25,13 +26,6 @@ from dslab.project.runs import Run
 from dslab.project.safety_report import describe_failure, describe_search, describe_warnings
 from dslab.widgets import Lab
 
-GUARANTEES = {
-    "no errors": "No server stops with an error", "true answers": "Every answer is true",
-    "nothing lost": "Nothing is lost", "session": "A client never sees less than before",
-    "fresh reads": "A read shows all that was answered before it began",
-    "majority": "Clients that reach a majority get answers", "cut-off reads": "A client that is cut off can read",
-    "cut-off writes": "A client that is cut off can write",
-}
 MEASURES = {  # group, title, how a value is written
     "available": ("Availability", "Half-seconds with an answer", "{:.0%}"),
     "recovery": ("Availability", "Time to recover", "{:.0f} ms"),

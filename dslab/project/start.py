@@ -12,9 +12,10 @@ from dslab.outputs import replace_file
 from dslab.project.briefs import offered
 from dslab.project.clients import system_of
 from dslab.project.conflicts import describe_conflict
-from dslab.project.faults import PUBLISHED, RUSH, STALE_MS, Scenario, hidden
-from dslab.project.guarantees import MAJORITY, Broken, broken_in
+from dslab.project.faults import PUBLISHED, RUSH, Scenario, hidden
+from dslab.project.guarantees import MAJORITY, Broken
 from dslab.project.hosting import loaded_here
+from dslab.project.lab_properties import properties_of, violations
 from dslab.project.markings import MARKINGS, THIRD
 from dslab.project.runs import Run, run_system
 from dslab.project.safety import saved
@@ -93,11 +94,12 @@ def search_team(team: Team, folder: Path, seed: str | None, service_file: str | 
     with Workers() as workers:
         search = SharedSearch(team, seed, sandbox=False, runs=MARKINGS[THIRD.number].safety_runs, enough=1)
         safety = workers.begin(search).result()
-    tell_failing_runs(safety, folder, folder, service_file)
+    tell_failing_runs(safety, folder, folder, service_file, team)
     return not (safety.failing or safety.flood)
 
 
-def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str | Path | None) -> None:
+def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str | Path | None,
+                      team: Team | None = None) -> None:
     """Saves a search's short runs in `out`, and prints each with the call that opens it."""
     verdict = f"UNDECIDED in {safety.undecided} of" if safety.undecided else "survived"
     if safety.failing:
@@ -106,7 +108,7 @@ def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str
     if not (runs := saved.short_runs(safety)):
         print("  That is no proof, and your lecturer's seed draws other runs. So try other seeds, too.")
         return
-    files = f"report={str(saved.save(runs, out).resolve())!r}"
+    files = f"report={str(saved.save(runs, out, team).resolve())!r}"
     if service_file:
         files += f", service_file={str(Path(service_file).resolve())!r}"
     for run in runs:
@@ -134,15 +136,6 @@ def _find_run(team: Team, run: str, seed: str | int | None, report: str | Path |
     return team.as_marked(scenarios[run])
 
 
-def _judge(ran: Run, team: Team) -> dict[str, Broken]:
-    """Returns the stated guarantees that break in a run."""
-    team.brief.raise_own(ran.error)
-    broken = {name: violation for name, violation in broken_in(ran, team.brief).items() if name in team.stated}
-    if 0 < ran.scenario.patience < STALE_MS:  # the search would wait longer
-        broken.pop("nothing lost", None)
-    return broken
-
-
 def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: list[str]) -> None:
     """Prints what breaks, and the details."""
     if not broken:
@@ -161,6 +154,7 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     """Runs your service in a lab, and prints which of its guarantees break. The code runs without a sandbox.
 
     If one breaks, it also names the code that answered or failed, and the lab opens there on the tab *Code*.
+    The lab judges the guarantees again after every fault that you add.
 
     Args:
         folder: your project; without one, the skeleton.
@@ -180,7 +174,9 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     system = system_of(loaded_here(team), team.brief, scenario)
     with nullcontext() if team.program else captured():  # the lab runs a Node again
         ran = run_system(system, scenario)
-    broken = _judge(ran, team)
+    broken = violations(ran, team)
+    system = system.replace()  # the diagnosis needs a system without properties
+    system.always = properties_of(team, ran)
     if team.program or not broken:
         _tell_verdict(ran, team, broken, [])
     # The last thing that happens before the first violation, such as a server that sends the false answer.

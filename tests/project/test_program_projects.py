@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from dslab import ClientReply, Node, message, new_project
+from dslab import ClientReply, Node, message, new_project, watch_project
 from dslab.programs import limits, why_not_virtual
 from dslab.project.cli import main
 from dslab.project.faults import RUSH, hidden
@@ -120,3 +120,13 @@ def test_a_class_in_go_and_javascript_is_judged_from_zip_files(tmp_path):
     broken, *others = json.loads((tmp_path / "out" / "results.json").read_text("utf-8"))["hand_ins"]
     assert "undefined: y" in broken["problem"] and len(others) == 2
     assert all(one["points"] > 0 and "does not hold" not in str(one["findings"]) for one in others)
+
+
+def test_a_program_without_fsync_is_told_of_its_lost_files(tmp_path, capsys):
+    folder = shutil.copytree(PROGRAMS / "python-list", tmp_path / "team")
+    disk = folder / "store" / "disk.py"
+    disk.write_text(disk.read_text().replace("os.fsync", "int"))
+    watch_project(folder, "power")
+    assert "n1 crashed at 1000 ms before any fsync" in capsys.readouterr().out
+    assert main([str(folder), "--figures"]) == 1
+    assert "before any fsync" in capsys.readouterr().out
