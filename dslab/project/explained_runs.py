@@ -82,8 +82,11 @@ def replay_explained(team: Team, files: Mapping[str, Place]) -> Iterator[Replay]
             text = f"This file is damaged, holds no saved run, or is larger than {SAVED_RUN_BYTES // MB} MB."
             yield Replay(title=visible(path), text=text)
     candidates.sort(key=lambda run: (run.scenario.name not in section, run.guarantee not in section))
-    quoted = [_Candidate(f'The run "{run.name}"', run) for run in (*team.tests, *PUBLISHED, RUSH)
-              if re.search(f"[`\"'“*]{re.escape(run.name)}[`\"'”*]", section)]
+    quoted = [
+        _Candidate(f'The run "{run.name}"', run)
+        for run in (*team.tests, *PUBLISHED, RUSH)
+        if re.search(f"[`\"'“*]{re.escape(run.name)}[`\"'”*]", section)
+    ]
     candidates = candidates + quoted if named else quoted + candidates
     for candidate in candidates[:EXPLAINED_RUNS]:
         try:

@@ -45,15 +45,21 @@ def repaired(folder, more_code=""):
     return folder
 
 
-@pytest.mark.parametrize("files", [
-    FILES | {"design.pdf": b"", "report.html": b"", "venv/manual.pdf": b""},
-    {"project.zip": zipped(FILES), "design.pdf": b""},
-    {"project.zip": zipped(FILES | {"docs/design.pdf": b""}, "mine/")}], ids=["folder", "beside a zip", "in a zip"])
+@pytest.mark.parametrize(
+    "files",
+    [
+        FILES | {"design.pdf": b"", "report.html": b"", "venv/manual.pdf": b""},
+        {"project.zip": zipped(FILES), "design.pdf": b""},
+        {"project.zip": zipped(FILES | {"docs/design.pdf": b""}, "mine/")},
+    ],
+    ids=["folder", "beside a zip", "in a zip"],
+)
 def test_a_pdf_and_the_untouched_skeleton_are_named(tmp_path, files):
     assert dossier(write(tmp_path, files))["notes"] == [
         "design.md is still the untouched skeleton.",
         "The marking page does not show design.pdf. The written design belongs in design.md.",
-        "service.py is still the untouched skeleton."]
+        "service.py is still the untouched skeleton.",
+    ]
 
 
 def test_a_design_with_its_own_picture_gets_no_note(tmp_path):
@@ -106,8 +112,10 @@ def test_the_saved_code_is_replayed_in_the_sandbox(tmp_path):
 
 @pytest.mark.slow
 @needs_sandbox
-@pytest.mark.parametrize(("name", "verdicts"), [
-    ("weak", ['"true answers"']), ("fair", ['"nothing lost"'] * 2), ("strong", ["no stated guarantee"])])
+@pytest.mark.parametrize(
+    ("name", "verdicts"),
+    [("weak", ['"true answers"']), ("fair", ['"nothing lost"'] * 2), ("strong", ["no stated guarantee"])],
+)
 def test_tests_published_runs_and_older_files_are_replayed_on_the_handed_in_code(name, verdicts):
     said = [run["text"].partition(" in the handed-in code.")[0] for run in dossier(WORKED / name)["runs"]]
     assert said == [f"This run breaks {verdict}" for verdict in verdicts]
@@ -134,8 +142,10 @@ def test_every_fault_of_the_search_may_be_replayed():
 def test_a_dossier_changes_no_fingerprint_and_its_largest_runs_give_way(monkeypatch):
     monkeypatch.setattr(report_pages, "PAGE_RUN_BYTES", 10)
     runs = [{"title": "", "text": "", "page": page} for page in ("x" * 10, "x")]
-    before, after = (json.loads(re.search('id="data">([^<]*)', report_pages.marking_page("project", [result]))[1])
-                     for result in (UNJUDGED, UNJUDGED | {"dossier": {"runs": runs}}))
+    before, after = (
+        json.loads(re.search('id="data">([^<]*)', report_pages.marking_page("project", [result]))[1])
+        for result in (UNJUDGED, UNJUDGED | {"dossier": {"runs": runs}})
+    )
     large, small = after["answers"][0].pop("dossier")["runs"]
     assert after == before
     assert "page" in small and "page" not in large and "cannot be played" in large["text"]

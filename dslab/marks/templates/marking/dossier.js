@@ -7,10 +7,15 @@ import { byId, element } from "./dom.js";
  */
 
 /** @param {string} code */
-export const withLineNumbers = (code) => code.split("\n").map((line, index) => `${String(index + 1).padStart(4)}  ${line}`).join("\n");
+export const withLineNumbers = (code) =>
+  code
+    .split("\n")
+    .map((line, index) => `${String(index + 1).padStart(4)}  ${line}`)
+    .join("\n");
 
 /** @param {string} title @param {string} text */
-const foldedText = (title, text) => element("details", {}, element("summary", {}, title), element("pre", { className: "plain" }, text));
+const foldedText = (title, text) =>
+  element("details", {}, element("summary", {}, title), element("pre", { className: "plain" }, text));
 
 /** Plays a run in a sandboxed frame, which cannot reach the marks. @param {Replay} run */
 function foldedPlayer({ title, page }) {
@@ -41,11 +46,17 @@ export function drawDossier({ dossier, version }) {
   byId("dossier").hidden = !dossier;
   if (!dossier) return;
   const advice = `If you need the hand-in itself, ask the lecturer; by-hand.csv lists it with version ${version}.`;
-  if (dossier.notes.length) byId("text").prepend(element("p", { className: "warning" }, [...dossier.notes, advice].join(" ")));
-  byId("figures").replaceChildren(...dossier.figures.map(([title, value]) =>
-    element("tr", {}, element("th", { scope: "row" }, title), element("td", {}, value))));
+  if (dossier.notes.length)
+    byId("text").prepend(element("p", { className: "warning" }, [...dossier.notes, advice].join(" ")));
+  byId("figures").replaceChildren(
+    ...dossier.figures.map(([title, value]) =>
+      element("tr", {}, element("th", { scope: "row" }, title), element("td", {}, value)),
+    ),
+  );
   byId("team-files").replaceChildren(...dossier.files.map(([name, text]) => foldedText(name, withLineNumbers(text))));
-  byId("replays").append(...(dossier.runs.length ? dossier.runs.map(runSummary) : ["No failing run was found in the hand-in."]));
+  byId("replays").append(
+    ...(dossier.runs.length ? dossier.runs.map(runSummary) : ["No failing run was found in the hand-in."]),
+  );
   byId("dossier").scrollTop = 0;
 }
 
