@@ -17,9 +17,8 @@ from dslab.exams.paper import NO_PART, TABLE
 from dslab.exams.question import POINTS
 from dslab.exams.scoring import points_of, read_answer
 from dslab.grading.reading.hand_in_file import HandIn, HandInCell
-from dslab.marks.mark_tables import PART_HEADING, QUESTION_HEADING
 from dslab.marks.platforms.class_list import roster_of
-from dslab.marks.platforms.headings import cell_of, key, plain
+from dslab.marks.platforms.headings import PART_HEADING, QUESTION_HEADING, cell_of, key, plain
 from dslab.marks.platforms.roster import TITLE_ROWS
 from dslab.marks.platforms.tables import Rows, read_rows
 from dslab.marks.results import flag

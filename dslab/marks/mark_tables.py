@@ -10,6 +10,8 @@ from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.columns import column_of
 from dslab.marks.platforms.headings import (
     NO,
+    PART_HEADING,
+    QUESTION_HEADING,
     YES,
     cell_of,
     column_name,
@@ -32,8 +34,6 @@ _MAXIMUM = re.compile(r"max(im\w+)?( ?(points|pts|marks?|score|grade|punkt\w+))?
                       r"|possible( points)?|von|(erreichbare|mogliche) punkte|hochstpunktzahl|bestwertung|bareme")
 _OUT_OF = re.compile(r"(?i)(?:(?<!\d)/|\b(?:out of|of|von|sur|max[a-z]*\.?:?|pts:)|\((?=[\d.,]+ ?p)|\(0 ?[-–])"
                      r" ?(\d{1,4}(?:[.,]\d+)?)(?!\d)(?: ?p[a-z]*)?")
-QUESTION_HEADING = re.compile(r"(?:q|question) ?(\d{1,2})")
-PART_HEADING = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
 
 
 def _is_mark(text: str) -> bool:

@@ -94,7 +94,8 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collec
     Raises:
         GradebookError: nobody has one of these questions, or a new name is for a part that cannot be identified.
     """
-    graded, notes = [one for one in hand_ins if not one.get("problem")], []
+    graded = [one for one in hand_ins if not one.get("problem")]
+    notes: list[str] = []
     for name in names:
         had = [found for one in graded if (found := _struck_in(one, name))]
         if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):

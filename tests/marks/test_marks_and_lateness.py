@@ -168,7 +168,7 @@ def test_marks_as_spreadsheets_save_them(folder, data):
 @pytest.mark.parametrize(("text", "says"), [
     ("anna,two\nben,1\n", 'row 1 (anna, two): "two" is no number'), ("anna,2,5\n", "may mean 2 or 2.5"),
     ("anna,1\nAnna Ek,1\n", "is there twice"), ("anna 1\nben 2\n", "no row is a student and points"),
-    ("Ana Ek,2 pts\nben,1\n", "row 1 (Ana Ek, 2 pts)"), ("student,Q1,Q2\nanna,2,1.5\n", 'a number under "Q1" may be'),
+    ("Ana Ek,2 pts\nben,1\n", "row 1 (Ana Ek, 2 pts)"), ("student,Q1,Q2\nanna,2,1.5\n", 'there is no question "1"'),
     ("anna,,see me\n", "a remark but no points"), ("name,points\nanna,2,5\n", "row 2 (anna, 2, 5): this may mean"),
     ("question,student,points\nwhy,anna,3\n", "3 points for the question, and the most is 2"),
     ("question,student,points\nwho,anna,1\n", 'no question "who"'), ("PK\3\4", "no table that can be read")])

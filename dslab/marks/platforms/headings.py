@@ -64,6 +64,8 @@ WORDS = {
     "old": "old, original, previous, current, before, alt, alte, alter, bisherige, ursprüngliche, ancien, ancienne, "
            "initiale, anterior, старый, ignore, ignored, ignorieren",
 }
+QUESTION_HEADING = re.compile(r"(?:q|question) ?(\d{1,2})")
+PART_HEADING = re.compile(r"(?:q|answer)? ?(\d{1,2}[a-z])")
 WHO = ("id", "login", "mail", "name", "first", "last")
 TAKEN_FOR = {
     "id": "the id", "login": "the login", "mail": "the e-mail address", "name": "the name", "first": "the first name",
