@@ -103,8 +103,12 @@ def _outages(run: Run, original: Run) -> Iterator[tuple[str, Broken]]:
     """Yields the violations of availability during the faults that a measured run could contain."""
     for fault in _single_faults(run, original):
         # The clients eventually stop asking, and then silence proves nothing.
-        waiting = {op["client"] for op in run.trace.history if op["invoked_us"] <= 1000 * (fault.end - FAILOVER_MS)
-                   and (op["completed"] is None or op["completed_us"] > 1000 * fault.end)}
+        waiting = {
+            op["client"]
+            for op in run.trace.history
+            if op["invoked_us"] <= 1000 * (fault.end - FAILOVER_MS)
+            and (op["completed"] is None or op["completed_us"] > 1000 * fault.end)
+        }
         for name, broken in silences(run._replace(scenario=run.scenario._replace(faults=[fault]))):
             if name in AVAILABLE and waiting.intersection(served(fault, name)):
                 yield name, broken
@@ -128,5 +132,8 @@ def _single_faults(run: Run, original: Run) -> Iterator[Fault]:
 
 def _effects(actions: Sequence[Action], time: float) -> set[object]:
     """Returns what happens at a time, regardless of the order of actions and of a partition's groups."""
-    return {(*map(action.get, ("do", "node", "source", "target")), frozenset(map(frozenset, action.get("groups", ()))))
-            for action in actions if action["at"] == time}
+    return {
+        (*map(action.get, ("do", "node", "source", "target")), frozenset(map(frozenset, action.get("groups", ()))))
+        for action in actions
+        if action["at"] == time
+    }
