@@ -69,12 +69,20 @@ def test_a_guessed_name_leads_to_calls_that_work(guesses):
         eval(advised)
 
 
-@pytest.mark.parametrize(("guess", "advice"), [
-    ("kill_node", "lab.crash("), ("killLeader", "lab.crash("), ("heal_partition", "lab.heal("),
-    ("run_for", "lab.seek("), ("lookup", "lab.request("), ("get_leader", '== "leader"'),
-    ("partiton", "did you mean 'partition'?"), ("crahs", "did you mean 'crash'?"),
-    ("explode", "its actions are crash, "),
-])
+@pytest.mark.parametrize(
+    ("guess", "advice"),
+    [
+        ("kill_node", "lab.crash("),
+        ("killLeader", "lab.crash("),
+        ("heal_partition", "lab.heal("),
+        ("run_for", "lab.seek("),
+        ("lookup", "lab.request("),
+        ("get_leader", '== "leader"'),
+        ("partiton", "did you mean 'partition'?"),
+        ("crahs", "did you mean 'crash'?"),
+        ("explode", "its actions are crash, "),
+    ],
+)
 def test_every_unknown_name_gets_advice(guess, advice):
     with pytest.raises(AttributeError, match=re.escape(advice)):
         getattr(Lab(raft.cluster(3), until=100), guess)
