@@ -41,7 +41,7 @@ BUGS = [  # each with the kind of failure, and a seed that shows it early
     (People.match, "len(teams) == 1", "False", "wrong cell", 9),
     (absent.find_absent, "if counts(old)", "if False", "wrong cell", 1),
     (History.has_old_time, '"digest" in hand_in', "False", "old worksheet goes unnoticed", 0),
-    (CourseZone.localize, "time.timestamp(), self.zone", "time.timestamp() - 86400, self.zone", "wrong cell", 0),
+    (CourseZone.localize, "time.timestamp(), self.zone", "time.timestamp() - 86400, self.zone", "wrong cell", 2),
     (Settled._check_zone, "not self.times or", "True or", "final in a guessed zone", 0),
     (Newest.take_in, '== "N/A"', '== "?"', "final despite N/A", 1),
     (Output.writing, "        self.remember(", "    self.remember(", "the class is stopped", 1),  # only after a kill
