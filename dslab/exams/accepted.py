@@ -27,8 +27,11 @@ def _answers_called(text: str, question: Data, place: int) -> list[str]:
     """Returns the answers that a misconception's name or an option's text stands for."""
     part = question["parts"][place]
     answers = [answer for answer, names in mistakes(question, place).items() if key(" ".join(names)) == key(text)]
-    return answers or [ascii_uppercase[at] for at, option in enumerate(part["options"])
-                       if key(option.replace("`", "")) == key(text.replace("`", ""))]
+    # A numbered option, such as "n3", plays a different role on each paper.
+    if answers or part["form"] != "one" or any(map(str.isdigit, text)):
+        return answers
+    return [ascii_uppercase[at] for at, option in enumerate(part["options"])
+            if key(option.replace("`", "")) == key(text.replace("`", ""))]
 
 
 class AcceptedAnswers:
@@ -63,8 +66,9 @@ class AcceptedAnswers:
             raise ExamError(f'{where}: that paper has no part "{visible(name, 20)}"; write one such as 3b')
         question, place = part
         if not (read_answer(question["parts"][place], text) or _answers_called(text, question, place)):
-            raise ExamError(f'{where}: "{visible(text, 60)}" is not an answer to that part; write it as the student '
-                            "did, or write an option's whole text or the part's misconception from parts.csv")
+            raise ExamError(f'{where}: "{visible(text, 60)}" does not identify an answer to that part; write the '
+                            "student's number or letters, the part's misconception from parts.csv, or the whole text "
+                            "of a single-choice option that contains no number")
         return question, place, text
 
     def on(self, exam: Data) -> Iterator[tuple[str, str]]:

@@ -25,7 +25,7 @@ _IN_FRONT = re.compile(rf"^\**[(\[]?{_AMOUNT}{_UNIT}[)\]]?\**:?\**\s", re.IGNORE
 _WITHIN = re.compile(rf"(?im)\*\*\({_AMOUNT}\)\*\*|[(\[]{_AMOUNT}{_UNIT}[)\]]|\s\({_AMOUNT}\)$")
 _HEADING = re.compile(r"#{1,6}[ \t]*([^#\s].*?)[ \t#]*")
 _ITEM = re.compile(r"(?:[-*+•]|\d+[.)])\s+")
-_TASK_LABEL = re.compile(r"(?i)[-*+•>\s]*(?:part |task |question )?\(?([a-h]|\d)[).][*:]*(?:\s|$)")
+_TASK_LABEL = re.compile(r"(?i)[-*+•>\s]*(?:part |task |question )?\(?([a-h]|\d)([).])[*:]*(?:\s|$)")
 _FIELD = re.compile(r"(minutes|section|outcomes?)\s*:\s*(.*)", re.IGNORECASE)
 _SECRET = re.compile(r"[#*_ ]*(?:(marking scheme|mark scheme|scheme|marking|marks|rubric)|(?:model |sample )?"
                      r"(?:solution|answer)s?)[*_ ]*(?:[:.][*_ ]*(.*))?", re.IGNORECASE)
@@ -125,21 +125,24 @@ def _numbers(path: Path, at: int, name: str, text: str, syllabus: Syllabus) -> l
     return sorted(set(map(int, words)))
 
 
-def _task_labels(lines: Sequence[Line]) -> dict[int, str]:
-    return {at: label[1].lower() for at, text in lines if (label := _TASK_LABEL.match(text))}
+def _task_labels(lines: Sequence[Line], endings: str = ").") -> dict[int, str]:
+    return {at: label[1].lower() for at, text in lines if (label := _TASK_LABEL.match(text)) and label[2] in endings}
 
 
 def _hidden_tasks(pieces: dict[str, list[Line]], remarks: Sequence[Line]) -> Iterator[tuple[int, str]]:
     """Yield the line and the evidence wherever the solution or the scheme seems to have swallowed a task."""
     asked, solved = list(_task_labels(pieces["task"]).values()), _task_labels(pieces["solution"])
-    asked += [letter for _, text in pieces["task"] for letter in re.findall(r"(?<!\w)\(([a-h])\)", text.lower())]
-    for at, label in _task_labels(pieces["solution"] + pieces["scheme"]).items():
+    asked += [letter for _, text in pieces["task"] for letter in re.findall(r"(?<![\w(])\(?([a-h])\)", text.lower())]
+    endings = ")." if _task_labels(pieces["task"], ".") else ")"  # a line may begin with a sentence's last word, "C."
+    for at, label in _task_labels(pieces["solution"] + pieces["scheme"], endings).items():
         if label.isalpha():
             is_task = "a" in asked or at in dict(remarks)
         else:  # a solution may number its own steps
             is_task = at in solved and "1" in asked and "1" not in solved.values()
         if is_task and label not in asked:
             yield at, f"students would not see task ({label})"
+    if {"a", "b"} <= set(asked):  # the tasks come first, so each may have its own solution below
+        return
     # Tasks without labels show only in that each has its own solution or scheme.
     (start, first), *others = pieces["headings"]
     text_lines = {at for at, text in [*remarks, *pieces["solution"]] if text} - {at for at, _ in others}

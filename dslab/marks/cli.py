@@ -175,7 +175,7 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
                         metavar="FILE.csv", help='students with a time "until", or "extra days"; one or more')
     parser.add_argument("--rows-for", metavar="NAME", help='what a column "assignment" in your tables calls this one')
     parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
-                        help="strike out 3, 3b, a template of questions.csv, TEMPLATE:b or a check; several times")
+                        help="strike out 3, 3b, a template, TEMPLATE:b from parts.csv, or a check; several times")
     parser.add_argument("--struck", choices=("full", "average"),
                         help="what that gets: all its points (default), or the student's share of the other points")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",

@@ -164,10 +164,19 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
         raise GradebookError(f"{name}: no row is a student and points; write one such row for each student")
     questions = {at: found[1] for at, heading in enumerate(table.headings)
                  if (found := QUESTION_HEADING.fullmatch(plain(_OUT_OF.sub("", heading))))}
-    # Beside a column of points, they only explain its sum. A table that an earlier version read keeps its meaning.
-    are_all_marks = {*table.places(*_VALUES, "excused", "question")} <= {*questions} and name not in scope.accepted
-    if questions and are_all_marks and not kinds_in(name) & {"add", "deduct"}:
-        return _read_columns(table, questions)
+    others = [at for at in table.places(*_VALUES, "excused", "question") if at not in questions]
+    titles = [name, *(" ".join(row) for at, row in table.left_out.items() if at < min(table.rows, default=0))]
+    are_changes = any(kinds_in(title) & {"add", "deduct"} for title in titles)
+    if questions and not are_changes and name not in scope.accepted:  # an earlier version's reading stands
+        if not others:
+            return _read_columns(table, questions)
+        problem = (f"{name}: the marks for single questions are not read beside "
+                   f"{column_name(table.headings, others[0])}")
+        if {"code", "q1a"} <= set(map(plain, table.headings)):  # an exam's typed answers
+            raise GradebookError(f"{problem}; remove that column")
+        if "1" not in questions.values() and others[0] in table.places("total"):
+            table.notes.append(f"{problem}, which replaces all of a student's points; if it is only their sum, "
+                               "remove that column.")
     if table.rows:
         (_take_columns if table.headings else _take_plain)(table)
     return _read(table)
@@ -175,6 +184,9 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
 
 def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
     """Reads a table with one row per student and one column per question. It may hold an exam's typed answers too."""
+    for at, question in questions.items():
+        if "%" in table.headings[at] or list(questions.values()).count(question) > 1:
+            raise GradebookError(f"{table.name}: give question {question} exactly one column, in points, not per cent")
     table.taken |= dict.fromkeys(questions, "points")
     marks = []
     for number, row in table.rows.items():

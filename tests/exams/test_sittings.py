@@ -121,6 +121,8 @@ def test_a_task_that_students_would_not_see_is_refused(tmp_path, text, line):
 
 @pytest.mark.parametrize(("task", "solution"), [
     ("Say (a) why and (b) how.", "(a) So.\n(b) Thus:\n(i) first"), ("Name two faults.", "(a) Loss.\n(b) Delay."),
+    ("a) Why? b) How?", "a) So.\nb) Thus."), ("(a) Why?\n(b) How?", "It reaches node\nC. Then it is lost."),
+    ("(a) Why?\n(b) How?", "(a) So.\n## Solution\n(b) Thus."),
     ("1. Why?\n2. How?", "1. So.\n2. Thus.\n3. Done."), ("(a) Why?\n(b) How?", "(a)\nAnswer: So.\n(b)\nAnswer: So.")])
 def test_a_solution_may_have_its_own_lists(tmp_path, task, solution):
     assert len(problems(tmp_path, f"# A\n{task}\n## Solution\n{solution}\n{SCHEME}")) == 1

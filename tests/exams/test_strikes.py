@@ -191,3 +191,21 @@ def test_written_marks_are_typed_beside_the_answers(capsys):
         assert fill("--marks", "wrong.csv") == 2 and 'row 2, column "Q2"' in capsys.readouterr().err
     assert fill("--marks", "typed.csv") == fill() == [6.5, *[15.5] * 11]
     assert re.search('(?s)"pen" has "blue".*s00: an answer that is marked by hand has no mark', capsys.readouterr().err)
+
+
+def test_columns_that_may_not_be_the_points_earned_never_count_silently(capsys):
+    sit(lambda _: None, "--problems", "2.4", "2.3", "--versions", "1")
+    for text in ("student,Q2 (%)\ns01,10", "student,Q2,Q2\ns01,9,3", "Deductions,\nstudent,Q2\ns01,1"):
+        Path("marks.csv").write_text(text)
+        assert fill("--marks", "marks.csv") == 2, text
+    save("marks.csv", [row | {"Q2": 9, "Total": 9} for row in rows("typed.csv")])
+    assert fill("--marks", "marks.csv") == 2 and '"Total"; remove that column' in capsys.readouterr().err
+    save("marks.csv", [{"student": "s01", "Q2": 5, "Q3": 4, "Total": 9}])
+    assert fill("--marks", "marks.csv")[1] == 9 and "replaces all of a student's points" in capsys.readouterr().err
+
+
+def test_a_numbered_option_is_not_accepted_across_papers(capsys):
+    question = sit(lambda _: None, "--without", "raft_commits", "--topics", "elections", "--versions", "2")[0]
+    option = next(option for option in question["parts"][0]["options"] if re.search(r"n\d", option))
+    save("A/keys/accepted.csv", [{"paper": "A", "part": "1a", "answer": option}])
+    assert grade() == 2 and "contains no number" in capsys.readouterr().err
