@@ -13,7 +13,7 @@ from dslab.project.faults import CLIENTS, SERVERS, STALE_MS, Action, Fault
 from dslab.project.guarantees import AVAILABLE, FAILOVER_MS, GUARANTEES, Broken, broken_in, served, silences
 from dslab.project.runs import Run, run_system
 from dslab.project.team import Team
-from dslab.sim import BudgetError, Trace, World
+from dslab.sim import BudgetError, System, Trace, World
 from dslab.sim.case import at
 from dslab.sim.errors import NotRecorded
 from dslab.sim.properties import title
@@ -38,7 +38,10 @@ def properties_of(team: Team, original: Run) -> tuple[Callable[[World], str | No
 
     @lru_cache(maxsize=1)  # the judges need the whole history, whereas a property is called after every event
     def judge(trace: Trace) -> Findings:
-        is_changed = (trace.seed, trace.schedule) != (original.trace.seed, original.trace.schedule)
+        system = trace.source or original.system
+        if system.nodes != original.system.nodes:  # Minimise removes nodes, and a missing viewer looks unanswered
+            return dict.fromkeys(team.stated, "the guarantees assume all three servers and their clients")
+        is_changed = _inputs(system, trace) != _inputs(original.system, original.trace)
         found: Findings = _judge_branch(trace, original, team) if is_changed else {**violations(original, team)}
         if "true answers" in found:
             return dict.fromkeys(set(team.stated) - {"no errors"}, "judging stops at a false answer") | found
@@ -56,6 +59,11 @@ def properties_of(team: Team, original: Run) -> tuple[Callable[[World], str | No
         return title(name.capitalize())(guarantee)
 
     return tuple(map(property_of, team.stated))
+
+
+def _inputs(system: System, trace: Trace) -> tuple[object, ...]:
+    """Returns what determines a run."""
+    return system.classes, system.network, system.disk, trace.seed, trace.schedule
 
 
 def _judge_branch(trace: Trace, original: Run, team: Team) -> Findings:

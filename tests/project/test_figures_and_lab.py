@@ -154,3 +154,14 @@ def test_a_lost_disk_is_not_the_teams_fault(tmp_path):
 def test_code_that_expects_a_folder_gets_advice(tmp_path, capsys, code, advice):
     assert cli.main([str(write_project(tmp_path, code)), "--figures"]) == 2
     assert advice in capsys.readouterr().err
+
+
+def test_another_system_does_not_inherit_the_verdicts(tmp_path):
+    team = read_team(write_project(tmp_path, ONLY_N2 + "        assert self.now < 900"))
+    run = simulated(loaded_here(team), team.brief, team.as_marked(RUSH))
+    assert "no errors" in violations(run, team)
+    repaired = loaded_here(team._replace(modules={"service": ONLY_N2}))
+    system = run.system.replace(classes=dict.fromkeys(SERVERS, repaired))
+    for other, status in ((system, "held"), (system.without("c6"), "not evaluable")):  # as Minimise tries it
+        trace = simulate(other, seed=RUSH.seed, until=RUSH.end)
+        assert {verdict.status for verdict in check_trace(trace, properties_of(team, run))} == {status}
