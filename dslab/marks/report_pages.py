@@ -286,7 +286,8 @@ def _take_run_pages(answers: Sequence[Data]) -> dict[str, str]:
     runs = [run for answer in answers if "dossier" in answer for run in answer["dossier"]["runs"] if "page" in run]
     pages, room = {}, PAGE_RUN_BYTES
     for number, run in enumerate(sorted(runs, key=lambda run: len(run["page"]))):
-        room -= len(page := run.pop("page"))
+        page = run.pop("page")
+        room -= len(_PLAYER.sub("", page))  # the runs share their player
         if room < 0:
             run["text"] += f"\nIt cannot be played here, because the class's runs exceed {PAGE_RUN_BYTES // MB} MB."
         else:

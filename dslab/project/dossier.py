@@ -22,7 +22,7 @@ from dslab.project.report import MEASURES
 from dslab.project.team import design_of, read_team
 
 _TOO_LARGE = f"the limits are {PROJECT_FILE_BYTES // 1000} kB per file and {SHOWN_CODE_BYTES // MB} MB per team"
-_TEXTS = (*SUFFIXES, ".h", ".toml", ".md", ".txt")
+_TEXTS = (*SUFFIXES, ".h", ".hpp", ".toml", ".md", ".txt")
 _DOCUMENT = re.compile(r"\.(pdf|docx?|od[tps]|rtf|pages|tex|typ|rst|pptx?|xlsx?|csv|ipynb|html?|png|jpe?g|svg)$", re.I)
 _INSTRUCTIONS = re.compile(r"Replace this text with one run.{0,400}?safe code\.", re.DOTALL)  # in every release
 

@@ -149,3 +149,10 @@ def test_a_dossier_changes_no_fingerprint_and_its_largest_runs_give_way(monkeypa
     large, small = after["answers"][0].pop("dossier")["runs"]
     assert after == before
     assert "page" in small and "page" not in large and "cannot be played" in large["text"]
+
+
+def test_the_shared_player_does_not_count_towards_the_limit_on_recordings(monkeypatch):
+    monkeypatch.setattr(report_pages, "PAGE_RUN_BYTES", 10)
+    runs = [{"title": "", "text": "", "page": f'{name}<script type="module">playAnyRun()</script>'} for name in "abc"]
+    page = report_pages.marking_page("project", [UNJUDGED | {"dossier": {"runs": runs}}])
+    assert "cannot be played" not in page and page.count("playAnyRun") == 1
