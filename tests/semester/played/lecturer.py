@@ -122,6 +122,8 @@ class Lecturer:
             yield f'strike = "{name}-even"'
         if work.accept_all:
             yield "accept_all = true"
+        if not self.is_moodle and self.platform.groups and not work.partner:
+            yield "teams = {}"  # each group has one member
         for member, author in work.partner.items():
             yield f'teams.team{author} = ["{mails[author]}", "{mails[member]}"]'
         tables = []
