@@ -120,6 +120,8 @@ class Settled:
         for name, one in self.hand_ins.items():
             if "written_for" in one:
                 self._check_owner(name, roster.find(one["written_for"]))
+            if self.is_canvas_group(name) and "_LATE_" not in self.origins[name].prefix:  # as in "never_late"
+                self.origins[name] = replace(self.origins[name], late=False)
         self._keys = self._earlier_keys() | {key(name): name for name in self.hand_ins}
         self._claims: dict[int, list[str]] = defaultdict(list)
         for name, match in self.matches.items():
@@ -607,11 +609,17 @@ class Settled:
                 self._note_on_rules(f"{shown}: Moodle's default group pools the students without a team, so this "
                                     f'counts for {members}; give a "new total" to whoever had no part in it. Send its '
                                     "feedback page yourself, since no zip reaches that group.")
-            if origin.platform == "canvas" and len(match.rows) == 1 and (written := plain(origin.names[0])):
-                words = plain(self.roster.person(match.rows[0])[3]).split()
-                if words and not any(word in written for word in words):
-                    self.notes.append(f"{shown}: this seems to be a group's, but Canvas names only one member, "
-                                      f'{self._called(name)}; give the others a "new total".')
+            if len(match.rows) == 1 and self.is_canvas_group(name):
+                self.notes.append(f"{shown}: this seems to be a group's, but Canvas names only one member, "
+                                  f'{self._called(name)}; give the others a "new total".')
+
+    def is_canvas_group(self, name: str) -> bool:
+        """Whether Canvas named a hand-in after something other than one of its students."""
+        origin = self.origins[name]
+        if origin.platform != "canvas" or not (written := plain(origin.names[0])):
+            return False
+        words = [word for row in self.matches[name].rows for word in plain(self.roster.person(row)[3]).split()]
+        return bool(words) and not any(word in written for word in words)
 
     def _note_the_rest(self) -> None:
         def is_unread(one: Data) -> bool:

@@ -66,6 +66,9 @@ DOUBTS = {
     "unassigned": ("It is not clear yet whether this work was assigned to you.",
                    "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]], "
                    "give an adjustment of 0 points to count it as missing, or export the gradebook again"),
+    "group": ("It is not clear yet whether a group handed this in for you.",
+              "Canvas names only one member of each group; list the members under `teams`, or write teams = {} if "
+              "everybody worked alone"),
     "paper": ("No answers of yours have been entered yet.",
               "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
               "new_total = 0 to whoever did not come, or for a resit name its `students`"),
@@ -238,6 +241,7 @@ class _Reports:
     def __init__(self, source: Source, work: Work, course: Class, teams: Mapping[int, str],
                  decisions: Sequence[Decision], filling: Filling | None) -> None:
         self.source, self.section, self.course = source, source.section, course
+        self.has_teams = bool(teams) or "teams" in work.section
         with told_at(self.section):
             assignment, results, waiting = read_results(source.path)
             self.export = filling.export if filling else Export(source.path, "all" in self.section.texts("drop"))
@@ -365,6 +369,7 @@ class _Reports:
         points, may_be_on_paper = {}, self._may_be_on_paper()
         no_sheet = {row for name in self.blank if has_no_full_sheet(settled.hand_ins[name])
                     for row in settled.matches[name].rows}
+        lacks_members = not self.has_teams and any(map(settled.is_canvas_group, settled.matches.keys() - people.owners))
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
             found = self._counted(one, most) if one else Points(ABSENT, most=most, is_unlisted=people.is_unlisted(row))
@@ -384,6 +389,7 @@ class _Reports:
                 "whose": any(not settled.matches[name].clear for name in names) or not is_decided and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
                 "unassigned": not (is_decided or names) and row in self.comparison.uploads.newest.unassigned,
+                "group": not (is_decided or names) and lacks_members,
                 "unfit": row in settled.unfit,
                 "strike": one and one.get("struck_by_position") and not one.get("total_by_hand"),
                 "zone": row in settled.zone_dependent,

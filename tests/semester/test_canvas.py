@@ -125,7 +125,27 @@ def test_groups_zips_and_the_test_student(week):
             assert b"<html" in inner.read("feedback.html")
     said = week(files | {"studenttest_99_703_hw1.ipynb": WRONG}, gradebook())
     assert "2 graded (1 late), 2 without a hand-in" in said and "renew that list" not in said
-    assert final_marks() == [100, 0, 90, 0]
+    assert final_marks() == [100, None, 90, None]
+    assert final_marks("teams = {}") == [100, 0, 90, 0]
+    Path("teams.csv").write_text("login,team\nsa,Blue\nsb,Blue\nsc,Red\n")
+    assert final_marks('teams = "teams.csv"') == [100, 100, 90, 0]
+
+
+@pytest.mark.slow
+def test_late_in_a_groups_name_costs_nothing(week):
+    names = ["never_late_11_701", "too_late_LATE_12_702", "cstudent_late_13_703", "dstudent_14_704"]
+    week({f"{name}_hw1.ipynb": RIGHT for name in names}, gradebook())
+    assert final_marks() == [100, 90, 90, 100]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["bstudent_12_link.html", "bstudent_LATE_12_text.html", "bstudent_12_702_hw1.pdf"])
+def test_another_kind_of_submission_waits_for_a_notebook(week, name):
+    files = {"astudent_11_701_hw1.ipynb": RIGHT, "astudent_11_700_notes.pdf": "x"}
+    week(files | {name: "x"}, gradebook())
+    assert final_marks() == [100, None, 0, 0]
+    week(files | {"bstudent_12_703_hw1.ipynb": RIGHT}, gradebook())
+    assert final_marks() == [100, 100, 0, 0]
 
 
 @pytest.mark.slow

@@ -282,7 +282,10 @@ def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path]
         else:
             search.on_unread(Path(files[place].place))
     for place in _lone_documents([place for place in files if place.parent == level], candidates):
-        search.on_unread(Path(files[place].place))
+        if split_upload(place.name)[0][:1] == ("canvas",):  # its student is known, and must not count as absent
+            found.append(replace(files[place], name=place.as_posix(), problem=f"this is not a notebook: {_ADVICE}"))
+        else:
+            search.on_unread(Path(files[place].place))
     return found
 
 

@@ -11,6 +11,9 @@ ANONYMOUS_ADVICE = (
     "assignment, then download the hand-ins and the gradebook again."
 )
 _IDS = r"_(?P<late>(?i:late)_)?(?P<number>\d{1,30})_(?P<file>\d{1,30})_"
+_LINK_OR_TEXT = re.compile(
+    r"(?:^|/)(?P<prefix>(?P<name>[^/]*?)_(?P<late>LATE_)?(?P<number>\d{1,30})_)(?=(?:link|text)\.html$)"
+)
 _MOST_WORDS = 12  # in a group's name
 _FIRST_ID = 100  # a smaller number probably belongs to a group's name, as in "team_12"
 
@@ -22,6 +25,8 @@ def parses(name: str) -> list[re.Match[str]]:
         match = re.search(rf"(?:^|/)(?P<prefix>(?P<name>[^_/]*(?:_[^_/]*){{{underscores}}}){_IDS})", name)
         if match and (not underscores or _may_be_group(match)):
             found.append(match)
+    if not found and (match := _LINK_OR_TEXT.search(name)):  # these have no FILE
+        return [match]
     largest = max((int(match["file"]) for match in found), default=0)
     return sorted(found, key=lambda match: int(match["number"]) < _FIRST_ID and int(match["file"]) < largest)
 
@@ -29,5 +34,6 @@ def parses(name: str) -> list[re.Match[str]]:
 def _may_be_group(match: re.Match[str]) -> bool:
     """Rules out dates, folders named by hand, and ids that a student has put into the original file name."""
     is_folder = "/" in match.string[match.end() :].removesuffix("/zip")
-    follows_ids = re.search(r"_LATE|_late$|_\d+_\d{3}", match["name"]) or ANONYMOUS.match(match["prefix"])
-    return int(match["file"]) >= _FIRST_ID and not (is_folder or follows_ids)
+    follows_ids = re.search(r"_LATE|_\d+_\d{3}", match["name"]) or ANONYMOUS.match(match["prefix"])
+    hides_flag = match["name"].endswith("_late") and not match["late"]
+    return int(match["file"]) >= _FIRST_ID and not (is_folder or follows_ids or hides_flag)
