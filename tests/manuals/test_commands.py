@@ -23,6 +23,7 @@ from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import read_source
 from dslab.commands.main import HANDED_OVER, main
 from dslab.exams.folder import Folder
+from dslab.exams.templates import templates_of
 from dslab.project.markings import MARKINGS, THIRD
 from tests.authoring import test_readme as authors_page
 from tests.builds import raft_answers
@@ -200,8 +201,7 @@ def test_a_student_asks_where_they_stand(capsys):
 def test_exams_from_the_class_list_to_the_gradebook():
     write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
     write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
-    dslab("exam midterm --students CLASS.csv --out EXAMS")
-    dslab("exam final --students CLASS.csv --midterm EXAMS --out FINAL")
+    assert exit_status(["exam", "midterm", "--students", "CLASS.csv", "--out", "EXAMS"]) == 0
     exams = Folder(Path("EXAMS"))
     write("HAND_INS/anna.ipynb", json.dumps(sat(exams.exam(exams.entries[0]))))
     dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
@@ -229,6 +229,18 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     assert "b: 12 of 30" in said
     for line in ("b: no full sheet on whole-raft (0 of 3 questions)", "No full sheet, so the mark is provisional: b."):
         assert line in said and line in PAGES["dslab/docs/exams.md"]
+
+
+@pytest.mark.slow
+def test_a_faulty_part_is_struck_out():
+    write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
+    others = [name for name in templates_of("raft_commits") if name != "raft_commits/confirmations"]
+    assert exit_status(["exam", "midterm", "--students", "EXPORTED.csv", "--topics", "raft_commits",
+                        "--without", *others, "--out", "EXAMS"]) == 0
+    shutil.copytree("EXAMS/notebooks", "HAND_INS")
+    dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
+    dslab("gradebook REPORTS EXPORTED.csv --column Midterm --out FILLED.csv --strike raft_commits/confirmations:b")
+    assert filled("Midterm") == [2]
 
 
 @pytest.mark.slow
