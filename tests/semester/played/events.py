@@ -312,6 +312,7 @@ def play(seed, events=None, keep=None):
                 require(not lecturer.last.warnings, "false alarm", lecturer.last.warnings)
             for work in lecturer.works:
                 platform_events.unassign(lecturer, work)
+            platform_events.type_before_totals(lecturer)
         except BrokenPromiseError as failure:
             if keep:
                 shutil.copytree(folder, keep)

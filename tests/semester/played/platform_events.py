@@ -98,6 +98,16 @@ def unassign(lecturer, work):
     lecturer.counts["N/A excused"] += len(students)
 
 
+def type_before_totals(lecturer):
+    """Marks that are typed into Canvas after the last download survive the upload of the totals."""
+    if lecturer.is_moodle:
+        return
+    typed = dict.fromkeys(lecturer.platform.names, 0.25)
+    lecturer.platform.cells["hw1"] = dict(typed)
+    lecturer.platform.upload_totals("marks/gradebook.csv")
+    require(lecturer.platform.cells["hw1"] == typed, "another column is changed", "hw1 by the totals")
+
+
 def _download_both(lecturer, work):
     lecturer.download_table(work)
     if lecturer.is_moodle:
