@@ -11,6 +11,7 @@ from dslab.marks.platforms.times import abbreviation
 
 # The two extreme offsets, and the common dates for changing the clocks.
 _CANDIDATES = ("Etc/GMT+12", "Etc/GMT-14", "Europe/Berlin", "America/New_York", "Australia/Sydney")
+_AMBIGUOUS = ("AST", "BST", "CDT", "CST", "GST", "IST", "PST")  # their guessed offset may match the course's by chance
 
 
 @dataclass(frozen=True)
@@ -37,7 +38,8 @@ class CourseZone:
         local = datetime.fromtimestamp(time.timestamp(), self.zone)
         if not (name := abbreviation(time)):
             return local
-        if not self.is_guess and local.utcoffset() == time.utcoffset():
+        may_be_local = name not in _AMBIGUOUS or name == local.tzname()
+        if not self.is_guess and may_be_local and local.utcoffset() == time.utcoffset():
             return local
         if not self.is_guess and name in self._abbreviations(time.year):
             return time.replace(tzinfo=self.zone)

@@ -115,6 +115,7 @@ def test_a_mark_waits_for_the_zone_and_is_then_right_on_any_machine(machine_in, 
         (f"{DUE} +05:30", "", 10, "2026-10-30 18:30:00 UTC", 90),
         (f"{DUE} {NEW_YORK}", "", 10, "2026-11-02 04:30:00 UTC", 80),
         (f"{DUE} IST", NEW_YORK, 10, "2026-10-30 21:30:00 UTC", None),
+        ("2026-10-10 23:59 IST", "Europe/Berlin", 10, "2026-10-10 21:30:00 UTC", None),
     ],
 )
 def test_a_mark_is_final_unless_a_guess_matters(machine_in, due, zone, penalty, handed_in, mark):
