@@ -14,7 +14,7 @@ import { leafLabels } from "./tree.js";
 const WORDY_FROM = 480; // px; in less room, a name beside a dot does not say what its server does
 const NUMBERED_BITS = 10; // longer positions stand only in the table
 const MOST_KEYED_RINGS = 4; // on more islands, only the wanted key has room for its name
-const PIP_PX = 11;
+const PIP_HEIGHT = 13;
 
 /**
  * What no label or number may cover.
@@ -95,7 +95,7 @@ function placeRingLabels(ring, labels, boxes) {
     strong: key.position === ring.key,
     clear: 8,
     key,
-    under: { wide: PIP_PX * key.replicas.length, high: 11 },
+    under: { wide: pipWidth(model, key.replicas) * key.replicas.length, high: PIP_HEIGHT + 1 },
   }));
   /** @param {boolean} numbered */
   const wishes = (numbered) => {
@@ -180,7 +180,20 @@ function towardsLabel(from, to, far) {
 }
 
 /**
- * A pip in the colour of each server that holds a key; a cross if none does.
+ * Shortens n3 to 3, unless some server is named otherwise.
+ * @param {RingModel} model
+ * @param {string} id
+ */
+const pipText = (model, id) => (model.servers.every((name) => /^n\d+$/.test(name)) ? id.slice(1) : id);
+
+/**
+ * @param {RingModel} model
+ * @param {{id: string}[]} replicas
+ */
+const pipWidth = (model, replicas) => 2 + Math.max(0, ...replicas.map(({ id }) => ringLabelWidth(pipText(model, id))));
+
+/**
+ * A pip with the number and colour of each server that holds a key; a cross if none does.
  * @param {Document} doc
  * @param {RingModel} model
  * @param {{id: string}[]} replicas
@@ -188,8 +201,12 @@ function towardsLabel(from, to, far) {
  */
 function replicaPips(doc, model, replicas, { x, y }) {
   if (!replicas.length) return crossAt(doc, { x, y: y + 4.5 }, 3.5);
+  const width = pipWidth(model, replicas);
   return replicas.map(({ id }, i) => {
-    const place = { x: fix(x + 1 + PIP_PX * (i - replicas.length / 2)), y: fix(y), width: 9, height: 9, rx: 2 };
-    return s(doc, "rect", { class: `ds-replica-pip ${serverHue(model, id)}`, "data-holder": id, ...place });
+    const left = x + width * (i - replicas.length / 2);
+    const place = { x: fix(left + 1), y: fix(y), width: fix(width - 2), height: PIP_HEIGHT, rx: 2 };
+    const pip = s(doc, "rect", { class: "ds-replica-pip", ...place });
+    const text = ringText(doc, { x: left + width / 2, y: y + 11 }, pipText(model, id), "ds-on-hue");
+    return s(doc, "g", { class: serverHue(model, id), "data-holder": id }, pip, text);
   });
 }
