@@ -3,10 +3,10 @@
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms",
-    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs"];
+    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow"];
   // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image says so too.
   const { dslabSite: site, dslabBinder: isOnBinder } = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
-  if (site) FEATURES.push("site/kernel", "site/line", "site/recordings", "site/opening", "site/tabs", "site/first_lab", "site/phone");
+  if (site) FEATURES.push("site/kernel", "site/line", "site/recordings", "site/opening", "site/tabs", "site/first_lab");
   else FEATURES.push("server_line");
   const here = /** @type {HTMLScriptElement} */ (document.currentScript).src;
   let shared;

@@ -21,6 +21,8 @@ export const STYLE = `
 #dslab-course nav :is(button:enabled, summary):hover { background: var(--jp-layout-color2); }
 #dslab-course nav button[aria-current] { background: var(--jp-layout-color2); box-shadow: inset 3px 0 var(--jp-brand-color1); }
 #dslab-course nav button.dslab-due { width: calc(100% - 20px); margin: 4px 10px 8px; border: 1px solid var(--jp-border-color0); border-radius: 6px; font-weight: 600; }
+@media (forced-colors: active) { #dslab-course nav button[aria-current] { border-left: 3px solid; } }
+@media (max-height: 400px) { #dslab-course { display: block; overflow-y: auto; } }
 #dslab-course p { margin: 0 10px 4px; }
 .dslab-ticks { display: flex; flex-wrap: wrap; place-content: start end; gap: 3px; max-width: 48px; padding-top: 2px; }
 .dslab-ticks span { box-sizing: border-box; width: 14px; height: 14px; border: 1px solid; border-radius: 3px; font-size: 10px; line-height: 12px; text-align: center; }

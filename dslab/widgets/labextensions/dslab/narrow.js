@@ -1,4 +1,4 @@
-// In a narrow window, the notebook gets the whole width: the side panels close at the start, and whenever they open a file.
+// Gives the notebook the whole width on a phone or at high zoom: side panels close, also whenever they open a file.
 
 const NARROW = "(max-width: 760px)";
 const STYLE = `
@@ -15,7 +15,7 @@ const STYLE = `
   .dslab-site.dslab-site button { max-width: 90px; }
 }`;
 
-/** @type {import("../cells.js").Feature} */
+/** @type {import("./cells.js").Feature} */
 export function activate({ app, panels, addStyle }) {
   addStyle(STYLE);
   const narrow = matchMedia(NARROW);
@@ -25,7 +25,10 @@ export function activate({ app, panels, addStyle }) {
     app.shell.collapseRight();
   };
   app.restored.then(makeRoom);
+  let wasOpen = false; // zooming out again brings the panel back
   narrow.addEventListener("change", () => {
+    if (narrow.matches) wasOpen = !app.shell.leftCollapsed;
+    else if (wasOpen) app.shell.expandLeft();
     makeRoom();
     for (const panel of panels) for (let box = panel.contentHeader; box; box = box.parent) box.fit();
   });
