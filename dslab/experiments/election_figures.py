@@ -103,12 +103,15 @@ def plot_elections(measured: Sequence[Elections]) -> Any:
     """
     import matplotlib.pyplot as plt
 
+    from .described_figure import DescribedFigure
+
     paper = published()
     looks = {id(elections): LOOKS[i % len(LOOKS)] for i, elections in enumerate(measured)}
     panels = _panels(measured)
     with plt.style.context(STYLE):
         figure, axes = plt.subplots(
-            len(panels), 1, figsize=(7.5, 3.4 * len(panels) + 0.4), squeeze=False, layout="constrained"
+            len(panels), 1, figsize=(7.5, 3.4 * len(panels) + 0.4), squeeze=False, layout="constrained",
+            FigureClass=DescribedFigure,
         )
         for axis, (title, curves, scale) in zip(axes[:, 0], panels, strict=True):
             for elections in curves:

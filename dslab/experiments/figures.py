@@ -24,9 +24,12 @@ def _panels(number: int, note: str) -> Any:
     """A figure with panels side by side, and a line below that says what is whose."""
     import matplotlib.pyplot as plt
 
+    from .described_figure import DescribedFigure
+
     with plt.style.context(STYLE):
         figure, axes = plt.subplots(
-            1, number, figsize=(8.5 if number > 1 else 7, 4.2), squeeze=False, layout="constrained"
+            1, number, figsize=(8.5 if number > 1 else 7, 4.2), squeeze=False, layout="constrained",
+            FigureClass=DescribedFigure,
         )
         yield figure, axes[0]
         for axis in axes[0]:
@@ -94,6 +97,8 @@ def figure_paths(exponents: Sequence[int] = range(3, 14), *, keys_per_node: int 
             [abs(path.percentile(percent) - path.mean) for path in measured] for percent in (1, 99)
         )
         axis.errorbar(sizes, means, (low, high), color=LOOKS[0][0], marker="o", markersize=4, capsize=3, label="mean")
+        for line, name in zip(axis.lines, ("mean", "1st percentile", "99th percentile"), strict=True):
+            line.set_label(f"_ the {name}")
         axis.plot(sizes, [log2(size) / 2 for size in sizes], color=INK, linestyle=":", label="half of log2 N")
         paper = published.chord("paths", "middle")
         axis.plot(paper.keys(), paper.values(), color=INK, marker="D", label="paper", **PAPER)

@@ -187,9 +187,15 @@ def points_of(placed: Sequence[Mapping[str, Any]], order: Sequence[int], width: 
 
 
 def history_words(chart: Chart) -> str:
-    """A chart in a paragraph: what each client did, and what came of it."""
-    lines = [f"{op['says']}." for op in chart["operations"]]
-    return plain_text(" ".join([*lines, verdict_words(chart)]))
+    """A chart in a paragraph: what each client did and when, and what came of it."""
+    return plain_text(" ".join([*map(describe_bar, chart["operations"]), verdict_words(chart)]))
+
+
+def describe_bar(op: Mapping[str, Any]) -> str:
+    """Returns an operation's letter, interval and effect, as `barText` in historydata.js does."""
+    start = f"{op['name']}, from" if "name" in op else "From"
+    end = "onwards" if op["to"] is None else f"to {op['completed']}"
+    return f"{start} {op['invoked']} {end}: {op['says']}."
 
 
 def verdict_words(chart: Chart) -> str:

@@ -18,6 +18,7 @@ from .words import as_written, counted, shorten
 FRAME = Box(0, 0, 302, 176)
 LARGEST_R, SERVER_R, MARGIN = 68, 10, 19
 MOST_NAMED_KEYS, MOST_WITH_TOKENS, MOST_DOTS = 8, 9, 300
+MOST_SPOKEN = 32  # positions; a fuller ring shows no names either
 MORE_HUES = ("#f0e442", "#a99bf0", "#a5e0c0", "#ffb8c6", "#aaaa33", "#b8e6ff")  # as in static/ring.css
 COLOURS = [*map(term_fill, range(1, 7)), *((hue, "#000000") for hue in MORE_HUES)]  # a fill, and the name on it
 MOVED, CHOSEN = term_fill(6)[0], term_fill(5)[0]
@@ -84,22 +85,38 @@ def ring(scene: Scene, node: str | None, asking: bool = False, moved: dict[str, 
             round_ground(shape.x, shape.y, room - 1, island.tint),
             circle(shape.x, shape.y, shape.r, "none", LINE, width=4),
         ]
+        canvas.sentences += _describe_ring(here)
         shape, spots = _draw_servers(canvas, shape, here, colours, lookup)
         _draw_moved_keys(canvas, shape, here, moved or {})
         keys = _stored_keys(here)
         if lookup and lookup.asker.id in spots:
+            sought = key_text(lookup.fields["key"], lookup.asker.fields)
+            canvas.sentences.append(f"{lookup.asker.id} looks up key {sought}.")
             if not asking:
                 _draw_fingers(canvas, shape, spots, lookup, scene)
             _draw_lookup(canvas, shape, spots, lookup, None if asking else _owner(servers, lookup.fields["key"]))
-            key, words = (
-                _part(lookup.asker, lookup.fields["key"]),
-                f"key {key_text(lookup.fields['key'], lookup.asker.fields)}",
-            )
+            key, words = _part(lookup.asker, lookup.fields["key"]), f"key {sought}"
             if not _draw_key(canvas, shape, key, f"{keys.pop(key)}, {words}" if key in keys else words, INK):
                 canvas.marks.append(centred(4 + text_width(words, bold=True) / 2, 7, words, INK, True))
         for key, name in keys.items():
             _draw_key(canvas, shape, key, name, INK2)
     return canvas.svg()
+
+
+def _describe_ring(servers: list[NodeScene]) -> list[str]:
+    tokens = sorted(((at, server) for server in servers for at in positions_of(server.fields)), key=lambda t: t[0])
+    sentences = [f"A ring with {counted(len(servers), 'server')} at {counted(len(tokens), 'position')}."]
+    if 0 < len(tokens) <= MOST_SPOKEN:
+        places = ", ".join(f"{server.id} at {key_text(at, server.fields)}" for at, server in tokens)
+        sentences.append(f"Clockwise from the top: {places}.")
+    if _stored_keys(servers):
+        sentences += dict.fromkeys(
+            f"The key {as_written(name)} is at {key_text(item[0], server.fields)}."
+            for server in servers
+            if server.status != "crashed"
+            for name, item in stored_of(server.fields).items()
+        )
+    return [*sentences, " ".join(f"{server.id}: {server.status}." for server in servers if server.status != "up")]
 
 
 def _lookup(servers: list[NodeScene], node: str | None) -> Lookup | None:
@@ -188,6 +205,8 @@ def _draw_arcs(
         if "predecessor" in server.fields:
             before = places.get(str(server.fields["predecessor"]))
             arcs = [] if before is None else [shape.arc(before, places[server.id])]
+            if arcs:
+                canvas.sentences.append(f"{server.id}'s arc starts after {server.fields['predecessor']}.")
         else:
             arcs = [
                 shape.arc(points[at - 1][0], part)
@@ -218,9 +237,12 @@ def _draw_lookup(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: Lo
         start = a if b == owner else asker.id  # the asker asks each server itself, and the last one names the owner
         if start in spots and b in spots and start != b:
             _draw_hop(canvas, shape, spots[start], spots[b], "=" if b == owner else str(number))
+            canvas.sentences.append(f"{start} names {b}." if b == owner else f"Hop {number}: {start} asks {b}.")
     roles = {stop: "" for stop in stops if stop in spots} | {asker.id: "asks"}
     if isinstance(owner, str) and owner in spots:
         roles[owner] = "owns it" if owner == true_owner else "is named"
+        if owner == true_owner:
+            canvas.sentences.append(f"{owner} owns the key.")
     for server, role in sorted(roles.items(), key=lambda item: not item[1]):
         if spots[server].r < 3:  # a dot, which bears no name
             canvas.marks.append(circle(*spots[server][:2], 3.2, INK, ""))
@@ -247,6 +269,8 @@ def _draw_fingers(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: L
             line = f"M{n(start.x)} {n(start.y)}Q{n(bend_x)} {n(bend_y)} {n(end.x)} {n(end.y)}"
             dash = "2 2" if way_left(name) > way_left(chooser) else ""
             canvas.lines.append(path(line, CHOSEN, 3.5) if name in chosen else path(line, MARK, 0.8, dash))
+            remark = "chosen" if name in chosen else "past the key" if dash else "not chosen"
+            canvas.sentences.append(f"{chooser}'s finger to {name} is {remark}.")
 
 
 def _hops(lookup: dict[str, Any]) -> list[str]:
@@ -306,6 +330,7 @@ def _draw_moved_keys(canvas: Canvas, shape: Ring, servers: list[NodeScene], move
         (x1, y1), (x2, y2) = shape.point(part, -8), shape.point(part, 8)
         ticks += f"M{n(x1)} {n(y1)}L{n(x2)} {n(y2)}"
     words = f"{counted(len(parts), 'key')} moved"
+    canvas.sentences.append(f"{words}.")
     x, y, width = shape.room.left + 8, shape.room.bottom - 8, text_width(words)
     if canvas.claim(Box.around(x + 2 + width / 2, y, width + 6, LINE_HEIGHT)):
         ticks += f"M{n(x)} {n(y - 5)}v10"

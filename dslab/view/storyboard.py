@@ -13,6 +13,7 @@ from .captions import Wording, wording
 from .charts.drawing import valid_xml
 from .charts.marks import note as note_mark
 from .charts.marks import wrapped
+from .description import describe
 from .gloss import reply_types
 from .interleaving import interleaving
 from .keyframes import key_frames
@@ -86,11 +87,13 @@ def storyboard(
     declared, title = wording(reading.trace, system), title or f"{reading.trace.system}, seed {reading.trace.seed}"
     heading = text(PAD + 4, 30, title, 15, INK, 650)
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
-        shapes = f'<desc>{escape(lanes.text, quote=False)}</desc><g transform="translate(0 40)">{lanes.body}</g>'
+        steps_told = describe(lanes.text.replace(". At ", ".\nAt ").splitlines())
+        shapes = f'{steps_told}<g transform="translate(0 40)">{lanes.body}</g>'
         svg = _judged_sheet(lanes.width, lanes.height + 48, paragraph, heading + shapes, verdict)
         return Storyboard(svg, paragraph)
     if only is not None:
         frame = cluster(reading, scene_at(reading, only), only, reply_types(reading), "", beside, asking, declared)
+        heading += describe([f"The picture shows the run at {reading.events[only].time_us / 1e6:.3f} s."])
         shapes, height = _single_frame(frame, note if asking else "")
         return Storyboard(_judged_sheet(WIDTH, height, paragraph, heading + shapes, verdict), paragraph)
     shapes, width, bottom = _key_frames(reading, frames, scenes, captions, declared, beside, asking)
@@ -158,7 +161,8 @@ def _heading(number: int, time_us: int, caption: Said) -> str:
     headline, reason = caption
     lines = [text(4, 54 + 14 * i, line, 11, INK2) for i, line in enumerate(_wrap(reason, 50)[:2])]
     time = text(28, 16, f"{time_us / 1e6:.3f} s", 11, INK2)
-    return "".join([disc(12, 12, number), time, text(4, 38, headline, 13, INK, 650), *lines])
+    told = describe([plain_text(f"At {time_us / 1e6:.3f} s: {headline}. {reason}")])
+    return "".join([disc(12, 12, number), time, text(4, 38, headline, 13, INK, 650), *lines, told])
 
 
 def _wrap(words: str, width: int) -> list[str]:

@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim.wording import listed
 
+from .description import describe
 from .strip import INSET
 from .svg import DANGER, INK, INK2, LINE, MARK, PAPER, WASH2, n, path, rect, text
 from .words import plain_text, shorten
@@ -31,8 +32,9 @@ def strip_picture(strip: dict[str, Any], width: int, title: str | None, also: Se
             shapes += _lanes(strip, shown, pitch, y)
             y += 22 + LANE * len(strip["threads"])
         shapes += _memory(strip, shown or range(1), pitch, y)
+        shapes.append(describe(_describe_step(strip, step) for step in shown or range(1)))
         y += ROW * len(strip["rows"]) + 16
-    return "".join([*shapes, *code]), y
+    return "".join([*code, *shapes]), y
 
 
 def strip_paragraph(strip: dict[str, Any], also: Sequence[int], note: str) -> str:
@@ -43,6 +45,13 @@ def strip_paragraph(strip: dict[str, Any], also: Sequence[int], note: str) -> st
     if moments[key]["says"][0] != moments[key]["action"]:
         sentences.append(f"{moments[key]['says'][0]}.")
     return plain_text(" ".join([*sentences, note]).strip())
+
+
+def _describe_step(strip: dict[str, Any], step: int) -> str:
+    now = strip["moments"][step]
+    memory = ", ".join(f"{row['name']} is {value}" for row, value in zip(strip["rows"], now["memory"], strict=True))
+    action = plain_text(f"Step {step}: {now['action']}.") if step else "No step has been taken."
+    return f"{action} Now {memory}." if memory else action
 
 
 def _key_step(strip: dict[str, Any], also: Sequence[int]) -> int:
@@ -63,6 +72,8 @@ def _code(strip: dict[str, Any], y: float) -> tuple[list[str], float]:
         shapes.append(text(MARGIN, y, shorten(" ".join(names), 16), 12, INK, 650))
         shapes += [text(LEFT + CHAR * (len(line) - len(line.lstrip())), y + 15 * i, _mono(line.strip(), 100))
                    for i, line in enumerate(lines)]
+        code = (f"Indent {len(line) - len(line.lstrip())}: {line}" for line in lines)
+        shapes.append(describe([f"The code of {listed(names)}:", *code]))
         y += 15 * len(lines) + 8
     return shapes, y
 

@@ -123,7 +123,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     page.keyboard.press("Home")
     expect(said).to_have_text("“c3 reads 1” does not fit in place 3. After “c2 writes 2”, the value is 2.")
     expect(page.locator("[data-op='2']")).to_have_attribute(
-        "aria-valuetext", "third in the order, where it does not fit"
+        "aria-valuetext", "between 5 and 6, third in the order, where it does not fit"
     )
     page.locator("[data-op='1']").focus()
     page.keyboard.press("End")

@@ -80,8 +80,8 @@ def saved_texts(widget) -> dict[str, str]:
     data, _ = widget._repr_mimebundle_()
     pieces = re.findall(r"<(?:text|title|desc)\b.*?</(?:text|title|desc)>", data["image/svg+xml"], re.DOTALL)
     texts = [data["text/plain"], *(html.unescape(re.sub("<.*?>", "", piece)) for piece in pieces)]
-    if isinstance(widget, chart.Chart):  # its question may take several lines
-        texts = [text for text in texts if text not in f"Predict: {plain_text(widget._predict.question)}"]
+    # The question may take several lines.
+    texts = [text for text in texts if text not in f"Predict: {plain_text(widget._predict.question)}"]
     name = f"{widget.spec['system']}, " if isinstance(widget, Lab) else ""  # one protocol is called "quorum"
     return {text.removeprefix(name).replace(widget._predict.question, ""): "the saved output" for text in texts}
 

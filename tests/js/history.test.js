@@ -100,7 +100,7 @@ test("the picture: numbers in the order, the value above, each operation a contr
   const { el, item } = drawn();
   assert.deepEqual([0, 1, 2, 3].map((i) => el.querySelector(`[data-words="${i}"] text:nth-child(2)`).textContent), ["1", "4", "3", "2"]);
   assert.equal(el.querySelectorAll(".ds-hist-value").length, 2, "one box per value, not per operation");
-  assert.equal(item(3).getAttribute("aria-label"), "c3 does read 1, second in the order");
+  assert.equal(item(3).getAttribute("aria-label"), "From 4 to 5: c3 does read 1, second in the order");
   assert.deepEqual(orderList(chart())[1], "c3 does read 1; the value is 1");
   assert.equal(el.querySelectorAll("ol.ds-vh li").length, 4);
   assert.equal([...el.querySelectorAll("[data-op]")].filter((item_) => item_.getAttribute("tabindex") === "0").length, 1);
@@ -137,7 +137,7 @@ test("arrows move among operations, Enter selects; in a puzzle they move the poi
   puzzle.key(2, "ArrowRight");
   puzzle.key(2, "ArrowRight");
   assert.deepEqual(puzzle.events, [["place", 2, 2], ["place", 2, 3.5]]);
-  assert.equal(puzzle.item(2).getAttribute("aria-valuetext"), "first in the order");
+  assert.equal(puzzle.item(2).getAttribute("aria-valuetext"), "between 3 and 4, first in the order");
   puzzle.key(2, "End");
   puzzle.key(2, "Delete");
   assert.deepEqual(puzzle.events.slice(2), [["place", 2, 5.5], ["place", 2, null]]);

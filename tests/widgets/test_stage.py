@@ -20,7 +20,8 @@ def texts(system: System, message: str, beside: str | None = None) -> list[str]:
     """The texts in the picture of the moment in which the first such message leaves."""
     reading = read(simulate(system, seed=1, schedule=[at(1, "request", command="x=1")], until=100))
     event = next(m.sent_event for m in reading.messages if m.type == message)
-    return re.findall(r">([^<>]+)<", cluster(reading, scene_at(reading, event), event, frozenset(), beside=beside))
+    svg = cluster(reading, scene_at(reading, event), event, frozenset(), beside=beside)
+    return re.findall(r">([^<>]+)<(?!/desc)", svg)
 
 
 @pytest.mark.parametrize(("answer", "shown"), [(lambda _: 2, {2}), (lambda _: 1 // 0, set()), (print, set())])

@@ -41,8 +41,12 @@ def draw_detector(run: Detection, width: float, asking: bool) -> Drawing:
              *([] if small else _lanes(run, time, until)), _saw(run, time, silence, until),
              *_timeout(run, time, silence, until)]
     if asking:
-        return Drawing(zero + 20, marks, said[:1], "n1 sends heartbeats, and n2 measures the silence between them.",
-                       until=run.end, at=max(0, until))
+        arrivals = sorted(heard for _, heard in run.beats if heard is not None and 0 <= heard < until)
+        words = ("n1 sends heartbeats, and n2 measures the silence between them. "
+                 f"Arrivals so far: {', '.join(map(duration, arrivals)) or 'none'}.")
+        if waits := [wait for wait in run.waits if wait.since <= until]:
+            words += f" The timeout is {duration(waits[-1].timeout)}."
+        return Drawing(zero + 20, marks, said[:1], words, until=run.end, at=max(0, until))
     marks += [*_fault(run, time, top - 6 if small else SENDS, zero + 50), *_beliefs(run, time, zero + 24, small),
               x_axis(time, zero + 78)]
     height, grips, words = zero + 92, [], f"{said[-1].headline}. {said[-1].reason}"

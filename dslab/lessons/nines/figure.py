@@ -61,7 +61,10 @@ def draw_crashes(run: Measured, width: float, asking: bool) -> Drawing:
                   for at, text in enumerate(texts)]
     caption = ASKING if asking else _caption(run)
     table = [("server or group", *columns), *zip(["service", *(row.name for row in rows[1:])], *columns.values())]
-    return Drawing(TOP + pitch * room + 30, marks, [caption], f"{caption.headline}. {caption.reason}", table)
+    words = f"{caption.headline}. {caption.reason}"
+    if asking:  # a question hides the table, but the picture still shows these numbers
+        words += "".join(f" {row.name} is up {percent(row.measured)} of the time." for row in rows if row.depth)
+    return Drawing(TOP + pitch * room + 30, marks, [caption], words, table)
 
 
 def _down(row: Row, time: Scale, y: float, pitch: float) -> Iterator[str]:

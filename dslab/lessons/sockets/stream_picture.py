@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from html import escape
 
+from dslab.view.description import describe
 from dslab.view.svg import DANGER, INK, INK2, MONO, PAPER, SANS, n, rect, text
 
 from .stream_data import Chart, stream_words
@@ -38,6 +39,7 @@ def stream_picture(chart: Chart) -> str:
                 drawn.append(_literal(LEFT + 2, y + 14, f"Read {number}: {words}", DANGER if kind == "wrong" else INK))
                 y += LINE
         y += 10
+    drawn.append(describe(stream_words(chart).splitlines()))
     width = max(600, LEFT + PITCH * len(chart["signs"]) + PAD)
     return (f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {y}" width="{width}" height="{y}" '
             f'role="img" font-family="{SANS}"><title>{escape(stream_words(chart), quote=False)}</title>'

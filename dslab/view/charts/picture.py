@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from html import escape
 
+from dslab.view.description import describe
 from dslab.view.svg import DANGER, INK, INK2, LINE, PAPER, SANS, circle, n, rect
 from dslab.view.words import broken_words, plain_text
 
@@ -22,6 +23,13 @@ def chart_words(drawing: Drawing) -> str:
     headline = drawing.caption(drawing.opens_at).headline.removesuffix(".")
     words = drawing.words if drawing.words.startswith(headline) else f"{headline}. {drawing.words}"
     return valid_xml(plain_text(" ".join(filter(None, [words, _broken(drawing)]))))
+
+
+def _describe_rows(drawing: Drawing) -> list[str]:
+    """Returns one sentence per row of the chart's table, in which each value follows the name of its column."""
+    names, *rows = drawing.table or [()]
+    pairs = (zip(names, row, strict=False) for row in rows)
+    return [plain_text("; ".join(f"{name}: {cell}" for name, cell in row if cell != "")) for row in pairs]
 
 
 def _playhead(head: Playhead, at: float, veiled: bool) -> str:
@@ -45,6 +53,7 @@ def chart_picture(drawing: Drawing, width: float = USUAL, question: str = "") ->
     figure += "".join(circle(grip.x, grip.y, 7, PAPER, INK, 2) for grip in drawing.grips if grip.dot)
     asked = wrapped(question and f"Predict: {plain_text(question)}", width - 2 * PAD)
     figure += paragraph(PAD, drawing.height + LINE_HEIGHT, " ".join(asked), width - 2 * PAD)
+    figure += describe([chart_words(drawing), *_describe_rows(drawing)]) + describe([" ".join(asked)])
     height = top + drawing.height + (LINE_HEIGHT * len(asked) + 12 if asked else 0)
     wide, high = n(width), n(height)
     return valid_xml(

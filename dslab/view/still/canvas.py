@@ -5,6 +5,7 @@ from __future__ import annotations
 from html import escape
 from typing import NamedTuple
 
+from ..description import describe
 from ..svg import INK2, n
 
 TYPE_SIZE, LINE_HEIGHT = 8.5, 10.5
@@ -49,13 +50,14 @@ class Box(NamedTuple):
 
 
 class Canvas:
-    """Shapes in three layers, from `ground` to `marks`, within `box`."""
+    """Shapes in three layers, from `ground` to `marks`, within `box`, and `sentences` that say what they show."""
 
     def __init__(self, box: Box) -> None:
         self.box = box
         self.ground: list[str] = []
         self.lines: list[str] = []
         self.marks: list[str] = []
+        self.sentences: list[str] = []
         self.taken: list[tuple[str, Box]] = []
 
     def take(self, box: Box, owner: str = "") -> None:
@@ -71,7 +73,7 @@ class Canvas:
 
     def svg(self) -> str:
         """All shapes. The group holds what most texts have in common, which saves bytes."""
-        shapes = "".join([*self.ground, *self.lines, *self.marks])
+        shapes = "".join([*self.ground, *self.lines, *self.marks, describe(self.sentences)])
         return f'<g text-anchor="middle" font-size="{TYPE_SIZE:g}" stroke-linejoin="round">{shapes}</g>'
 
 

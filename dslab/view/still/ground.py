@@ -55,6 +55,8 @@ def draw_island(canvas: Canvas, scene: Scene, island: Island, titled: bool) -> N
     titled = titled and bool(servers)
     enough = running >= scene.majority
     canvas.ground.append(f'<path d="{_rounded(_hull(corners))}" {ground_paint(island.tint, titled and not enough)}/>')
+    if island.tint:
+        canvas.sentences.append(f"One side of the partition: {', '.join(island.nodes)}.")
     if titled:
         count = f"{running} of {len(scene.voters)}" + (" up" if running < len(servers) else "")
         y = min(y for _, y in corners) - TITLE_HEIGHT / 2

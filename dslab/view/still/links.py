@@ -34,15 +34,16 @@ def draw_links(canvas: Canvas, scene: Scene, spots: Spots, islands: list[Island]
     successors = [(a, b) for a, b in _named_in(scene, "successor", spots) if scene.is_open(a, b)]
     parents = [(a, b) for a, b in _named_in(scene, "parent", spots) if scene.is_open(a, b)]
     chain = [(a, b) for a, b in pairwise(chain_of(scene)[1:]) if scene.is_open(a, b)]
-    for chosen, shape, stroke, width, dash in [
-        ([pair for pair in pairs if pair not in cut], _line, MARK, 0.8, ""),
-        (cut, _line, DANGER, 1, "2 3"),
-        (one_way, _head, INK2, 1.2, ""),
-        (successors, _arrow, MARK, 1, ""),
-        ([*parents, *chain, *wait_for_edges(scene)], _arrow, INK, 1.6, ""),
+    for verb, chosen, shape, stroke, width, dash in [
+        ("is linked to", [pair for pair in pairs if pair not in cut], _line, MARK, 0.8, ""),
+        ("has a cut link to", cut, _line, DANGER, 1, "2 3"),
+        ("can still send to", one_way, _head, INK2, 1.2, ""),
+        ("has the successor", successors, _arrow, MARK, 1, ""),
+        ("points to", [*parents, *chain, *wait_for_edges(scene)], _arrow, INK, 1.6, ""),
     ]:
         if data := "".join(shape(_segment(canvas, spots, (a, b))) for a, b in chosen if a in spots and b in spots):
             canvas.lines.append(path(data, stroke, width, dash))
+            canvas.sentences.append("; ".join(f"{a} {verb} {b}" for a, b in chosen) + ".")
     for a, b in cut:
         if not (scene.is_open(a, b) or scene.is_open(b, a)):
             x, y = (spots[a].x + spots[b].x) / 2, (spots[a].y + spots[b].y) / 2

@@ -37,10 +37,20 @@ def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], ask
             centred(box.left + 8, y, shorten(node.id, 3), DANGER if node.status == "crashed" else INK, True)
         )
         canvas.marks += _cells(node, first, left, y, asking)
+        canvas.sentences.append(_describe_log(node, first, asking))
     if not asking and any("commit_index" in node.fields for node in nodes):
         y = top + pitch * len(nodes) + 9
         canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 34, y, "committed", size=8)]
         canvas.marks += [rect(left, y + 7.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 26, y + 11, "not yet", size=8)]
+
+
+def _describe_log(node: NodeScene, first: int, asking: bool) -> str:
+    facts = [f"a snapshot up to entry {node.base}"] if node.base > first else []
+    for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base) + 1):
+        facts.append(f"entry {index} from term {term_of(entry)}" if term_of(entry) else f"entry {index}")
+    if facts and not asking and "commit_index" in node.fields:
+        facts.append(f"committed up to entry {node.committed}" if node.committed else "nothing committed")
+    return f"{node.id}'s log{f' after entry {first}' if first else ''}: {', '.join(facts) or 'empty'}."
 
 
 def _cells(node: NodeScene, first: int, left: float, y: float, asking: bool) -> list[str]:

@@ -70,6 +70,7 @@ def draw_messages(
             along = way.length if stranded else way.length / 2
             canvas.marks.append(cross(*way.point(along)))
             tails += _tail(way, along, 3)
+            canvas.sentences.append(f"A message from {record.source} to {record.target} is lost.")
             continue
         shape, term = classify(record)
         gone = (time - record.sent_us) / max(1, record.due_us - record.sent_us)
@@ -79,6 +80,8 @@ def draw_messages(
             shape, label = "heartbeat", ""
         else:
             label = ("✓ " if shape == "yes" else "") + shorten(as_written(label), MOST_LETTERS)
+        state = "Forged and in transit" if shape == "forged" else "In transit"
+        canvas.sentences.append(f"{state} from {record.source} to {record.target}: {label or 'a routine message'}.")
         width = text_width(label, CHIP_TYPE) + 7
         if label and labels < MOST_LABELS and (found := _claim_place(canvas, way, along, width)) is not None:
             canvas.marks.append(_chip(*way.point(found), width, label, shape, term, tint))

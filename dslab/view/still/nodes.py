@@ -7,7 +7,7 @@ import math
 from ..colours import GOLD
 from ..scene import STANDING, NodeScene, Scene, granted
 from ..svg import DANGER, INK, INK2, MARK, MONO, PAPER, circle, n, path, rect, term_fill
-from ..words import shorten
+from ..words import as_written, shorten
 from .canvas import LINE_HEIGHT, MONO_LETTER, Box, Canvas, centred, text_width
 from .captions import Lettering, value_line
 from .islands import CROWN_HEIGHT, SERVER_R, Spot, client_width
@@ -79,6 +79,7 @@ def draw_server(canvas: Canvas, scene: Scene, node: NodeScene, spot: Spot, lette
     """Draws a server with its emblem, or with the votes that it has collected for a crown."""
     x, y, r = spot[:3]
     draw_body(canvas, node, spot, term_fill(lettering.colour(node)))
+    canvas.sentences.append(_describe_server(node, lettering))
     if emblem := lettering.emblem(node):
         scale = max(0.6, r / SERVER_R)
         canvas.marks += [
@@ -89,11 +90,20 @@ def draw_server(canvas: Canvas, scene: Scene, node: NodeScene, spot: Spot, lette
     elif node.role in STANDING and node.status == "up" and "votes" in node.fields:
         voters, votes = len(scene.voters_of(node.id)), granted(node.fields["votes"])
         if voters <= MOST_PIPS:
+            canvas.sentences.append(f"{node.id} has {votes} of {voters} votes.")
             for vote in range(voters):
                 angle = (vote - (voters - 1) / 2) * 6 / (r + 5)
                 at = x + (r + 5) * math.sin(angle), y - (r + 5) * math.cos(angle)
                 canvas.marks.append(circle(*at, 2.1, GOLD if vote < votes else PAPER))
             canvas.take(Box(x - r, y - r - 8, x + r, y - r), node.id)
+
+
+def _describe_server(node: NodeScene, lettering: Lettering) -> str:
+    facts = [line for form in lettering.captions(node)[:1] for line in form]
+    if emblem := lettering.emblem(node):
+        facts.append(f"marked with a {emblem}")
+    facts += [f"{name}: {shorten(as_written(value), 60)}" for name, value in lettering.values(node).items()]
+    return f"{node.id}: {'; '.join(facts) or node.status}."
 
 
 def draw_words(canvas: Canvas, node: NodeScene, spot: Spot, lettering: Lettering) -> None:
@@ -149,6 +159,7 @@ def draw_client(canvas: Canvas, node: NodeScene, spot: Spot, emblem: str | None)
     width, dash = client_width(node.id), "2 2" if node.status == "crashed" else ""
     canvas.marks += [rect(x - width / 2, y - r, width, 2 * r, PAPER, dash=dash), centred(x, y, node.id, INK, True)]
     canvas.take(Box.around(x, y, width, 2 * r), node.id)
+    canvas.sentences.append(f"{node.id}: {node.status}{f'; marked with a {emblem}' if emblem else ''}.")
     corner = x + width / 2, y - r
     if emblem:
         canvas.marks.append(_emblem(emblem, x, y - r - 1, 0.7))

@@ -31,6 +31,8 @@ def draw_service(canvas: Canvas, rows: list[Row], box: Box) -> None:
     pitch = (box.width - NAME_WIDTH) / CELLS
     for number, (name, cells) in enumerate(rows):
         y = box.y + (number - (len(rows) - 1) / 2) * ROW_HEIGHT
+        values = ", ".join(text if is_filled else f"{text} (hollow)" for text, _, is_filled in cells)
+        canvas.sentences.append(": ".join(filter(None, [name, values])))
         name = shorten(name, 4 if cells else 22)
         canvas.marks.append(centred(box.left + text_width(name) / 2, y, name, INK))
         for column, (text, colour, is_filled) in enumerate(cells):

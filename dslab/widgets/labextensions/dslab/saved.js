@@ -4,7 +4,7 @@
 import { element, outputsOf, python, selectAndRun, textOf } from "./cells.js";
 import { about, isCheck } from "./exercises.js";
 
-const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml";
+const VIEW = "application/vnd.jupyter.widget-view+json", SVG = "image/svg+xml", PNG = "image/png";
 // While the kernel has not said whether it has a widget: when its picture appears, and when the button does.
 const PICTURE_MS = 500, BUTTON_MS = 8000;
 const STYLE = `
@@ -29,6 +29,9 @@ const STYLE = `
 }
 .dslab-saved button:focus-visible { outline: 2px solid var(--jp-brand-color1, #1769c2); outline-offset: 2px; }
 .dslab-saved img { display: block; max-width: 100%; height: auto; color-scheme: light; }
+.dslab-as-text { padding: 0 12px; color: var(--jp-ui-font-color1, #23262b); overflow-wrap: anywhere; }
+.dslab-as-text summary { line-height: 24px; cursor: pointer; }
+.dslab-saved:has(iframe[style]) .dslab-as-text { display: none; }
 .dslab-saved.is-playable > img { cursor: pointer; }
 .dslab-saved.is-playable:has(> img:hover) { border-color: var(--jp-brand-color1, #1769c2); }
 .dslab-saved.is-playable:has(> img:hover) button { background: var(--jp-brand-color1, #1769c2); color: #fff; }
@@ -57,6 +60,30 @@ function picture({ data }, style = "") {
   return element("img", { src: `data:${SVG},${encodeURIComponent(source)}`, alt: textOf(data["text/plain"]) });
 }
 
+/** Returns a folded list, which a screen reader can take line by line, unlike an image's name. */
+function foldedText(lines) {
+  if (!lines.length) return "";
+  const list = element("ul", {}, ...lines.map((line) => element("li", {}, line)));
+  return element("details", { className: "dslab-as-text" }, element("summary", {}, "The picture as text"), list);
+}
+
+/** Returns the lines that `dslab/view/description.py` wrote. Parsing an SVG runs nothing in it. */
+function descriptionOf({ data }) {
+  const svg = new DOMParser().parseFromString(textOf(data[SVG]), SVG);
+  return [...svg.querySelectorAll("desc")].flatMap((desc) => desc.textContent.split("\n"));
+}
+
+/** Makes a renderer of PNGs use their alternative text, which JupyterLab ignores. */
+function describePlot(renderer) {
+  const render = renderer.renderModel.bind(renderer);
+  renderer.renderModel = async (model) => {
+    await render(model);
+    const [name, ...lines] = String(model.metadata[PNG]?.alt ?? "").split("\n");
+    if (name) renderer.node.querySelector("img").alt = name;
+    renderer.node.append(foldedText(lines));
+  };
+}
+
 /** @type {((root: HTMLElement, output: any, panel: any) => void)[]} Each may change a new frame. */
 export const finishers = [];
 
@@ -66,7 +93,7 @@ function frame(model, run, panel) {
   words.append(element("kbd", {}, "Shift"), element("kbd", {}, "Enter"));
   const button = element("button", { type: "button", onclick: start }, "\u25b6 Run");
   const root = element("div", { className: "dslab-saved" }, element("header", {}, words, button));
-  if (SVG in model.data) root.append(picture(model, THEMES));
+  if (SVG in model.data) root.append(picture(model, THEMES), foldedText(descriptionOf(model)));
   for (const finish of finishers) finish(root, model, panel);
   // The button is the keyboard's way. A frame from which it was taken shows what cannot run here.
   if (root.contains(button)) {
@@ -140,13 +167,14 @@ function prepare(panel, runCell) {
   const { rendermime } = panel.content, create = rendermime.createRenderer, prefer = rendermime.preferredMimeType;
   rendermime.preferredMimeType = function (data, safe) {
     const chosen = prefer.call(this, data, safe);
-    if (safe === "any" || !(VIEW in data || (SVG in data && ["text/plain", "image/png"].includes(chosen)))) return chosen;
+    if (safe === "any" || !(VIEW in data || (SVG in data && ["text/plain", PNG].includes(chosen)))) return chosen;
     return VIEW in data ? VIEW : SVG;
   };
   rendermime.createRenderer = function (type) {
     const renderer = create.call(this, type), run = () => runCell(renderer.node);
     if (type === VIEW) frameWidget(renderer, run, panel);
     if (type === SVG) framePicture(renderer, run, panel);
+    if (type === PNG) describePlot(renderer);
     return renderer;
   };
 }

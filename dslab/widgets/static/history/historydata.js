@@ -107,6 +107,18 @@ export function factsOf(chart, i, clock = (moment) => String(moment)) {
   return parts.join(" ");
 }
 
+/** Returns an operation's letter, interval and effect, as `describe_bar` in view/history.py does. */
+export function barText(op, clock = (moment) => String(moment)) {
+  const end = op.to === null ? "onwards" : `to ${clock(op.completed)}`;
+  return `${op.name ? `${op.name}, from` : "From"} ${clock(op.invoked)} ${end}: ${op.says}`;
+}
+
+/** Says between which two ends of bars a point lies. */
+export function pointText({ marks }, units) {
+  const [before, after] = [marks.findLast((mark) => mark[1] <= units), marks.find((mark) => mark[1] > units)];
+  return before && after ? `between ${before[0]} and ${after[0]}` : `after ${marks.at(-1)[0]}`;
+}
+
 /** The order as sentences, for those who do not see the picture. */
 export function orderList(chart) {
   return chart.order.map((i, k) => `${chart.operations[i].says}${chart.values[k] !== undefined ? `; the value is ${chart.values[k]}` : ""}`);

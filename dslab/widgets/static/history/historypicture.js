@@ -1,7 +1,7 @@
 // The drawing of a history: lanes, intervals, the points of an order and the values between them. It keeps no state.
 
 import { clockText, iconGroup, s } from "../shared/format.js";
-import { placeWord, stopsOf } from "./historydata.js";
+import { barText, placeWord, pointText, stopsOf } from "./historydata.js";
 /** @import { HistoryChart, HistoryLook } from "./historychart.js" */
 
 const LANE_PX = 46;
@@ -132,17 +132,15 @@ export function historyPicture(doc, shown, view, focused) {
     return [s(doc, "circle", { class: "ds-hist-disc", cx, cy, r: 8 }), iconGroup(doc, "cross", cx - 6, cy - 6, 12, "is-on-danger")];
   }
 
-  const letter = ({ name }) => (name ? `${name}: ` : "");
-
   function role(op, i, place) {
     const part = shown.stuck === i ? ", fits nowhere" : shown.verdict === "violation" && shown.smallest.includes(i) ? ", part of the smallest contradiction" : "";
-    if (!placing || op.status === "failed") return { role: "button", "aria-pressed": String(view.selected === i), "aria-label": `${letter(op)}${op.says}${place >= 0 ? `, ${placeWord(place + 1)} in the order` : ""}${part}` };
+    if (!placing || op.status === "failed") return { role: "button", "aria-pressed": String(view.selected === i), "aria-label": `${barText(op, view.clock)}${place >= 0 ? `, ${placeWord(place + 1)} in the order` : ""}${part}` };
     const stops = stopsOf(shown, view.placed, i);
     const now = view.placed[i];
     const near = now === undefined ? 0 : stops.reduce((best, stop, k) => (Math.abs(stop - now) < Math.abs(stops[best] - now) ? k : best), 0) + 1;
     return {
-      role: "slider", "aria-label": `${letter(op)}${op.says}`, "aria-valuemin": 0, "aria-valuemax": stops.length, "aria-valuenow": near,
-      "aria-valuetext": now === undefined ? "not placed" : `${placeWord(place + 1)} in the order${shown.stuck === i ? ", where it does not fit" : ""}`,
+      role: "slider", "aria-label": barText(op), "aria-valuemin": 0, "aria-valuemax": stops.length, "aria-valuenow": near,
+      "aria-valuetext": now === undefined ? "not placed" : `${pointText(shown, now)}, ${placeWord(place + 1)} in the order${shown.stuck === i ? ", where it does not fit" : ""}`,
     };
   }
 
