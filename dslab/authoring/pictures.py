@@ -13,6 +13,8 @@ from dslab.authoring.cells import BuildError
 
 # A drawing in a Markdown cell. A workshop names that of a part as ../02_consensus/raft/roles.svg.
 DRAWN = re.compile(r"^!\[\]\(((?:\.\./\d\d_\w+/[\w-]+/)?[\w.-]+)\.svg\)$", re.MULTILINE)
+_DESC = re.compile(r"<desc\b[^>]*(?<!/)>(.*?)</desc>", re.DOTALL)
+_STEP = re.compile(r"Step (\d+)\b")
 _COLOURS = {"blue": ("#0063a0", "#d6eaf8"), "orange": ("#9a5b00", "#fde9c4"), "green": ("#00704f", "#d3f1e4"),
             "red": ("#b3261e", "#fbdcd9"), "grey": ("#62666d", "#eceef0")}
 _INK = "#1c1e21"
@@ -54,20 +56,36 @@ def picture(path: Path, step: int | None = None) -> Picture:
                    f'<defs>{heads}</defs><rect width="{width}" height="{height}" fill="#fff"/>{body}</svg>', caption)
 
 
-def text_form(svg: str) -> str:
-    """Returns the events of a worked run in words, or "" for any other drawing."""
-    return " ".join(_events(svg))
+def is_worked_run(svg: str) -> bool:
+    """Returns whether the build drew this picture from a run of the simulator."""
+    return '<desc id="events">' in svg
+
+
+def description(svg: str, step: int | None = None) -> list[str]:
+    """Returns the lines of a picture's <desc> elements, without those about the steps of its proof after `step`."""
+    text = unescape("\n".join(_DESC.findall(svg)))
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    if step is None or is_worked_run(svg):  # a run numbers its own steps, and a proof shows all of them
+        return lines
+    return [line for line in lines if not (found := _STEP.match(line)) or int(found[1]) <= step]
+
+
+def short_alt(svg: str) -> str:
+    """Returns the alternative text of a drawing whose caption and full description follow it."""
+    if is_worked_run(svg):
+        return "A space-time diagram of a run, with a lane for each node and time running downwards."
+    return next(iter(description(svg)), "Drawing")
+
+
+def text_form(svg: str, step: int | None = None) -> str:
+    """Returns a picture's description as one paragraph, or "" if it has none."""
+    return " ".join(description(svg, step))
 
 
 def folded_text_form(svg: str) -> str:
-    """Returns the events of a worked run as a folded HTML list, or "" for any other drawing."""
-    items = "".join(f"<li>{escape(event)}</li>" for event in _events(svg))
+    """Returns a picture's description as a folded HTML list, or "" if it has none."""
+    items = "".join(f"<li>{escape(line)}</li>" for line in description(svg))
     return f"<details><summary>The picture as text</summary><ul>{items}</ul></details>" if items else ""
-
-
-def _events(svg: str) -> list[str]:
-    found = re.search(r'<desc id="events">(.*?)</desc>', svg, re.DOTALL)
-    return unescape(found[1]).splitlines() if found else []
 
 
 def image(svg: str, words: str) -> str:
@@ -80,8 +98,8 @@ def with_drawings(markdown: str, folder: Path) -> str:
     for found in DRAWN.finditer(markdown):
         if (file := folder / f"{found[1]}.svg").is_file():
             svg, caption = picture(file)
-            figure = f'{image(svg, "Drawing")}<figcaption>{escape(caption)}{folded_text_form(svg)}</figcaption>'
-            classes = "dslab-drawing dslab-run" if text_form(svg) else "dslab-drawing"
+            figure = f"{image(svg, short_alt(svg))}<figcaption>{escape(caption)}{folded_text_form(svg)}</figcaption>"
+            classes = "dslab-drawing dslab-run" if is_worked_run(svg) else "dslab-drawing"
             markdown = markdown.replace(found[0], f'<figure class="{classes}">{figure}</figure>')
         elif "/" in found[1] and not file.parent.is_dir():  # a lecturer has deleted that part
             markdown = markdown.replace(found[0], "")

@@ -11,6 +11,7 @@ from markdown_it.token import Token
 from nbformat import NotebookNode
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
+from dslab.authoring.pictures import description
 from dslab.authoring.sections import ELECTIVE
 
 MOST_ADVICE = 5  # sentences for one notebook
@@ -40,10 +41,19 @@ def advice(source: Source) -> list[str]:
                 remedy, _, quotation = fault.partition(": ")
                 beginning = textwrap.shorten(quotation.replace(CODE, "…"), 60, placeholder=" …")
                 found.append(source.error(cell, f'{remedy}: "{beginning}"', _line_of(quotation, cell)))
+    found += _undescribed_drawings(source)
     shown = [str(remark) for remark in found[:MOST_ADVICE]]
     if len(found) > MOST_ADVICE:
         shown[-1] += f" (and {len(found) - MOST_ADVICE} more in this notebook)"
     return shown
+
+
+def _undescribed_drawings(source: Source) -> Iterator[BuildError]:
+    """Name the drawings without a description. Whole folders are searched, since some drawings are only on slides."""
+    folders = {cell.path.parent for cell in source.cells if cell.path}
+    for file in sorted(file for folder in folders for file in folder.glob("[!.]*.svg") if file.is_file()):
+        if not description(file.read_text("utf-8", "replace")):
+            yield BuildError(file, 1, "describe this drawing for blind students: add a <desc> after its <title>")
 
 
 def time_mistakes(source: Source, handout: NotebookNode) -> Iterator[str]:

@@ -10,6 +10,7 @@ from typing import Any
 
 from dslab.exams.cover import cover
 from dslab.exams.question import POINTS
+from dslab.exams.written_text import with_text_forms
 from dslab.grading.reading.hand_in_file import HandIn
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.written_pages import text_of
@@ -163,7 +164,8 @@ def _cells(exam: Data) -> Iterator[dict[str, Any]]:
 
 def _task(number: int, problem: Data) -> str:
     """Its HTML is one line, in which Jupyter finds neither Markdown nor a formula."""
-    shown = problem["html"].replace("\n", "&#10;").replace("$", "<span>&#36;</span>").replace("\\", "&#92;")
+    shown = with_text_forms(problem["html"])
+    shown = shown.replace("\n", "&#10;").replace("$", "<span>&#36;</span>").replace("\\", "&#92;")
     return (f"## Question {number}: {_plain(problem['title'])} ({problem['points']:g} points, {problem['minutes']} "
             f"minutes)\n\n<div>{shown}</div>")
 

@@ -19,6 +19,7 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import share
 from dslab.exams.templates import topic_of
 from dslab.exams.written_sources import SHOWN
+from dslab.exams.written_text import with_text_forms
 from dslab.joiner import join
 from dslab.limits import SAVED_EXAM_BYTES
 from dslab.marks.results import MARK_HERE, REMARK_HERE
@@ -86,7 +87,7 @@ def mistakes(question: Data, place: int) -> dict[str, list[str]]:
 @cache
 def environment() -> Environment:
     """The templates in static/."""
-    environment = template_environment(STATIC, filters={"inline": _inline, "json": _json})
+    environment = template_environment(STATIC, filters={"inline": _inline, "json": _json, "described": with_text_forms})
     environment.globals |= {"how": notebook.how, "rules": notebook.rules, "LETTERS": ascii_uppercase, "POINTS": POINTS,
                             "label": notebook.label, "mistakes": mistakes, "problems_of": notebook.problems_of,
                             "MARK_HERE": MARK_HERE, "REMARK_HERE": REMARK_HERE, "LONGEST_TEXT": LONGEST_PAGE,

@@ -12,6 +12,7 @@ from typing import Any
 
 LARGEST_PICTURE = 500_000  # bytes; every student's page and notebook has a copy
 _PICTURES = {".png": "png", ".jpg": "jpeg", ".jpeg": "jpeg", ".svg": "svg+xml"}
+_UNNAMED_SVG = re.compile(r'<img alt="" (src="data:image/svg\+xml;base64,([\w+/=]+)")>')
 _FORMULA = re.compile(r"\$\$([^$]+)\$\$|\$(?!\s)([^$`]+)(?<!\s)\$(?!\d)|\\\((.+?)\\\)", re.DOTALL)  # not "$5 or $6"
 _PIECE = re.compile(r"(?s)\\(?:text|textrm|mathrm|mathit|texttt|operatorname)\s*\{[^{}]*\}|\\[A-Za-z]+|\\.|\s+|.")
 _SUBQUESTION = re.compile(r"(?m)^(?=\([a-z]\) )|(?<=[.?:]\n)(?=[a-z]\) )")  # begins a paragraph
@@ -101,6 +102,18 @@ def _picture(folder: Path, name: str, words: str) -> str:
         raise TextError(f'"{name}" has more than {LARGEST_PICTURE // 1000} kB; make it smaller', name)
     data = base64.b64encode(path.read_bytes()).decode("ascii")
     return f'<img alt="{html.escape(words)}" src="data:image/{_PICTURES[path.suffix.lower()]};base64,{data}">'
+
+
+def with_text_forms(shown: str) -> str:
+    """Lists the <desc> of each SVG without alt text. Only for display, since its stored HTML identifies a problem."""
+
+    def described(image: re.Match[str]) -> str:
+        from dslab.authoring.pictures import folded_text_form  # most exams need nothing of the build
+
+        folded = folded_text_form(base64.b64decode(image[2]).decode(errors="replace"))
+        return f'<img alt="A picture. Its text form follows." {image[1]}>{folded}' if folded else image[0]
+
+    return _UNNAMED_SVG.sub(described, shown)
 
 
 def html_of(text: str, folder: Path) -> str:

@@ -21,7 +21,8 @@ PNG = "image/png"
 SVG = "image/svg+xml"
 FONTS = ("DejaVuSans", "DejaVuSans-Bold", "DejaVuSansMono", "DejaVuSansMono-Bold")
 COLOURS = 64    # a palette makes the file about a third as large
-_DRAWING = re.compile(r'<img src="data:image/svg\+xml;base64,([\w+/=]+)" alt="Drawing">')   # see authoring/pictures.py
+# A drawing as authoring/pictures.py writes it.
+_DRAWING = re.compile(r'<img src="data:image/svg\+xml;base64,([\w+/=]+)" alt="[^"]*">(?=<figcaption>)')
 
 
 def png_of(svg: str) -> bytes | None:

@@ -9,9 +9,11 @@ from pathlib import Path
 
 import matplotlib
 
+from dslab.authoring.pictures import description
 from dslab.publishing.course import Course
 from dslab.publishing.notes.manuscript import Block
 from dslab.publishing.notes.references import notes_of
+from dslab.publishing.tools import node_program
 
 NARROWER = 0.9      # DejaVu Sans is wider than the fonts for which the pictures are laid out
 
@@ -25,7 +27,8 @@ def book(course: Course) -> bytes:
 
 
 def _source(course: Course) -> Iterator[str]:
-    notes = notes_of(course, "--to", "typst-smart")
+    notes = notes_of(course, "--to", "typst-smart", f"--lua-filter={Path(__file__).with_name('formulas.lua')}",
+                     f"--metadata=node:{node_program()}", f"--metadata=speech:{course.tools.speech}")
     yield Path(__file__).with_suffix(".typ").read_text("utf-8")
     yield f"#show: book.with({_string(course.title)}, {_string(course.lecturer)})"
     solutions = []
@@ -57,9 +60,11 @@ def _array(blocks: list[Block]) -> str:
 
 
 def _fields(block: Block) -> str:
+    details = [line for line in description(block.svg) if line != block.alt]
+    alt = "\n".join([block.alt, *details])  # a PDF has no folded list
     return (f"(text: {_content(block.text)}, title: {_content(block.title)}, more: {_content(block.more)}, "
             f"label: {_string(block.label)}, anchor: {_string(block.anchor)}, svg: {_string(_printable(block.svg))}, "
-            f"kind: {_string(block.kind)}, inner: {_array(block.inner)})")
+            f"alt: {_string(alt)}, kind: {_string(block.kind)}, inner: {_array(block.inner)})")
 
 
 def _printable(svg: str) -> str:

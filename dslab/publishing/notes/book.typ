@@ -6,6 +6,7 @@
 #let page-at(place) = link(place, str(counter(page).at(place).first()))
 #let page-of(name) = context page-at(locate(label(name)))
 #let indexed(how, term, body) = [#box[#metadata((how, term))<indexed>]#sym.wj#body]
+#let spoken(words, formula) = math.equation(formula.body, block: formula.block, alt: words)
 #let horizontalrule = line(length: 100%, stroke: hair)
 // Titles and terms come as plain strings.
 #let curly(words) = words.replace("'", "’").replace(regex("\"(.*?)\""), it => "“" + it.captures.first() + "”")
@@ -90,7 +91,7 @@
   [#heading(level: 2, numbering: (..) => number, curly(title))#label(number)]
 }
 
-#let drawn(b, ..size) = image(bytes(b.svg), format: "svg", ..size)
+#let drawn(b, ..size) = image(bytes(b.svg), format: "svg", alt: b.alt, ..size)
 #let caption(b) = align(left, par(justify: false, text(9.5pt)[#text(fill: accent)[*#b.label.*] #b.text]))
 #let panel(body, ..look) = block(width: 100%, inset: 9pt, breakable: false, above: 1.1em, below: 1.1em, ..look, body)
 #let need-room(height) = block(height: height, breakable: false, below: 0pt) + v(-height)

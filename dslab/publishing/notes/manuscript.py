@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.parts import CLAIM, PROOF, Part
-from dslab.authoring.pictures import DRAWN, picture, text_form
+from dslab.authoring.pictures import DRAWN, is_worked_run, picture, short_alt
 from dslab.commands.environment import say
 from dslab.publishing.course import Lecture
 from dslab.publishing.notes import excerpts
@@ -28,6 +28,7 @@ class Block:
         label: plain text, such as "A3" or "Figure 2.4.1". anchor: its name in the whole book, if links lead to it.
         inner: the drawings of a proof, the lines of an algorithm, or the rows of the table of dropped assumptions.
         former: a second anchor, such as "2.4-theorem", from when a part's only theorem had no number.
+        alt: the alternative text of `svg`, whose own description adds the details.
     """
 
     kind: str
@@ -39,6 +40,7 @@ class Block:
     svg: str = ""
     inner: list[Block] = field(default_factory=list)
     former: str = ""
+    alt: str = ""
 
 
 def flat(blocks: list[Block]) -> list[Block]:
@@ -125,7 +127,8 @@ def _output(lecture: Lecture, passage: str) -> Iterator[Block]:
     if run := lecture.runs.get(name):
         yield from [Block("text", f"```\n{run.printed}\n```")] if run.printed else []
         yield from (Block("text", remark(note)) for note in run.notes)
-        yield from (Block("output", caption, svg=_upright(shown.svg)) for shown in run.shown if caption)
+        yield from (Block("output", caption, svg=_upright(shown.svg), alt=shown.words)
+                    for shown in run.shown if caption)
     elif lecture.plan.slides:
         say(str(excerpts.choices(lecture.part).error(passage, f'the lecture has no run "{name}": add it to the plan')))
 
@@ -181,7 +184,7 @@ def _still(lecture: Lecture) -> list[Block]:
         label = label if label in rows else relabel(lecture.part, label)
         if label in rows and (run := lecture.runs.get(label)) and run.shown:
             caption = f"The run without {label}. {rows[label][0]} {literal(' '.join(run.notes))}"
-            return [Block("still", caption, svg=_upright(run.shown[0].svg))]
+            return [Block("still", caption, svg=_upright(run.shown[0].svg), alt=run.shown[0].words)]
     return []
 
 
@@ -203,8 +206,8 @@ def _upright(svg: str) -> str:
 
 
 def _drawing(lecture: Lecture, name: str) -> Block:
-    drawn = picture(lecture.plan.picture(name))
-    return Block("run" if text_form(drawn.svg) else "drawing", literal(drawn.caption), svg=drawn.svg)
+    svg, caption = picture(lecture.plan.picture(name))
+    return Block("run" if is_worked_run(svg) else "drawing", literal(caption), svg=svg, alt=short_alt(svg))
 
 
 def _add_drawings(lecture: Lecture, blocks: list[Block]) -> None:

@@ -9,14 +9,14 @@ from dataclasses import dataclass, replace
 from html import escape
 
 from dslab.authoring.cells import BuildError
-from dslab.authoring.pictures import DRAWN, image, picture, text_form
+from dslab.authoring.pictures import DRAWN, image, is_worked_run, picture, short_alt, text_form
 from dslab.publishing.course import Lecture, Run
 from dslab.publishing.notes.excerpts import dropped
 from dslab.publishing.notes.manuscript import remark
 from dslab.publishing.plans import IMAGE_TYPES, Slide
 from dslab.publishing.slides.markup import Pieces, box
 from dslab.publishing.slides.rules import new_state, passages
-from dslab.publishing.slides.windows import stages
+from dslab.publishing.slides.windows import narration, stages
 
 _STEP = re.compile(r"^(\d+)\. +(.*(?:\n +\S.*)*)", re.MULTILINE)
 _MARKS = re.compile(r"\s*\*\*\(\d+\)\*\*")
@@ -82,12 +82,14 @@ class Heading:
     def _worked_run(self, first: Screen) -> list[Screen]:
         """A worked run needs the whole width, so it follows the slide's text."""
         for name in self._slide.uses.get("picture", ()):
-            svg, caption = picture(self._plan.picture(name))
-            if words := text_form(svg):
+            svg = picture(self._plan.picture(name)).svg
+            if is_worked_run(svg):
                 screens = [replace(first, figure="")] if first.text else []
-                for start, *later in stages(svg):
-                    figure = image(start, f"{caption} {words}")
-                    figure += "".join(box("fragment", image(stage, "")) for stage in later)
+                slides = list(stages(svg))
+                words = narration(svg, [stage for slide in slides for stage in slide])
+                for start, *later in slides:
+                    figure = image(start, f"{short_alt(svg)} {next(words)}")
+                    figure += "".join(box("fragment", image(stage, next(words))) for stage in later)
                     screens.append(replace(self._empty, figure=figure))
                 return screens
         return []
@@ -100,7 +102,9 @@ class Heading:
             file, words = self._slide.image
             data = b64encode(file.read_bytes()).decode()
             return f'<img src="data:image/{IMAGE_TYPES[file.suffix.lower()]};base64,{data}" alt="{escape(words)}">'
-        return "".join(image(*picture(self._plan.picture(name), step)) for name in self._slide.uses.get("picture", ()))
+        drawings = [picture(self._plan.picture(name), step) for name in self._slide.uses.get("picture", ())]
+        # The room doesn't see the caption, which may tell how the proof ends.
+        return "".join(image(svg, text_form(svg, step) or caption) for svg, caption in drawings)
 
     def _card(self, kind: str, label: str, text: str) -> str:
         return f'<div class="card {kind}" data-label="{escape(label)}">{self._html(text)}</div>'

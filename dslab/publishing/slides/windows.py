@@ -7,12 +7,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from dslab.authoring.figures.layout import HEAD, WIDTH
+from dslab.authoring.pictures import description
 
 HEIGHT = 430  # units of the drawing; with more, its text is under 20 px
 OVERLAP = 60  # of what came before
 _TEXT = re.compile(r'<g data-rows="(\d+) (\d+)".*?</g>', re.DOTALL)
 _BOX = re.compile(r'<g data-rows="\d+ \d+">\s*<rect')
 _STEP = re.compile(r"<circle [^>]*>\s*<text [^>]*>(\d+)<")
+_BOX_LINE = re.compile(r"(Step \d+\. )?At .+?: ")  # in the description
 _SIZE = re.compile(r'viewBox="0 0 \d+ (\d+)" width="\d+" height="\d+"')
 
 
@@ -33,6 +35,19 @@ def stages(svg: str) -> Iterator[list[str]]:
         # Of pictures with the same texts the last stays, so that each press shows something new.
         yield list({tuple(_TEXT.findall(picture)): picture for picture in pictures}.values())
         seen = end - 4
+
+
+def narration(svg: str, pictures: list[str]) -> Iterator[str]:
+    """Yields for each of a run's pictures the events that it adds, so that a listener hears none too early."""
+    untold = dict(enumerate(description(svg)))
+    boxes = (text[0] for text in _TEXT.finditer(svg) if _BOX.match(text[0]))
+    box_of = dict(zip((at for at, line in untold.items() if _BOX_LINE.match(line)), boxes, strict=False))
+    for picture in pictures[:-1]:
+        shown = {at for at, box in box_of.items() if box in picture}
+        hidden = box_of.keys() - shown
+        due = [at for at in untold if at <= max(shown, default=-1) and at not in hidden]
+        yield " ".join(untold.pop(at) for at in due)
+    yield " ".join(untold.values())
 
 
 def _step_of(text: str) -> int:

@@ -38,7 +38,7 @@ _COURSE_FOLDERS = re.compile(
 )
 _PACKAGE_FILES = re.compile(
     r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder|docs/pictures/[^/]+\.(png|svg)"
-    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|cfg|sh|bash))|\.readme/.*\.gif"
+    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|lua|cfg|sh|bash))|\.readme/.*\.gif"
 )
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
 _WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
