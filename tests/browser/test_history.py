@@ -193,7 +193,7 @@ def test_versions_quorums_and_the_repair(page: Page, pages: Path):
     page.locator(".ds-versions [data-row]").first.focus()
     page.keyboard.press("ArrowDown")
     page.keyboard.press("Enter")
-    expect(page.locator(".dslab-node[data-node=n2]")).to_have_attribute("aria-pressed", "true")
+    expect(page.locator(".dslab-node[data-node=n2]")).to_have_attribute("aria-current", "true")
 
 
 def test_the_lattice_of_states(page: Page, pages: Path):

@@ -31,7 +31,8 @@ def test_all_verbs_stand_at_the_message_and_delay_asks_there(page, picture):
     chip = page.locator(f"{COMMIT} .ds-hit")
     chip.click(button="right", force=True)
     menu = page.get_by_role("menu", name="Commit, n1 to n3")
-    expect(menu.get_by_role("menuitem")).to_have_text(["Deliver", "Drop", "Hold", "Delay…", "Twice", "Inspect"])
+    edits = ["Earlier…"] if picture == "Lanes" else []
+    expect(menu.get_by_role("menuitem")).to_have_text(["Deliver", "Drop", "Hold", "Delay…", "Twice", *edits, "Inspect"])
     expect(page.locator(".dslab-lab")).not_to_contain_text("Decision", use_inner_text=True)
     box, own = menu.bounding_box(), chip.bounding_box()
     assert box["x"] - 90 < own["x"] < box["x"] + box["width"] + 90
@@ -50,7 +51,7 @@ def test_all_verbs_stand_at_the_message_and_delay_asks_there(page, picture):
 def test_a_key_drops_a_past_message_from_its_menu(page):
     lab = shown_bank(page, start=200)
     page.locator(COMMIT).press("Enter")
-    expect(page.get_by_role("menuitem")).to_have_text(["Drop", "Delay…", "Twice", "Inspect"])
+    expect(page.get_by_role("menuitem")).to_have_text(["Drop", "Delay…", "Earlier…", "Twice", "Inspect"])
     page.keyboard.press("d")
     answer(page, lab)
     expect(page.locator(COMMIT)).to_have_attribute("data-fate", "dropped")

@@ -40,7 +40,7 @@ test("discs bear names, votes collect above a candidate, and a timer says what i
   assert.deepEqual(texts(all(".ds-nt")).slice(0, 5), Object.keys(MAJORITIES));
   assert.deepEqual([all("[data-node=n3] .ds-pip").length, all(".ds-pip.is-granted").length], [5, 2]);
   assert.deepEqual(texts(all(".ds-label[data-of=n1], .ds-label[data-of=n3]")), ["crashed", "candidate, term 4"]);
-  assert.match(all("[data-node=n5] title")[0].textContent, /^n5 waits for a leader/);
+  assert.match(all("[data-node=n5] title")[0].textContent, /^n5 has an election timer running/);
 });
 
 test("a message shows its type, unless its class has a label", () => {

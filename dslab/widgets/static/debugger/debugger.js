@@ -16,7 +16,7 @@ export function createDebuggerView(ctx) {
   const { div, button, iconButton } = codeElements(doc);
   const navigation = createCodeNavigation(ctx, draw);
   const { state, moves } = navigation;
-  const region = (name, label) => h(doc, "div", { class: `ds-dbg-${name}`, role: "group", "aria-label": label, tabindex: 0 });
+  const region = (name, label) => h(doc, "div", { class: `ds-dbg-${name}`, role: name === "source" ? "application" : "group", "aria-label": label, tabindex: 0 });
   const [hint, head] = [div("hint"), div("head")];
   const source = region("source", "Source code. Left and right step through the run, up and down choose a line.");
   const [list, values] = [region("list", "Moments"), region("state", "Variables and attributes")];

@@ -35,7 +35,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
     stage.startDraft();
     stage.focusNode();
     tools.update(shownFrame());
-    ctx.say("Choose the servers and clients of one side, then cut the links.");
+    ctx.say("Choose the servers and clients of one side with the arrow keys and Enter. Then go back to Cut with Shift-Tab.");
   }
 
   function stopDraft() {

@@ -34,5 +34,7 @@ export function messageEntries(ctx, frame, k) {
     { ...entry("delay", "Delay…", "hourglass"), asks: { argument: "by", label: "By, ms", value: 100 } },
     entry("duplicate", "Twice", "copy", "U"),
   ];
-  return entries.filter(({ id }) => ctx.spec.verbs.includes(id));
+  // On lanes, a drag can take its arrival into the past, which Deliver cannot.
+  const edits = ctx.store.picture === "Lanes" && !held ? pastMessageEntries(ctx, k) : [];
+  return [...entries.filter(({ id }) => ctx.spec.verbs.includes(id)), ...edits.filter(({ id }) => id === "earlier")];
 }

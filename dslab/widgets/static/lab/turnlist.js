@@ -16,7 +16,10 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
     onkeydown: onKey,
     onpointerover: () => aims.add("pointer"),
     onpointerleave: () => release("pointer"),
-    onfocus: () => aims.has("pointer") || aims.add("keys"),
+    onfocus: () => {
+      if (!aims.has("pointer")) aims.add("keys");
+      activate(active);
+    },
     onblur: () => release("keys"),
   });
   const el = h(doc, "div", { class: "ds-turns", hidden: true }, list);
@@ -37,6 +40,8 @@ export function createTurnList({ doc, store, uid, seek }, narration, refresh) {
   /** @param {number} place */
   function activate(place) {
     active = place;
+    // A screen reader follows a new selection even in a list without the focus.
+    if (doc.activeElement !== list) return list.removeAttribute("aria-activedescendant");
     [...list.children].forEach((row, at) => setAttrs(row, { "aria-selected": String(at === place) }));
     setAttrs(list, { "aria-activedescendant": list.children[place]?.id });
   }

@@ -49,7 +49,12 @@ function buildLaneChip(doc, flight) {
     s(doc, "path", { d, transform: `scale(${way} 1)`, class: "ds-lane-chip" }),
     s(doc, "text", { x: -2 * way, y: 3.9 }, flight.text),
   ]);
-  const attributes = { class: `dslab-message is-flying ${laneLook(flight)}`, role: "button", "data-message": flight.m };
+  const attributes = {
+    class: `dslab-message is-flying ${laneLook(flight)}`,
+    role: "button",
+    "aria-haspopup": "menu",
+    "data-message": flight.m,
+  };
   const g = s(doc, "g", attributes, [
     s(doc, "circle", { r: LANE_CHIP.bead / 2, class: "ds-hit" }),
     s(doc, "circle", { r: width ? 5 : 3.5, class: "ds-lane-chip ds-bead" }),

@@ -269,36 +269,26 @@ export function createPrintTable(ctx) {
 }
 
 /**
- * The cluster diagram as two tables: node states and messages in flight.
+ * The text of the table view: node states and messages in flight.
  * @param {Context} ctx
  */
-export function createTableView(ctx) {
-  const { doc, store, spec } = ctx;
-  const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view", tabindex: "0" });
-  const cellRow = (first, rest) => h(doc, "tr", {}, h(doc, "th", { scope: "row" }, first), rest.map((text) => h(doc, "td", {}, text)));
-  const tableOf = (title, names, rows) => h(doc, "table", { class: "ds-table" }, h(doc, "caption", {}, title),
-    h(doc, "thead", {}, h(doc, "tr", {}, names.map((name) => h(doc, "th", { scope: "col" }, name)))), h(doc, "tbody", {}, rows));
-  let shown = "";
-
-  function update(frame) {
-    const look = `${store.branch.id} ${store.asking} ${frame.event} ${store.playing ? "" : frame.time_us}`;
-    if (look === shown) return;
-    shown = look;
-    const { messages } = store.trace;
-    const inFirstColumns = (node, name) => (name === "role" || name === "term") && name in node.fields;
-    const present = (name) => [...frame.nodes.values()].some((node) => !inFirstColumns(node, name) && tableValue(node.state[name]) !== "");
-    const fields = [...new Set([...frame.nodes.values()].flatMap((node) => Object.keys(node.state)))].filter(present);
-    const views = new Map([...frame.nodes.values()].map((node) => [node, nodeView(node, frame, store.trace, spec)]));
-    const eras = new Set([...views.values()].filter((view) => view.term !== null).map((view) => view.era));
-    const eraColumn = (text) => (spec.servers.every((id) => frame.nodes.get(id).plain) ? [] : [text]);
-    const nodes = [...views].map(([node, view]) => cellRow(node.id, [view.line, ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]));
-    const flying = frame.flying.map((k) => cellRow(messageWords(store.trace, k), [messages.from(k), messages.to(k),
-      messages.dueUs(k) === null ? "" : durationText(Math.max(0, messages.dueUs(k) - frame.time_us)), plainText(messages.gloss(k))]));
-    el.replaceChildren(tableOf(clusterName(frame), ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))], nodes),
-      flying.length ? tableOf("In flight", ["Message", "From", "To", "Arrives in", "Says"], flying) : h(doc, "p", { class: "ds-quiet" }, "No message is in flight."));
-  }
-
-  return { el, update, focus: () => el.focus() };
+export function frameTables({ store, spec }, frame, withDraft) {
+  const { messages } = store.trace;
+  const inFirstColumns = (node, name) => (name === "role" || name === "term") && name in node.fields;
+  const present = (name) => [...frame.nodes.values()].some((node) => !inFirstColumns(node, name) && tableValue(node.state[name]) !== "");
+  const fields = [...new Set([...frame.nodes.values()].flatMap((node) => Object.keys(node.state)))].filter(present);
+  const views = new Map([...frame.nodes.values()].map((node) => [node, nodeView(node, frame, store.trace, spec)]));
+  const eras = new Set([...views.values()].filter((view) => view.term !== null).map((view) => view.era));
+  const eraColumn = (text) => (spec.servers.every((id) => frame.nodes.get(id).plain) ? [] : [text]);
+  const nodes = new Map([...views].map(([node, view]) => [node.id, [node.id, withDraft({ id: node.id, name: view.line }).name,
+    ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]]));
+  const flying = new Map(frame.flying.map((k) => [String(k), [messageWords(store.trace, k), messages.from(k), messages.to(k),
+    messages.dueUs(k) === null ? "" : durationText(Math.max(0, messages.dueUs(k) - frame.time_us)), plainText(messages.gloss(k))]]));
+  const names = ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))];
+  return {
+    nodes: { title: clusterName(frame), names, rows: nodes },
+    flying: { title: "In flight", names: ["Message", "From", "To", "Arrives in", "Says"], rows: flying },
+  };
 }
 
 function tableValue(value) {

@@ -12,8 +12,10 @@ const KEYS = [
   ["/", "run until a condition"], ["[ ]", "slower, faster"],
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in flight"],
   ["← →", "on lanes: previous, next message, also of the past"],
+  ["Enter on an arrow", "instead of dragging it, choose Delay… or Earlier…"], [", . then Enter", "instead of clicking a lane, step to that moment and open the server's menu"],
+  ["Arrows on a handle", "move a space-time cut"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],
-  ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["E", "code; there, ← and → step by line"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
+  ["I", "properties"], ["Y", "causal past of the selection"], ["L", "event log"], ["E", "code; there, ← and → step by line, and ↑, ↓ and Enter choose one"], ["S", "space-time diagram"], ["Enter, Shift-Enter", "in that diagram: choose an event, compare another with it"],
   ["V", "compare with the other branch"], ["T", "table view"],
   ["?", "legend and keys"], ["Esc", "put a dragged arrow back; close, then leave the lab"],
 ];

@@ -174,7 +174,7 @@ function createSpaceDiagram(ctx, model, el, { refresh, zoom, frame, found }) {
   const { doc, store } = ctx;
   const win = doc.defaultView;
   const sizer = h(doc, "div", { class: "ds-st-sizer" });
-  const scroller = h(doc, "div", { class: "ds-st-scroll", role: "group", tabindex: "0", "aria-label": "Space-time diagram" }, sizer);
+  const scroller = h(doc, "div", { class: "ds-st-scroll", role: "application", tabindex: "0", "aria-label": "Space-time diagram" }, sizer);
   const choice = createEventChoice(ctx, model);
   /** @type {() => boolean} */
   const stamped = () => choice.subjectEvent() >= 0 && !cut.isOpen && !model.overlay?.stampWords;

@@ -5,6 +5,7 @@ import { emblemMark } from "./emblems.js";
 import { NODE, arcPath, fix } from "./geometry.js";
 import { badgeMark, nodeMarks, starPath, tally, timerFraction } from "./glyphs.js";
 import { boldWidth, shownName } from "./labelboxes.js";
+import { labelNode } from "./partition.js";
 /** @import { NodeView } from "./types.js" */
 
 /** @typedef {{scale: number, hasName: boolean, isSelected: boolean, isNamed: boolean, isPending: boolean}} NodeLook */
@@ -63,9 +64,9 @@ export function paintNode(doc, built, view, look, isLive) {
   const absence = { crashed: " is-down", absent: " is-ghost", restarting: " is-ghost" }[view.status] ?? "";
   const fill = view.isSet ? "ds-term-2" : termClass(view.kind === "client" || absence ? 0 : view.colour);
   const marks = nodeMarks(view);
+  labelNode(g, view.name);
   setAttrs(g, {
-    "aria-label": view.name,
-    "aria-pressed": String(look.isSelected),
+    "aria-current": look.isSelected, // aria-pressed would make it a toggle button, where Orca keeps the keys
     "data-status": view.status,
     "data-role": view.role ?? "",
     "data-term": view.term ?? "",

@@ -1,11 +1,17 @@
 // The partition tool: press and drag a line, or give nodes to groups one by one. What is cut already stays cut.
 
 import { addCut, sidedNodes } from "../shared/cuts.js";
-import { s } from "../shared/format.js";
+import { s, setAttrs } from "../shared/format.js";
 import { fix, groupsByLine } from "./geometry.js";
 import { pointerPlace } from "./svg.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Layout, Point, StageHandlers } from "./types.js" */
+
+/** Names a node. A chosen side is announced, so the focused node keeps its name until it is left, or that would be heard twice. */
+export function labelNode(g, name) {
+  g.onblur = () => setAttrs(g, { "aria-label": name });
+  if (g !== g.ownerDocument.activeElement || !g.closest(".is-drafting")) g.onblur();
+}
 
 /**
  * @param {Context} ctx
@@ -34,6 +40,7 @@ export function createPartitionTool(ctx, handlers, changed) {
     named = byKey;
     changed();
     handlers.drafted(draftGroups());
+    if (!byKey) ctx.say(draft.has(id) ? `${id} is on the ${digit === 2 ? "chosen" : "other"} side.` : `${id} is on neither side.`);
   }
 
   /** The same by key; true once two groups have been named. */
@@ -60,7 +67,7 @@ export function createPartitionTool(ctx, handlers, changed) {
     const digit = draft.get(view.id) ?? 1;
     const dice = named || Math.max(...draft.values()) > 2;
     const picked = !dice && digit === 2;
-    return { ...view, picked, group: dice ? digit : null, name: view.name + (dice ? `, chosen for side ${digit}` : picked ? ", chosen" : "") };
+    return { ...view, picked, group: dice ? digit : null, name: [view.name, dice ? `chosen for side ${digit}` : picked && "chosen"].filter(Boolean).join(", ") };
   }
 
   /** A line divides the servers and the clicked clients. One that leaves those together may still cut clients off. */

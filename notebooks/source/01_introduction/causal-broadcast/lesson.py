@@ -30,6 +30,12 @@ from dslab.protocols.causal_delivery.questions import STAMP_WHILE_HOLDING
 #
 # 1. Press play. The comparison is right for all three messages.
 # 2. Find the "Yes!" that reaches Cem. Drag its head down, below the point where Cem writes "Hello".
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
 
 # %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then violated()"]
 def less_than(a, b):

@@ -43,6 +43,12 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 # 1. Press play. Then hold the head of the reply's arrow, and drag it down, so that the reply arrives later. Let go
 #    below "timer: retry", which appears. What is the counter now?
 # 2. Press *Start over*. Click the reply and choose *Drop*. What is the counter at the end?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…*, enter 300, and press *Apply*.
+#
+# </details>
 
 # %% name="lost-play" tags=["play"] done=["did('delay' where type == 'Reply') then violated() then end", "did('drop' where type == 'Reply') then answered('add 5')"] fold=true
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
@@ -214,6 +220,13 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 # 1. Click the reply and choose *Drop*, as in the last lab. The counter now stops at 15.
 # 2. Click n1's lane between the lost reply and the retry, and choose *Crash and restart*. Why is the counter wrong
 #    again?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Step to that moment with the comma and full stop keys. Tab to the servers, select n1 with the arrow keys, and press
+# Enter. After your choice, press Space to play.
+#
+# </details>
 
 # %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') then end", "did('drop' where type == 'Reply') then did('crash', 'n1' where at < 350) then did('restart', 'n1') then end"] fold=true
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75,

@@ -130,6 +130,13 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 #    the call end?
 # 3. Press *Start over*. Now click n1's lane at 80 ms, above "timer: print", and choose *Crash and restart*. What is
 #    different?
+#
+# <details><summary>With the keyboard</summary>
+#
+# The lab opens at 140 ms, so Tab to the servers, select n1 with the arrow keys, and press Enter. In step 3, first
+# press the comma key to step back to the request's arrival. If the run stays paused afterwards, press Space.
+#
+# </details>
 
 # %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0 and at >= 110) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at >= 110 and at < 170) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at < 110) then did('restart', 'n1') then end"]
 server = rpc.PrintsFirst

@@ -47,6 +47,12 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 # lab opens, p1 has finished, but p2 does not know that. Answer, and press play.
 #
 # Afterwards, press *Start over*, and drag the `Accept` for a2 below "promised 1.p2".
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
 
 # %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true
 case = paxos.cases.OWN_MIND

@@ -65,6 +65,12 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 #
 # 1. Set `R` and `W` to values from 1 to 3, and play each run. With which pairs does c2 get the old value 3?
 # 2. In such a run, drag the slow `x=5` for n3 up, above c2's read. What does c2 get now?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Earlier…* and then *Apply*.
+#
+# </details>
 
 # %% name="quorum-sizes" tags=["play"] done=["violated()", "did('deliver' where source == 'n1' and target == 'n3') then answered('x' where result == '5')"]
 R, W = 2, 2
@@ -235,6 +241,13 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 #
 # 1. Click n1's lane beside c1's "gets 5", and choose *Crash*. Does c2 still get 5?
 # 2. Click n2, and choose *Crash together with n1*. What does c2 get now?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Step to that moment with the comma and full stop keys. Tab to the servers, select n1 with the arrow keys, and press
+# Enter. After your choice, press Space to play.
+#
+# </details>
 
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true
 Lab(quorum.steps.reading(Reading, 3, clients=2),

@@ -55,6 +55,12 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 #
 # In the next lab, the accounts abort if no decision comes within 100 ms. Press play. Then drag the head of the
 # `Commit` for n3 down, below the timer that appears. How much money is there in the end?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
 
 # %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('delay' where type == 'Decision') then violated() then end"] fold=true
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")

@@ -61,10 +61,12 @@ export function createRingClients(ctx, { choose, enterIsTaken }) {
 
   /** @param {string} id */
   function add(id) {
-    const g = s(doc, "g", { role: "button", tabindex: "0", "data-node": id, onclick: () => choose(id) }, [
-      s(doc, "rect", { x: -13, y: -12, width: 26, height: 24, rx: 4 }),
-      ringText(doc, { x: 0, y: 4 }, id, "ds-b"),
-    ]);
+    const g = s(
+      doc,
+      "g",
+      { role: "button", "aria-haspopup": "menu", tabindex: "0", "data-node": id, onclick: () => choose(id) },
+      [s(doc, "rect", { x: -13, y: -12, width: 26, height: 24, rx: 4 }), ringText(doc, { x: 0, y: 4 }, id, "ds-b")],
+    );
     g.addEventListener("keydown", (event) => {
       if (event.key !== "Enter" || enterIsTaken()) return;
       event.preventDefault();

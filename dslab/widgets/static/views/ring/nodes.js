@@ -2,6 +2,7 @@
 
 import { listText, s, setAttrs } from "../../shared/format.js";
 import { fix } from "../../stage/geometry.js";
+import { labelNode } from "../../stage/partition.js";
 import { blamedNodes } from "../../stage/nodes.js";
 import { tintOfNode } from "../../stage/sides.js";
 import { keyText, ownerIndex } from "./data.js";
@@ -65,11 +66,12 @@ export function createRingNodes(ctx, handlers, redraw) {
           s(doc, "circle", { r: fix(Math.max(9, r + 2)), class: "ds-hit" }), s(doc, "circle", { r: fix(Math.max(12, r + 6)), class: `ds-ring-halo${chosen ? " is-chosen" : ""}` }),
           ...(disc ? discShapes(doc, id, state, look, r) : nodeShapes(doc, state, look, r)), paused && pausedBadge(doc, r),
         ].filter(Boolean));
-        if (first) setAttrs(drawn.g, { "aria-pressed": String(chosen) });
+        if (first) setAttrs(drawn.g, { "aria-current": chosen });
         drawn.g.classList.toggle("is-pending", pendingId === id);
       }
       // The focus must not replace the shapes: a browser drops a click whose element has gone since the button went down.
-      if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-label": ringNodeName(scene, id) });
+      if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-description": id === roving && routingTableText(model, id) });
+      if (first) labelNode(drawn.g, ringNodeName(scene, id));
     }
   }
 
@@ -191,4 +193,14 @@ export function nearestRingNode({ model, room }, { x, y }) {
     if (far < HIT_PX && (best === null || far < best.far)) best = { id, far };
   }
   return best?.id ?? null;
+}
+
+/** A running server's fingers or buckets in words, or null if it has none. */
+function routingTableText({ nodes, states, bits }, id) {
+  if (states.get(id) !== "up") return null;
+  const { fingers, buckets } = nodes.get(id);
+  return [
+    ...fingers.filter(({ node, start }) => node && start !== null).map(({ number, start, node }) => `finger ${number}, start ${keyText(start, bits)}: ${node}`),
+    ...buckets.map((bucket) => `bucket ${bucket.number}: ${bucket.nodes.join(", ") || "empty"}`),
+  ].join("; ") || null;
 }
