@@ -52,7 +52,9 @@ function* inDrawing(image) {
 export function look() {
   const slide = document.querySelector("section.present");
   const sheet = slide.querySelector(".sheet");
-  const drawings = slide.dataset.page ? [] : [...sheet.querySelectorAll(".figure img[src^='data:image/svg']")];
+  // A later step of a worked run has no size yet. It is measured when it appears.
+  const shown = ".figure img[src^='data:image/svg']:not(.fragment:not(.visible) > *)";
+  const drawings = slide.dataset.page ? [] : [...sheet.querySelectorAll(shown)];
   return {
     number: [...slide.parentElement.children].indexOf(slide) + 1,
     line: Number(slide.dataset.line),

@@ -88,7 +88,8 @@ def test_slides_tell_each_event_of_a_worked_run_once_and_no_step_early(drawings)
 
 @pytest.mark.slow
 def test_each_press_adds_its_own_step_to_the_slide(parts):
-    lecture = Lecture(parts["2.4"], plan_of(parts["2.4"]), {})
+    (raft,) = (part for part in parts.values() if part.name == "raft")
+    lecture = Lecture(raft, plan_of(raft), {})
     (screen,) = Heading(lecture, Slide("Election", 1, {"picture": ["election"]}, ""), lambda text: text).screens()
     alts = [unescape(alt) for alt in re.findall('alt="(.*?)"', screen.figure)]
     assert [set(re.findall(r"Step (\d)", alt)) for alt in alts] == [{"1"}, {"2"}, {"3"}, {"4"}]
