@@ -25,6 +25,7 @@ def test_a_lab_says_that_its_answer_has_changed_until_it_runs_again(student):
     student.cell("ring-owner-exercise", OWNER.format("n2"))
     student.cell("placement-own")
     expect(outdated).to_have_count(1)
+    expect(outdated).to_contain_text("Your answer has changed.")
     expect(student.run("placement-own", "print('owner:', owner([], 0))")).to_contain_text("owner: n2")
     expect(outdated).to_have_count(0)
 

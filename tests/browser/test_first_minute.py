@@ -70,6 +70,7 @@ def press_until(page: Page, key: str, found: Locator) -> None:
 def with_the_mouse(lab: Locator) -> None:
     reads(lab, "Three servers keep the same data. One leads.", "Click the leader.")
     assert lab.locator(":is(button, [tabindex='0']):visible").count() == 4
+    expect(lab).not_to_have_attribute("aria-hidden", "true")
     assert lab.evaluate(AXE) == []
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
     crash_the_leader(lab)

@@ -1,6 +1,6 @@
 // What the page says about the kernel is true: a cell that has not run in this kernel has no number, a check first runs the
 // code that it judges, and a verdict or lab about code that has changed since says so.
-import { outputsOf } from "./cells.js";
+import { element, outputsOf } from "./cells.js";
 import { about, above, answerOf, answersUsedBy, checksOf, helpersOf, isCheck, onlyImports, plain, sourceOf } from "./exercises.js";
 
 const STYLE = `
@@ -8,11 +8,10 @@ const STYLE = `
 .dslab-not-run .jp-InputPrompt::after { content: "[ ]:"; font-size: var(--jp-code-font-size); }
 .dslab-watched .dslab-card .dc-judged { display: none; }
 .dslab-watched.dslab-not-run .jp-OutputArea-child:has([data-mime-type$=".stdout"]) { display: none; } /* what the build saved */
-.dslab-outdated .jp-Cell-outputArea::before {
-  content: "Your code has changed since the last check. Check your answer again."; display: block; margin: 0 0 4px var(--jp-cell-prompt-width);
+.dslab-outdated-notice {
+  margin: 5px 0 0 calc(var(--jp-cell-prompt-width) + var(--jp-cell-collapser-width));
   font: 600 var(--jp-ui-font-size1)/2 var(--jp-ui-font-family); color: var(--jp-ui-font-color0);
 }
-.dslab-outdated:not(.dslab-watched) .jp-Cell-outputArea::before { content: "Your answer has changed. Run this cell again to use the new version."; }
 .dslab-outdated .dslab-card.dslab-card { border-style: dashed; }
 .dslab-outdated .dslab-card:has(.dc-tick) { display: none; }`;
 
@@ -81,6 +80,15 @@ function answersNeededBy(cell, cells, runs) {
     .flatMap((needed) => [...(cells.indexOf(needed) < cells.indexOf(cell) ? answersNeededBy(needed, cells, runs) : []), needed]);
 }
 
+/** Adds or removes the notice above an outdated output. It is not announced, because the student is typing then. */
+async function markOutdated(widget, isOutdated, text) {
+  widget.toggleClass("dslab-outdated", Boolean(isOutdated));
+  await widget.ready;
+  const notice = widget.node.querySelector(".dslab-outdated-notice");
+  if (!isOutdated) notice?.remove();
+  else if (!notice) widget.node.querySelector(".jp-Cell-outputWrapper")?.before(element("p", { className: "dslab-outdated-notice" }, text));
+}
+
 /** Sets the classes of a notebook's cells; `judged` has, for each cell that was run here, the answers and helpers that it used. */
 function mark(panel, runs, judged) {
   if (panel.isDisposed || !panel.content.model?.getMetadata("dslab")) return;
@@ -90,7 +98,7 @@ function mark(panel, runs, judged) {
     widget.toggleClass("dslab-not-run", !runs.has(cell));
     const hasChanged = () => judged.get(cell)?.some(([used, code]) => used.isDisposed || plain(sourceOf(used)) !== plain(code));
     if (!isCheck(cell)) {
-      widget.toggleClass("dslab-outdated", Boolean(cell.outputs.length && hasChanged()));
+      markOutdated(widget, cell.outputs.length && hasChanged(), "Your answer has changed. Run this cell again to use the new version.");
       continue;
     }
     widget.addClass("dslab-watched");
@@ -99,7 +107,7 @@ function mark(panel, runs, judged) {
     if (!judged.has(cell) && answer) {
       judged.set(cell, [[answer, outputs.find(({ metadata }) => metadata.dslab?.judged)?.metadata.dslab.judged ?? sourceOf(answer)]]);
     }
-    widget.toggleClass("dslab-outdated", Boolean(isVerdict && hasChanged()));
+    markOutdated(widget, isVerdict && hasChanged(), "Your code has changed since the last check. Check your answer again.");
   }
 }
 

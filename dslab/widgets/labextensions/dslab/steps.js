@@ -72,15 +72,30 @@ function openTab(root, step) {
   if (!/[.?!]\s|\b(then|and\sopen)\b/.test(before.toString())) named.click();
 }
 
+/** Returns a function that tells speech.js what is new in the row. It also runs when the row appears, as after a prediction. */
+function createAnnouncer(row, steps, place) {
+  const tasks = steps.map((step, i) => `Step ${i + 1} of ${steps.length}. ${step.textContent}`);
+  let spoken = [];
+  function announce() {
+    if (!row.offsetHeight) return;
+    const lines = [...[...place.done].map((step) => `Step ${step + 1} done.`), tasks[place.at]];
+    row.dispatchEvent(new CustomEvent("dslab-say", { bubbles: true, detail: lines.filter((line) => !spoken.includes(line)).join(" ") }));
+    spoken = lines;
+  }
+  new ResizeObserver(announce).observe(row);
+  return announce;
+}
+
 export function createRow(root, steps, place, conditions = []) {
   const button = (name, sign, onclick) => element("button", { type: "button", className: "ds-btn", title: name, ariaLabel: name, onclick }, sign);
-  const words = element("div", { className: "ds-task-words", ariaLive: "polite" }, ...steps);
-  const count = element("span", { ariaLive: "polite" }), marks = steps.map((_, i) => element("i", { className: conditions[i] ? "is-judged" : "" }));
+  const words = element("div", { className: "ds-task-words" }, ...steps);
+  const count = element("span"), marks = steps.map((_, i) => element("i", { className: conditions[i] ? "is-judged" : "" }));
   const back = button("Previous instruction", "‹", () => show(place.at - 1));
   const next = button("Next instruction", "Next ›", () => show(place.at + 1));
   const position = element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks));
   const paging = element("div", { className: "ds-task-paging" }, position, ...(steps.length > 1 ? [back, next] : []));
   const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 || conditions.length ? [paging] : []));
+  const announce = createAnnouncer(row, steps, place);
 
   function show(wanted) {
     const at = (place.at = Math.max(0, Math.min(steps.length - 1, wanted)));
@@ -92,6 +107,7 @@ export function createRow(root, steps, place, conditions = []) {
     });
     back.ariaDisabled = String(at === 0);
     next.ariaDisabled = String(at === steps.length - 1);
+    announce();
   }
 
   /** The first step from `step` on that is still to do; the last one if all are done. */

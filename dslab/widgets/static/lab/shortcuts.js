@@ -62,6 +62,7 @@ export function createSpeaker(el, win, everyMs = 1000) {
 
   function say(text) {
     if (!text) return;
+    if (text.startsWith(`${queue.at(-1)}.`)) queue.pop(); // the same headline, now with its reason
     if (queue.at(-1) !== text) queue.push(text.replace(/\.$/, ""));
     schedule();
   }

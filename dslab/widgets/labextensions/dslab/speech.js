@@ -1,0 +1,58 @@
+// Tells a screen reader a check's verdict and a lab's task. Other features send it text with the event "dslab-say".
+// A live region that appears together with its text stays silent, so this one is in the page from the start.
+import { element, outputsOf, textOf } from "./cells.js";
+import { about, isCheck } from "./exercises.js";
+
+const SETTLE_MS = 400; // long enough for the browser to pass a change on to the screen reader
+const FIRST_TASK = ".ds-guide-says, .ds-guide-task, .is-asking .ds-question";
+const STYLE = ".dslab-speech { position: fixed; top: 0; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }";
+
+const textAt = (root, selector) => [...root.querySelectorAll(selector)].map((part) => part.textContent).join(" ");
+
+/** Returns the opening sentences of a check's cards, or else its error. Reads the model, since the cards may not be drawn yet. */
+function verdictOf(cell) {
+  const outputs = outputsOf(cell), error = outputs.find(({ type }) => type === "error")?.toJSON();
+  const cards = new DOMParser().parseFromString(outputs.map(({ data }) => textOf(data["text/html"])).join(""), "text/html");
+  return textAt(cards, ".dc-line:first-child > .dc-words > *") || (error && `${error.ename}: ${error.evalue}`);
+}
+
+/** Hides a new lab from screen readers for a moment. Orca jumps to menus and tabs that are inserted, but not to revealed ones. */
+function enterQuietly(lab) {
+  lab.ariaHidden = "true";
+  requestAnimationFrame(() => setTimeout(() => { lab.ariaHidden = null; }, SETTLE_MS));
+}
+
+/** @type {import("./cells.js").Feature} */
+export function activate({ NotebookActions, addStyle }) {
+  addStyle(STYLE);
+  const region = document.body.appendChild(element("div", { className: "dslab-speech", ariaLive: "polite" }));
+  const pending = [];
+  let started = []; // the cells that the latest command ran
+  let isScheduling = false;
+
+  /** Whether an element's cell is selected, or was run on its own or with its exercise. "Run All" must not talk for minutes. */
+  function isAttended(source) {
+    const isAlone = new Set(started.map(({ subject }) => subject)).size === 1 && started.some(({ node }) => node.contains(source));
+    return isAlone || source.closest(".jp-Cell.jp-mod-active");
+  }
+
+  function say(source, text) {
+    if (!text || !isAttended(source)) return;
+    if (!pending.length) setTimeout(() => region.replaceChildren(pending.splice(0).join(" ")), SETTLE_MS);
+    pending.push(text);
+  }
+
+  NotebookActions.executionScheduled.connect((_, { cell: { node, model } }) => {
+    if (!isScheduling) started = [];
+    region.replaceChildren(); // the same verdict again would be no change
+    isScheduling = true;
+    setTimeout(() => { isScheduling = false; });
+    started.push({ node, subject: about(model).exercise ?? model.id });
+  });
+  NotebookActions.executed.connect((_, { cell }) => cell.model && isCheck(cell.model) && say(cell.node, verdictOf(cell.model)));
+  document.addEventListener("dslab-say", (event) => say(event.target, /** @type {CustomEvent} */ (event).detail));
+  document.addEventListener("dslab-placed", ({ target }) => {
+    if (isAttended(target)) enterQuietly(target);
+    setTimeout(() => say(target, textAt(target, FIRST_TASK))); // a lab is placed just before it first draws itself
+  });
+}
