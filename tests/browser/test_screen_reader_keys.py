@@ -26,7 +26,7 @@ def press(page, *keys):
 def at_server(page, system, **options):
     lab = Lab(system, seed=7, until=1000, **options)
     show(page, lab)
-    server = page.get_by_role("application").locator(".dslab-node[data-node=n1]:visible")
+    server = page.get_by_role("toolbar").locator(".dslab-node[data-node=n1]:visible")
     server.focus()
     assert server.get_attribute("aria-pressed") is None
     return lab

@@ -83,11 +83,14 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
     student.run("start-echo-exercise", ECHO)
     verdict = student.run("start-echo-check")
     expect(verdict).to_contain_text("Right.")
+    speech = student.page.locator(".dslab-speech")
+    expect(speech).to_contain_text("Right.")
 
     student.cell("start-echo-exercise", "def echo_back(command):\n    return 0")
     expect(verdict.get_by_text("Right.")).to_be_hidden()
     expect(student.cell("start-progress")).to_contain_text("1 answer was right once")
     expect(student.run("start-echo-check")).to_contain_text("said 0")
+    expect(speech).to_have_text('Not right yet. The property "The echo is the call" is broken.')
 
     student.run("start-echo-exercise", ECHO)
     expect(student.run("start-echo-exercise", ECHO + "\nif True\n")).to_contain_text("SyntaxError")

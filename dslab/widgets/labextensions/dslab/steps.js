@@ -74,7 +74,7 @@ function openTab(root, step) {
 
 /** Returns a function that tells speech.js what is new in the row. It also runs when the row appears, as after a prediction. */
 function createAnnouncer(row, steps, place) {
-  const tasks = steps.map((step, i) => `Step ${i + 1} of ${steps.length}. ${step.textContent}`);
+  const tasks = steps.map((step, i) => (steps.length > 1 ? `Step ${i + 1} of ${steps.length}. ` : "") + step.textContent);
   let spoken = [];
   function announce() {
     if (!row.offsetHeight) return;

@@ -69,8 +69,9 @@ export function createRingNodes(ctx, handlers, redraw) {
         if (first) setAttrs(drawn.g, { "aria-current": chosen });
         drawn.g.classList.toggle("is-pending", pendingId === id);
       }
+      const isDescribed = id === roving || !(many || store.playing); // a description that comes with the focus is read twice
       // The focus must not replace the shapes: a browser drops a click whose element has gone since the button went down.
-      if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-description": id === roving && routingTableText(model, id) });
+      if (first) setAttrs(drawn.g, { tabindex: id === roving ? "0" : "-1", "aria-description": isDescribed && routingTableText(model, id) });
       if (first) labelNode(drawn.g, ringNodeName(scene, id));
     }
   }
@@ -96,6 +97,7 @@ export function createRingNodes(ctx, handlers, redraw) {
     redraw();
   }
 
+  el.setAttribute("tabindex", "-1"); // Chromium makes a Tab stop of an SVG element that listens for the focus
   el.addEventListener("focusout", () => doc.defaultView.queueMicrotask(() => !el.contains(doc.activeElement) && redraw()));
 
   function nodeKey(event, id) {
