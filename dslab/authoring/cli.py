@@ -78,7 +78,7 @@ def _parser() -> Parser:
         action="store_true",
         help="with --check: judge every wrong answer of an exercise with a real service, not only the first two",
     )
-    parser.add_argument("--template", type=Path, help=argparse.SUPPRESS)  # a lab's draft, for --new-part
+    parser.add_argument("--template", type=Path, metavar="FILE", help="with --new-part: the draft that a lab passes")
     parser.add_argument(
         "--notebooks",
         type=Path,

@@ -3,21 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Any
+from functools import cache
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
-from matplotlib.axes import Axes
-from matplotlib.figure import Figure
+
+if TYPE_CHECKING:
+    from matplotlib.axes import Axes
 
 MOST_POINTS = 13  # a longer series is sampled, because somebody has to listen to it
 
 
-class DescribedFigure(Figure):
+@cache
+def __getattr__(name: str) -> Any:
+    """Creates `DescribedFigure` on first use, because experiments must load without matplotlib."""
+    if name != "DescribedFigure":
+        raise AttributeError(name)
+    from matplotlib.figure import Figure
+
+    return type(name, (_Described, Figure), {"__module__": __name__})
+
+
+class _Described:
     """A figure whose notebook output has alternative text. `description` replaces the text read from its axes."""
 
     description: Sequence[str] = ()
 
-    def _repr_mimebundle_(self, **_: Any) -> tuple[dict[str, Any], dict[str, Any]]:
+    def _repr_mimebundle_(self: Any, **_: Any) -> tuple[dict[str, Any], dict[str, Any]]:
         lines = self.description or [line for axes in self.axes for line in _describe_axes(axes)]
         # Not in text/plain, which must be the same in every build, even if the plot shows real measurements.
         return {}, {"image/png": {"alt": "\n".join([*lines, self.get_supxlabel()]).strip()}}
