@@ -19,8 +19,11 @@ _HEADINGS = ["paper", "part", "answer"]
 
 
 def _parts(exam: Data) -> dict[str, tuple[Data, int]]:
-    return {label(number, place): (question, place) for number, question in enumerate(exam["questions"], 1)
-            for place in range(len(question["parts"]))}
+    return {
+        label(number, place): (question, place)
+        for number, question in enumerate(exam["questions"], 1)
+        for place in range(len(question["parts"]))
+    }
 
 
 def _answers_called(text: str, question: Data, place: int) -> list[str]:
@@ -30,8 +33,11 @@ def _answers_called(text: str, question: Data, place: int) -> list[str]:
     # A numbered option, such as "n3", plays a different role on each paper.
     if answers or part["form"] != "one" or any(map(str.isdigit, text)):
         return answers
-    return [ascii_uppercase[at] for at, option in enumerate(part["options"])
-            if key(option.replace("`", "")) == key(text.replace("`", ""))]
+    return [
+        ascii_uppercase[at]
+        for at, option in enumerate(part["options"])
+        if key(option.replace("`", "")) == key(text.replace("`", ""))
+    ]
 
 
 class AcceptedAnswers:
@@ -47,11 +53,12 @@ class AcceptedAnswers:
         rows = read_rows(path) if path.exists() else []
         if rows and [key(cell) for cell in rows[0] if cell] != _HEADINGS:
             raise ExamError(f"{path}: begin the table with the headings {','.join(_HEADINGS)}")
-        self._rules = [self._read_rule(f"{path}, row {number}", row)
-                       for number, row in enumerate(rows[1:], 2) if any(row)]
+        self._rules = [
+            self._read_rule(f"{path}, row {number}", row) for number, row in enumerate(rows[1:], 2) if any(row)
+        ]
 
     def _read_rule(self, where: str, row: list[str]) -> tuple[Data, int, str]:
-        if len(row) < len(_HEADINGS) or any(row[len(_HEADINGS):]):
+        if len(row) < len(_HEADINGS) or any(row[len(_HEADINGS) :]):
             raise ExamError(f"{where}: write a paper, a part and an answer; put an answer with commas in quotes")
         (paper, name, text, *_), folder = row, self._folder
         if paper.upper() in folder.versions:
@@ -66,19 +73,24 @@ class AcceptedAnswers:
             raise ExamError(f'{where}: that paper has no part "{visible(name, 20)}"; write one such as 3b')
         question, place = part
         if not (read_answer(question["parts"][place], text) or _answers_called(text, question, place)):
-            raise ExamError(f'{where}: "{visible(text, 60)}" does not identify an answer to that part; write the '
-                            "student's number or letters, the part's misconception from parts.csv, or the whole text "
-                            "of a single-choice option that contains no number")
+            raise ExamError(
+                f'{where}: "{visible(text, 60)}" does not identify an answer to that part; write the '
+                "student's number or letters, the part's misconception from parts.csv, or the whole text "
+                "of a single-choice option that contains no number"
+            )
         return question, place, text
 
     def on(self, exam: Data) -> Iterator[tuple[str, str]]:
         """Yields the label of a part and an answer to it, for every answer that is accepted on this paper."""
         for model, at, text in self._rules:
-            literal, task = read_answer(model["parts"][at], text), self._tasks.of(model)[at:at + 1]
+            literal, task = read_answer(model["parts"][at], text), self._tasks.of(model)[at : at + 1]
             for name, (question, place) in _parts(exam).items():
                 is_identical = question == model and place == at
-                is_same_task = question["template"] == model["template"] and task and (
-                    self._tasks.of(question)[place:place + 1] == task)
+                is_same_task = (
+                    question["template"] == model["template"]
+                    and task
+                    and (self._tasks.of(question)[place : place + 1] == task)
+                )
                 if literal and is_identical:  # with other numbers or options, the same letter is another answer
                     yield name, literal
                 elif not literal and (is_identical or is_same_task):

@@ -13,9 +13,20 @@ Data = Mapping[str, Any]
 
 # These never shuffle their parts, so the position identifies a task.
 FIXED_ORDER = {
-    "availability/peers", "availability/tiers", "clock_offsets/bounds", "clock_offsets/errors", "commit_wait/reads",
-    "commit_wait/votes", "detectors/two_modes", "detectors/warm_standby", "liars/offers", "logical_clocks/windows",
-    "lost_updates/visitors", "rpc/transparency", "timestamp_order/one_server"}
+    "availability/peers",
+    "availability/tiers",
+    "clock_offsets/bounds",
+    "clock_offsets/errors",
+    "commit_wait/reads",
+    "commit_wait/votes",
+    "detectors/two_modes",
+    "detectors/warm_standby",
+    "liars/offers",
+    "logical_clocks/windows",
+    "lost_updates/visitors",
+    "rpc/transparency",
+    "timestamp_order/one_server",
+}
 # These test one misconception with several kinds of prompt. The first phrase that a prompt contains names its kind.
 PHRASES = {
     "crashed_senders/announcer": ("never", "printed", "yet"),
@@ -26,7 +37,8 @@ PHRASES = {
     "partition_keys/early_and_late": ("largest", "smallest", "offset", "How many"),
     "partitions/parcels": ("`reached", "`redirect", "`track", "`where"),
     "repeated_work/appends": ("copies", "position"),
-    "retries/tickets": ("largest", "smallest")}
+    "retries/tickets": ("largest", "smallest"),
+}
 # These never ask one kind twice, so the kind alone identifies a task.
 DISTINCT_KINDS = {"partition_keys/early_and_late"}
 
@@ -46,8 +58,11 @@ def _identities(question: Data) -> list[tuple[object, str]]:
         kind = next((phrase for phrase in PHRASES.get(template, [""]) if phrase in part["prompt"]), None)
         key = solution["parts"][place]["key"]
         best = [answer for answer in key if len(answer) == len(key[0])]  # a longer right answer loses points
-        tested = [mistake["names"][0] for mistake in solution["mistakes"]
-                  if len(mistake["names"]) == 1 and mistake["answers"][place] not in best]
+        tested = [
+            mistake["names"][0]
+            for mistake in solution["mistakes"]
+            if len(mistake["names"]) == 1 and mistake["answers"][place] not in best
+        ]
         identity = (kind, "" if template in DISTINCT_KINDS else ", ".join(tested))
         if kind is None or identity in identities:
             return []

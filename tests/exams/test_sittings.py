@@ -82,8 +82,11 @@ def test_a_resit_avoids_the_first_sitting_and_remembers_it(exam):
 
 @pytest.mark.slow
 def test_an_own_problem_is_recognised_by_its_text(exam):
-    for out, name, text, repeats in (("A", "a", "Why?", False), ("B --avoid A", "a", "How?", False),
-                                     ("C --avoid A", "b", "Why?", True)):
+    for out, name, text, repeats in (
+        ("A", "a", "Why?", False),
+        ("B --avoid A", "a", "How?", False),
+        ("C --avoid A", "b", "Why?", True),
+    ):
         Path(name).write_text(f"# Locks\n{text}\n{SCHEME}")
         assert ("was asked in an earlier" in exam(f"--topics retries --problems {name} --out {out}")) == repeats
 
@@ -108,22 +111,43 @@ def test_the_estimate_is_compared_with_the_time_allowed(exam):
     assert "students have 10.\n15 minutes for: ann\n" in exam("--minutes 15 --out B")
 
 
-@pytest.mark.parametrize(("text", "line"), [
-    (LOST_TASK, 4), (INTERLEAVED.format("", "") + f"Solution: So.\n{SCHEME}", 5),
-    *((INTERLEAVED.format(*labels) + SCHEME, 4) for labels in
-      [("a) ", "b) "), ("**(A)** ", "**(B)** "), ("1. ", "2. "), ("- a. ", "- b. "), ("Part (a): ", "Part (b): ")]),
-    (f"# A\nWhy?\n{SCHEME}How?\n{SCHEME}", 6), (f"# A\nA lock.\nMarks: 2\n(a) Why?\n{SCHEME}", 4),
-    (f"# A\n(a) Why?\n{SCHEME}- (c) So. (1)\n", 5)])
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        (LOST_TASK, 4),
+        (INTERLEAVED.format("", "") + f"Solution: So.\n{SCHEME}", 5),
+        *(
+            (INTERLEAVED.format(*labels) + SCHEME, 4)
+            for labels in [
+                ("a) ", "b) "),
+                ("**(A)** ", "**(B)** "),
+                ("1. ", "2. "),
+                ("- a. ", "- b. "),
+                ("Part (a): ", "Part (b): "),
+            ]
+        ),
+        (f"# A\nWhy?\n{SCHEME}How?\n{SCHEME}", 6),
+        (f"# A\nA lock.\nMarks: 2\n(a) Why?\n{SCHEME}", 4),
+        (f"# A\n(a) Why?\n{SCHEME}- (c) So. (1)\n", 5),
+    ],
+)
 def test_a_task_that_students_would_not_see_is_refused(tmp_path, text, line):
     with pytest.raises(ProblemError, match=f"line {line}: .*put all tasks first"):
         problems(tmp_path, text)
 
 
-@pytest.mark.parametrize(("task", "solution"), [
-    ("Say (a) why and (b) how.", "(a) So.\n(b) Thus:\n(i) first"), ("Name two faults.", "(a) Loss.\n(b) Delay."),
-    ("a) Why? b) How?", "a) So.\nb) Thus."), ("(a) Why?\n(b) How?", "It reaches node\nC. Then it is lost."),
-    ("(a) Why?\n(b) How?", "(a) So.\n## Solution\n(b) Thus."),
-    ("1. Why?\n2. How?", "1. So.\n2. Thus.\n3. Done."), ("(a) Why?\n(b) How?", "(a)\nAnswer: So.\n(b)\nAnswer: So.")])
+@pytest.mark.parametrize(
+    ("task", "solution"),
+    [
+        ("Say (a) why and (b) how.", "(a) So.\n(b) Thus:\n(i) first"),
+        ("Name two faults.", "(a) Loss.\n(b) Delay."),
+        ("a) Why? b) How?", "a) So.\nb) Thus."),
+        ("(a) Why?\n(b) How?", "It reaches node\nC. Then it is lost."),
+        ("(a) Why?\n(b) How?", "(a) So.\n## Solution\n(b) Thus."),
+        ("1. Why?\n2. How?", "1. So.\n2. Thus.\n3. Done."),
+        ("(a) Why?\n(b) How?", "(a)\nAnswer: So.\n(b)\nAnswer: So."),
+    ],
+)
 def test_a_solution_may_have_its_own_lists(tmp_path, task, solution):
     assert len(problems(tmp_path, f"# A\n{task}\n## Solution\n{solution}\n{SCHEME}")) == 1
 

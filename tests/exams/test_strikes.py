@@ -23,7 +23,8 @@ CONFIRMATIONS = "raft_commits/confirmations"
 DRAWN = re.compile(
     r'\d+|"[^"]*"|(?<=record )`.`|(?<=key )`\w+`|(?<=at )`\w+`|`/\w+`|(?<= )[A-Z]\w+|(?<!value that )\b[v-z]\b'
     r"|(?<=wants )\w+\.test[^.]*|(?<=are on:)[^.]*|(?<=a server that ).*|(?<=both accounts commit).*"
-    r"|\b(bike|clock|lamp|vase|books|games|shoes|packed|sorted|shipped|delivered|eu|us|more|less)(?![a-z])")
+    r"|\b(bike|clock|lamp|vase|books|games|shoes|packed|sorted|shipped|delivered|eu|us|more|less)(?![a-z])"
+)
 
 
 def best(answer):
@@ -35,8 +36,16 @@ def best(answer):
 
 def as_hand_in(question, tasks):
     parts = [[0, 6 / len(question["parts"])]] * len(question["parts"])
-    check = {"id": "question-1", "status": "wrong", "points": 0, "max_points": 6, "parts": parts,
-             "template": question["template"], "predicted": 0.5, "tasks": tasks.of(question)}
+    check = {
+        "id": "question-1",
+        "status": "wrong",
+        "points": 0,
+        "max_points": 6,
+        "parts": parts,
+        "template": question["template"],
+        "predicted": 0.5,
+        "tasks": tasks.of(question),
+    }
     return {"points": 0, "checks": [check]}
 
 
@@ -65,9 +74,15 @@ def test_every_strike_credits_exactly_those_who_had_the_task(name, monkeypatch):
     hand_ins = [as_hand_in(question, tasks) for question in questions]
     assert [task["prompt"] for task in tasks.of(questions[0])] == [part["prompt"] for part in questions[0]["parts"]]
     for prefix in ("1", f"{name}:"):
-        credited = [{(student, struck["title"]) for student, hand_in in enumerate(hand_ins)
-                     for struck in with_strikes(hand_in, [prefix + letter], False)[0].get("struck", ())
-                     if struck["points"] == struck["most"]} for letter in "abcdefghijkl"]
+        credited = [
+            {
+                (student, struck["title"])
+                for student, hand_in in enumerate(hand_ins)
+                for struck in with_strikes(hand_in, [prefix + letter], False)[0].get("struck", ())
+                if struck["points"] == struck["most"]
+            }
+            for letter in "abcdefghijkl"
+        ]
         assert sorted(map(sorted, filter(None, credited))) == sorted(map(sorted, expected.values())), list(expected)
 
 
@@ -104,8 +119,24 @@ def fill(*more):
 
 def sit(answer, *options):
     """Everybody types the right answers, except where `answer` returns another. Returns each student's question."""
-    assert main(["exam", "midterm", "--students", "class.csv", "--topics", "raft_commits", "--seed", "a long seed",
-                 "--out", "A", *options]) == 0
+    assert (
+        main(
+            [
+                "exam",
+                "midterm",
+                "--students",
+                "class.csv",
+                "--topics",
+                "raft_commits",
+                "--seed",
+                "a long seed",
+                "--out",
+                "A",
+                *options,
+            ]
+        )
+        == 0
+    )
     folder, table = Folder(Path("A")), rows("A/answers.csv")
     questions = [folder.exam(entry)["questions"][0] for entry in folder.entries]
     for row, question in zip(table, questions, strict=True):
@@ -143,8 +174,10 @@ def test_old_reports_refuse_a_new_strike_and_keep_an_existing_one_provisionally(
 
     questions = sit(skip_dropping)
     fill("--strike", f"{CONFIRMATIONS}:b")
-    old = json.loads(Path("R/results.json").read_text("utf-8"),
-                     object_hook=lambda data: {name: value for name, value in data.items() if name != "tasks"})
+    old = json.loads(
+        Path("R/results.json").read_text("utf-8"),
+        object_hook=lambda data: {name: value for name, value in data.items() if name != "tasks"},
+    )
     Path("R/results.json").write_text(json.dumps(old))
     assert fill() == [4 if any(map(skip_dropping, question["parts"][::2])) else 6 for question in questions]
     assert fill("--strike", "1a") == 2 and "grade the exams again" in capsys.readouterr().err
@@ -164,7 +197,7 @@ def test_a_second_answer_counts_for_everyone_who_gave_it(capsys):
     questions, before = sit(lost), fill()
     first = before.index(4)
     where = f"s{first:02},1{'abc'[list(map(lost, questions[first]['parts'])).index('B')]}"
-    assert before.count(4) > 1 and accept(f"{where},b") == [*before[:first], 6, *before[first + 1:]]
+    assert before.count(4) > 1 and accept(f"{where},b") == [*before[:first], 6, *before[first + 1 :]]
     assert accept(f"{where},doomed") == accept(f'{where},"It is lost, whichever server wins."') == [6] * 12
     assert "your instructor also accepts" in Path(f"R/students/s{first:02}.html").read_text("utf-8")
     assert accept(f"{where},A") == accept("") == before
