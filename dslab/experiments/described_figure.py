@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import cache
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
@@ -14,14 +13,13 @@ if TYPE_CHECKING:
 MOST_POINTS = 13  # a longer series is sampled, because somebody has to listen to it
 
 
-@cache
 def __getattr__(name: str) -> Any:
     """Creates `DescribedFigure` on first use, because experiments must load without matplotlib."""
     if name != "DescribedFigure":
         raise AttributeError(name)
     from matplotlib.figure import Figure
 
-    return type(name, (_Described, Figure), {"__module__": __name__})
+    return globals().setdefault(name, type(name, (_Described, Figure), {"__module__": __name__}))
 
 
 class _Described:

@@ -55,7 +55,9 @@ export function createTableView(ctx, handlers) {
   const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view" }, nodes, flying, none);
   /** @type {(kind: string, id: string | number) => HTMLElement} */
   const headOf = (kind, id) => [...el.querySelectorAll("th")].find(({ dataset }) => dataset[kind] === String(id));
-  let [frame, drawn, roving] = [null, "", spec.servers[0]];
+  /** @type {Parameters<Stage["update"]>[0]} */
+  let frame = null;
+  let [drawn, roving] = ["", spec.servers[0]];
 
   /** @type {Stage["update"]} */
   function update(next) {
