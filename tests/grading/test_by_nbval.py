@@ -82,3 +82,15 @@ def test_the_summary_names_exercises_without_colour_codes(answered, verdict, tmp
     assert f"start-echo: {verdict}" in report.splitlines()
     assert ("- exercise start-echo" in report) != answered
     assert "\x1b" not in report
+
+
+def test_a_cell_that_passes_after_a_timeout_is_no_failure_under_strict_xfail(tmp_path):
+    """The course's pyproject.toml sets `xfail_strict`, and nbval expects every cell after a timeout to fail."""
+    notebook = handout(SOURCES[0], tmp_path, answered=True)
+    answer = next(cell for cell in notebook.cells if cell.id == "start-echo-exercise")
+    answer.source += "\nimport time\ntime.sleep(600)"
+    nbformat.write(notebook, tmp_path / "mine.ipynb")
+    command = [sys.executable, "-m", *LINE.split(), "mine.ipynb", "-o", "xfail_strict=true", "--nbval-cell-timeout=15"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    assert done.returncode == pytest.ExitCode.TESTS_FAILED, done.stdout + done.stderr
+    assert "\nstart-echo: " in done.stdout and "XPASS(strict)" not in done.stdout
