@@ -36,6 +36,8 @@ def write_new_part(folder: Path, place: str, template_file: Path | None = None) 
     section = _section_folder(folder, section_name.replace("_", "-"))
     if taken := next(folder.glob(f"source/*/{name}/{LESSON}"), None):
         raise ValueError(f"{taken} is there already: edit it, or choose another name")
+    if template_file and not template_file.is_file():
+        raise ValueError(f"the template {template_file} is not a file")
     template = Template((template_file or Path(__file__).with_suffix(".txt")).read_text("utf-8"))
     if template.template.count(f"==== {LESSON} ====\n") != 1:
         raise ValueError(f'{template_file} needs exactly one line "==== {LESSON} ====", between module and lesson')

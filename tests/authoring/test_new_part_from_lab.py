@@ -249,3 +249,9 @@ def test_an_existing_part_is_kept(tmp_path):
     written_search(bank(), tmp_path)
     with pytest.raises(DslabError, match="is there already"):
         bank().write_part("11-repairs/mine", notebooks=tmp_path)
+
+
+def test_a_missing_template_is_refused_in_one_line(tmp_path, capsys):
+    (tmp_path / "source").mkdir()
+    assert cli.main(["--new-part=11-repairs/mine", f"--template={tmp_path / 'absent'}", f"--notebooks={tmp_path}"]) != 0
+    assert "is not a file" in capsys.readouterr().err
