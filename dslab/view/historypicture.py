@@ -8,6 +8,7 @@ from typing import Any
 from .description import describe
 from .history import Chart, describe_bar, history_words, verdict_words
 from .svg import DANGER, INK, INK2, LINE, MARK, PAPER, SANS, WASH2, circle, label, n, path, rect, text
+from .words import plain_text
 
 LANE, HEAD, PAD, DOT, CHAR = 44, 52, 16, 8.5, 6.6
 NARROW, WIDE = 30.0, 110.0  # one unit
@@ -59,7 +60,7 @@ def history_picture(chart: Chart, title: str = "") -> str:
     size = f'viewBox="0 0 {n(page)} {n(height)}" width="{n(page)}" height="{n(height)}"'
     style = f'style="max-width:100%;height:auto" role="img" font-family="{SANS}"'
     paper = rect(0.5, 0.5, page - 1, height - 1, PAPER, LINE, rx=8)
-    parts.append(describe([title, *map(describe_bar, chart["operations"]), verdict_words(chart)]))
+    parts.append(describe(map(plain_text, [title, *map(describe_bar, chart["operations"]), verdict_words(chart)])))
     said = escape(history_words(chart), quote=False)
     return f'<svg xmlns="http://www.w3.org/2000/svg" {size} {style}><title>{said}</title>{paper}{"".join(parts)}</svg>'
 

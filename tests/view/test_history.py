@@ -132,6 +132,7 @@ def test_the_picture_of_a_violation_has_no_order_but_marks_and_a_reason():
     svg = history_picture(chart)
     assert svg.count("#b3261e") >= 4
     assert history_words(chart).endswith("read 2 fits nowhere")
+    assert "\nread 2 fits nowhere</desc>" in svg
     assert "value" not in "".join(ElementTree.fromstring(svg).itertext()).replace(history_words(chart), "")
 
 
