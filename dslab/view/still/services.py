@@ -31,7 +31,7 @@ def draw_service(canvas: Canvas, rows: list[Row], box: Box) -> None:
     pitch = (box.width - NAME_WIDTH) / CELLS
     for number, (name, cells) in enumerate(rows):
         y = box.y + (number - (len(rows) - 1) / 2) * ROW_HEIGHT
-        values = ", ".join(text if is_filled else f"{text} (hollow)" for text, _, is_filled in cells)
+        values = ", ".join(_describe_cell(name, *cell) for cell in cells)
         canvas.sentences.append(": ".join(filter(None, [name, values])))
         name = shorten(name, 4 if cells else 22)
         canvas.marks.append(centred(box.left + text_width(name) / 2, y, name, INK))
@@ -41,6 +41,12 @@ def draw_service(canvas: Canvas, rows: list[Row], box: Box) -> None:
             fill, ink, dashes = (edge, ink, "") if is_filled else (PAPER, INK, "2 1.5")
             canvas.marks.append(rect(x + 1, y - 6, pitch - 2, 12, fill, edge, dashes))
             canvas.marks.append(centred(x + pitch / 2, y, shorten(text, 3), ink, size=8))
+
+
+def _describe_cell(row: str, text: str, colour: int, is_filled: bool) -> str:
+    if is_filled or row == "lost":
+        return text
+    return f"{text} ({'above the high-water mark' if colour else 'refused'})"
 
 
 def _items(value: Any) -> list[Any]:
