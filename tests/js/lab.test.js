@@ -111,6 +111,7 @@ test("a move that waits is taken back by a move backwards, and by a run that doe
 /** Each drawing ends by writing its time. */
 function countDraws({ window, root }) {
   let draws = 0;
+  window.setTimeout = () => 0; // on a slow machine, the lab's timers would send requests of their own between clicks
   new window.MutationObserver((records) => { draws += records.length; }).observe(root, { attributeFilter: ["data-time-us"] });
   return () => draws;
 }

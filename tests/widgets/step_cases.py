@@ -194,6 +194,7 @@ CASES: dict[str, list[Step | None]] = {
             f"{MISSES_WRITE}, stop restart n3",
             misses=[MISSES_WRITE, "400 crash n3, 410 restart n3, 420 request y=2 c1 n1"],
         ),
+        BY_HAND,
     ],
     "commit-break": [Step(PLAY, misses=["start crash n1"]), Step("start crash n1", misses=["start pause n1"])],
     "liars-play": [
