@@ -174,9 +174,10 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
                    f"{column_name(table.headings, others[0])}")
         if {"code", "q1a"} <= set(map(plain, table.headings)):  # an exam's typed answers
             raise GradebookError(f"{problem}; remove that column")
-        if "1" not in questions.values() and others[0] in table.places("total"):
-            table.notes.append(f"{problem}, which replaces all of a student's points; if it is only their sum, "
-                               "remove that column.")
+        marked = {questions[at] for at in questions if table.cells(at)}
+        if marked and "1" not in marked and others[0] in table.places("total"):  # the short questions would be lost
+            raise GradebookError(f"{problem}, which replaces all of a student's points; if it is only their sum, "
+                                 "remove that column, and otherwise remove theirs")
     if table.rows:
         (_take_columns if table.headings else _take_plain)(table)
     return _read(table)

@@ -233,8 +233,11 @@ def test_columns_that_may_not_be_the_points_earned_never_count_silently(capsys):
         assert fill("--marks", "marks.csv") == 2, text
     save("marks.csv", [row | {"Q2": 9, "Total": 9} for row in rows("typed.csv")])
     assert fill("--marks", "marks.csv") == 2 and '"Total"; remove that column' in capsys.readouterr().err
-    save("marks.csv", [{"student": "s01", "Q2": 5, "Q3": 4, "Total": 9}])
-    assert fill("--marks", "marks.csv")[1] == 9 and "replaces all of a student's points" in capsys.readouterr().err
+    for short in ({}, {"Q1": ""}):  # as in a copy of the cover's table
+        save("marks.csv", [{"student": "s01", **short, "Q2": 5, "Q3": 4, "Total": 9}])
+        assert fill("--marks", "marks.csv") == 2 and "only their sum" in capsys.readouterr().err
+    save("marks.csv", [{"student": "s01", "Q1": 6, "Q2": 5, "Q3": 4, "Total": 15}])
+    assert fill("--marks", "marks.csv")[1] == 15
 
 
 def test_a_numbered_option_is_not_accepted_across_papers(capsys):
