@@ -37,9 +37,9 @@ def gradebook(cells=("", "", "", ""), more=()):
     return [*rows, ["Student, Test", "99", "0a" * 20, "DS", ""]]
 
 
-def export(rows):
+def export(rows, delimiter=","):
     with Path("class.csv").open("w", newline="") as file:
-        csv.writer(file).writerows(row + [""] * (len(rows[0]) - len(row)) for row in rows)
+        csv.writer(file, delimiter=delimiter).writerows(row + [""] * (len(rows[0]) - len(row)) for row in rows)
 
 
 PLAN = """class = "class.csv"
@@ -59,8 +59,8 @@ def week(tmp_path, monkeypatch, capsys):
     Path("hw1.ipynb").write_text(RIGHT)
     Path("semester.toml").write_text(PLAN)
 
-    def run(files, rows):
-        export(rows)
+    def run(files, rows, delimiter=","):
+        export(rows, delimiter)
         Path("submissions.zip").write_bytes(zipped(files))
         week_main(["hw1", "submissions.zip", "--semester", "semester.toml", "--workers", "1", "--allow-reduced"])
         return " ".join("".join(capsys.readouterr()).split())
@@ -188,3 +188,38 @@ def test_the_final_mark_does_not_silently_become_an_assignment(week):
         headings, _, first, *_ = csv.reader(read("marks/gradebook.csv").splitlines())
         assert (headings[4:], first[4:]) == (more[:1] or ["Semester total"], ["100"])
         assert ("as a new assignment" in read("marks/summary.html")) == (not more)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("title", "filled"), [("hw1 (502)", "hw1 (502)"), ("Other (502)", "hw1")])
+def test_an_export_with_semicolons_gets_decimal_commas_in_the_right_column(week, title, filled):
+    rows = gradebook()
+    rows[0][4], rows[1][4] = title, "2,00"
+    said = week({"astudent_11_701_hw1.ipynb": RIGHT, "bstudent_LATE_12_702_hw1-1.ipynb": RIGHT}, rows, ";")
+    assert ("a new one was added" in said) == (title != filled)
+    upload = csv.DictReader(read("reports/gradebook.csv").splitlines(), delimiter=";")
+    assert {row["ID"]: row[filled] for row in upload if row["ID"]} == {"11": "2", "12": "1,8"}
+    assert final_marks() == [100, 90, 0, 0]
+
+
+@pytest.mark.slow
+def test_blackboard_is_warned_of_the_new_column_too(week):
+    headings = ["Last Name", "First Name", "Username", "Last Access", "Availability", "hw1 [Total Pts: 2 Score] |5551"]
+    files = {
+        "hw1_sa_attempt_2026-10-30-10-00-00_hw1.ipynb": RIGHT,
+        "hw1_sa_attempt_2026-10-30-10-00-00.txt": "x",
+        "hw1_sb_attempt_2026-11-01-10-00-00_hw1.ipynb": RIGHT,
+    }
+    week(files, [headings, *([name, "Student", f"s{name.lower()}", "", "Yes"] for name in "ABC")])
+    assert final_marks() == [100, 80, 0]
+    assert "Blackboard imports a new column as text" in read("marks/summary.html")
+
+
+@pytest.mark.slow
+def test_brightspace_has_its_times_in_the_folder_names(week):
+    headings = ["OrgDefinedId", "Username", "Last Name", "First Name", "hw1 Points Grade <Numeric MaxPoints:2>"]
+    rows = [[f"#900{at}", f"#s{name.lower()}", name, "Student", "", "#"] for at, name in enumerate("ABCD")]
+    times = {"A": "Oct 30, 2026 1005 AM", "B": "31 October, 2026 905 AM", "C": "Oct 31, 2026 1205 AM"}
+    files = {f"10{at}-55 - Student {name} - {times[name]}/hw1.ipynb": RIGHT for at, name in enumerate(times, 1)}
+    week(files | {"index.html": "x"}, [[*headings, "End-of-Line Indicator"], *rows])
+    assert final_marks() == [100, 90, 90, 0]
