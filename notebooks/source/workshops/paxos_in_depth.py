@@ -462,7 +462,8 @@ show_source(paxos.variants.HastyAcceptor)
 # The next lab has three such acceptors. p1 starts at 10 ms, p2 starts at 50 ms, and every message takes 10 ms. Press
 # play. The mistake does no harm in this run, because p2 hears of v and proposes it again.
 #
-# Drag arrows to try your ideas. *Script* in the *Menu* lists your actions, and the two that start the proposers.
+# To try your ideas, drag arrows or choose *Delay…* or *Earlier…* in their menus. *Script* in the *Menu* lists your
+# actions, and the two that start the proposers.
 
 # %% name="paxos-break-it-lab" tags=["play"] fold=true
 Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=paxos.cases.TWO_BALLOTS, until=200,

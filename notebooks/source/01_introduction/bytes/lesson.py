@@ -67,6 +67,12 @@ show_reads([b"add 100", b"add 250"], predict=Prediction(**questions.TWO_SENDS))
 # In the next picture, you decide how many bytes have arrived when the server first reads. The bytes are cut into two
 # pieces. Drag the cut until the server adds a number that the client never sent.
 #
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the cut and move it with ← and →.
+#
+# </details>
+#
 # <details><summary>Answer</summary>
 #
 # With the cut after 5 bytes the server adds 1, and after 6 bytes it adds 10. The text `add 1` looks like a complete
@@ -165,6 +171,12 @@ dslab.judge_framing("cut-messages", cut_messages, seeds=builtins.range(4100, 430
 #
 # Each message now ends with `\n`, and the row "Your server" uses your function. Drag the two cuts, and watch which
 # bytes your server keeps for the next read.
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to a cut and move it with ← and →.
+#
+# </details>
 
 # %% name="bytes-own" tags=["play"] fold="Chart: Your function in a server"
 show_reads([b"add 100\n", b"add 250\n"], cuts=[5, 11], framing=cut_messages)

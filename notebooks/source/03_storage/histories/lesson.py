@@ -83,6 +83,12 @@ Lab(local_reads.cluster(3), seed=case.seed, schedule=[*case.schedule, slow_reply
 #   the contradiction needs. If your set has a read of a value other than 0, also include the write of that value.
 #
 # If you have no proof, answer `True` (linearizable) or `False` for half of the points.
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the bars, select one with ↑ and ↓, and move its point with ← and →.
+#
+# </details>
 
 # %% name="history-puzzles-a" tags=["play"] fold=true
 HistoryChart(puzzle(3, 1).operations, initial="0", puzzle=True, title="Puzzle a")

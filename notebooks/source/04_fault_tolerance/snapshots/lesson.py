@@ -21,6 +21,12 @@ from dslab.protocols.chandy_lamport.variants import BalancesOnly
 #
 # 1. Drag the handles on the banks' lines until the transfer of 20 is sent inside the cut, but received outside it.
 # 2. Drag them until the cut shows 310. Which money is counted twice?
+#
+# <details><summary>With the keyboard</summary>
+#
+# Tab to a handle and move it with the arrow keys.
+#
+# </details>
 
 # %% name="money-cut" tags=["play"] fold=true
 payments = ((50, "n1", "n2", 10), (200, "n2", "n3", 20), (250, "n3", "n1", 5))  # ms, payer, receiver, amount
