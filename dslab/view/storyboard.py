@@ -84,8 +84,9 @@ def storyboard(
     if asking:
         captions = [(fact, "") for fact, _ in captions]
     paragraph = _paragraph(reading, is_observed, frames, captions, "" if asking else _ending(last, facts), note)
-    declared, title = wording(reading.trace, system), title or f"{reading.trace.system}, seed {reading.trace.seed}"
-    heading = text(PAD + 4, 30, title, 15, INK, 650)
+    declared = wording(reading.trace, system)
+    heading = text(PAD + 4, 30, title or f"{reading.trace.system}, seed {reading.trace.seed}", 15, INK, 650)
+    heading += describe([f"Title: {title}" if title else ""])  # only this names the rule that a proof switches off
     if lanes := _lanes(reading, declared, picture, () if asking else violations, beside):
         steps_told = describe(lanes.text.replace(". At ", ".\nAt ").splitlines())
         shapes = f'{steps_told}<g transform="translate(0 40)">{lanes.body}</g>'

@@ -59,8 +59,8 @@ def test_ballots_by_keyboard(page: Page, pages: Path):
     page.keyboard.press("ArrowDown")
     expect(rows.nth(1)).to_be_focused()
     page.keyboard.press("Enter")
-    expect(page.locator(".ds-acceptors [data-row=a2]")).to_have_attribute("aria-current", "true")
-    expect(page.locator(".dslab-node[data-node=a2]")).to_have_attribute("aria-pressed", "true")
+    expect(page.locator(".ds-acceptors [data-row=a2]")).to_have_attribute("aria-pressed", "true")
+    expect(page.locator(".dslab-node[data-node=a2]")).to_have_attribute("aria-current", "true")
 
 
 def test_phases_by_keyboard(page: Page, pages: Path):

@@ -173,7 +173,7 @@ def _text_form(layout: Layout, verdict: str) -> str:
 def _sentence(step: Step) -> str:
     clauses = []
     if message := step.arrival:
-        clauses.append(f"{message.source} to {message.target}, “{message.label}”")
+        clauses.append(f"“{message.label}” from {message.source} reaches {message.target}")
     if notes := ", ".join(filter(None, (step.fault, step.remark, *step.news))):
         clauses.append(notes if step.node is None else f"{step.node}: {notes}")
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""
