@@ -38,7 +38,7 @@ MEMBERS = {
     "Running": "request crash restart pause resume partition heal cut mend link states wait trace stop",
     "Orders": "passed results",
     "Lab": "trace verdicts state schedule code seek watch minimise fork undo redo answer export_html export_svg"
-           " recorded",
+           " recorded case write_part",
 }
 # The classes that users get from a name and never make.
 RESULTS = {

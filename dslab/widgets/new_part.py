@@ -55,7 +55,7 @@ def write_part(draft: dict[str, str], place: str, notebooks: str | Path | None =
     if build.returncode:
         raise DslabError(build.stderr.strip())
     steps = build.stdout.strip().replace(str(folder), folder.name)  # full paths would overflow the lab's column
-    return f"Add your task and model answer to lesson.py.\n{steps}"
+    return f"Add your task and model answer to lesson.py, and a hidden check before it counts for marks.\n{steps}"
 
 
 def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> dict[str, str]:

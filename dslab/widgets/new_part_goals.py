@@ -152,7 +152,11 @@ def require_failure(module: Any, broken_in_lab: list[str]) -> None:
 def demands(module: Any) -> Iterator[str]:
     """Yields a sentence for each requirement of the check."""
     system = module.search(module.Faulty).system
-    kinds = {"Always": system.always, "Once the faults end": system.after_faults, "In some run": system.eventually}
+    kinds = {
+        "Always": system.always,
+        "Once the faults end": system.after_faults,
+        "At some point in one of the runs": system.eventually,
+    }
     for when, properties in kinds.items():
         for prop in properties:
             if prop is not module.work_is_done:
