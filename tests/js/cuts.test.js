@@ -71,12 +71,19 @@ test("Partition gives a lock's shared file a side only if it is clicked", () => 
   const doc = { createElementNS: () => ({ setAttribute() {}, append() {} }) };
   const store = { cursor: { event: 0 }, trace: { frameAt: () => wiring(null) } };
   const said = [];
-  const tool = createPartitionTool({ doc, store, spec: WITH_FILE, say: (text) => said.push(text) }, { drafted() {} }, () => {});
+  const tool = createPartitionTool(
+    { doc, store, spec: WITH_FILE, say: (text) => said.push(text) },
+    { drafted() {} },
+    () => {},
+  );
   tool.start();
   tool.assign("z1");
   tool.assign("c1");
   assert.deepEqual(tool.groups(), groupsOf("z2 | z1 c1"));
   tool.assign("file");
   assert.deepEqual(tool.groups(), groupsOf("z2 | z1 file c1"));
-  assert.deepEqual(said, ["z1", "c1", "file"].map((id) => `${id} is on the chosen side.`));
+  assert.deepEqual(
+    said,
+    ["z1", "c1", "file"].map((id) => `${id} is on the chosen side.`),
+  );
 });
