@@ -188,10 +188,10 @@ CLAIMS = {
     r"(\w+) leads a joint configuration of the old and the new members\.": lambda t, name: (
         leads(t, name) and bool(t.get(name, "configuration").outgoing)
     ),
-    r"(\w+) leads, but does not count (.*) of an older term as committed\.": lambda t, name, what: (
+    r"(\w+) leads, and (.*) of an older term is not committed yet\.": lambda t, name, what: (
         inherited(t, name, what) > 0
     ),
-    r"A majority holds (.*) of an older term, but (\w+) does not count it as committed\.": lambda t, what, name: (
+    r"A majority holds (.*) of an older term, but (\w+) has not committed it yet\.": lambda t, what, name: (
         inherited(t, name, what) > len(members(t, name)) / 2
     ),
     r"(\w+) leads, but has a gap at slot (\d+), for which later chosen slots must wait\.": has_gap,

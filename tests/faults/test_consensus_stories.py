@@ -35,7 +35,7 @@ RUNS = {
         TWO_SIDES,
         2_600,
         ["n1 appends x=2, but has no majority", "n1 believes that it still leads", "throws away x=2", "commits x=2"],
-        ["n1 leads.", "Nobody leads.", "n4 leads, but does not count x=2 of an older term as committed."],
+        ["n1 leads.", "Nobody leads.", "n4 leads, and x=2 of an older term is not committed yet."],
     ),
     "no majority": (
         raft.cluster(5),

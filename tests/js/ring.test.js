@@ -149,7 +149,7 @@ test("a lookup is read hop by hop, each with what is left and the largest finger
       const { left, why } = explainHop(shown, hop, history);
       const last = i === shown.hops.length - 1;
       assert.equal(left, last ? 0 : slowWay(ring.at[ring.ids.indexOf(hop.name)], key, ring.size));
-      assert.match(why, last ? /^the key lies between n\d+ and n\d+$/ : /^(finger \d+|successor) goes furthest without passing the key/);
+      assert.match(why, last ? /^the key lies between n\d+ and n\d+$/ : new RegExp(`^${hop.parent}'s (finger \\d+|successor) goes furthest without passing the key`));
       const here = ring.at[ring.ids.indexOf(hop.parent)];
       const past = new Set(ring.fields[ring.ids.indexOf(hop.parent)].fingers.map(([, id]) => id).filter((id) => id !== hop.name && id !== hop.parent && slowWay(here, ring.at[ring.ids.indexOf(id)], 256) > slowWay(here, key, 256)));
       assert.deepEqual(new Set(hopChoice(shown, i, history).contacts.filter((item) => item.verdict === "past").map((item) => item.name)), past);
@@ -175,9 +175,9 @@ test("a hop that goes wrong is told as it is: a worse finger, one past the key, 
     const [shown] = lookupsAt(ringHistory(trace), trace.n - 1);
     return explainHop(shown, shown.hops[0], ringHistory(trace)).why;
   };
-  assert.equal(whyOf("c"), "finger 2 goes furthest without passing the key");
-  assert.equal(whyOf("b"), "finger 1 was taken, though finger 2 is nearer and not past the key");
-  assert.equal(whyOf("d"), "finger 3 lies past the key");
+  assert.equal(whyOf("c"), "a's finger 2 goes furthest without passing the key");
+  assert.equal(whyOf("b"), "a's finger 1 was taken, though finger 2 is nearer and not past the key");
+  assert.equal(whyOf("d"), "a's finger 3 lies past the key");
   assert.equal(whyOf("nobody"), "named by a");
 });
 

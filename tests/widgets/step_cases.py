@@ -171,8 +171,9 @@ CASES: dict[str, list[Step | None]] = {
         Step(
             f"{CUT}, {WRITES}, stop heal",
             f"{CUT}, {WRITES}, 1200 heal",
-            misses=[f"400 partition n5, {WRITES}, 2000 heal"],
+            misses=[f"400 partition n5, {WRITES}, 2000 heal", f"{CUT}, 900 request x=1 c1 n4, 1200 heal"],
         ),
+        BY_HAND,
     ],
     "raft-own": [
         Step("400 request x=1 c1 n1", "400 request y=7 c2 n3", misses=["300 crash n5, 400 request x=1 c1 n1"]),
@@ -252,10 +253,15 @@ CASES: dict[str, list[Step | None]] = {
         Step("start join n8", misses=["start crash n5, 2100 restart n5"]),
         Step(
             "start partition n3 n4 n5 n6",
-            "start partition n1 n2, 3000 heal",
-            misses=["start partition n1 n2, 2100 heal"],
+            "start partition n1 n2, 4000 heal",
+            "start partition n3",
+            misses=["start partition n1 n2, 2100 heal", "start partition n1 n2, 3000 heal"],
         ),
-        Step("start partition n1 n2, 4000 heal", misses=["start heal"]),
+        Step(
+            "start partition n1 n2, 4000 heal",
+            "start partition n1 n2, 3000 heal",
+            misses=["start heal", "start partition n1 n2", "start partition n1 n2, 4000 heal, 4010 partition n1 n2"],
+        ),
     ],
     "transfer-break": [
         Step("40 delay n1 n3 90", "start delay n1 n2 200", misses=["40 delay n1 n3 40", "25 delay n1 n2 200"])

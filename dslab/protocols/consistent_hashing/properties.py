@@ -64,8 +64,8 @@ def few_keys_move(world):
     most = MOVED * server.copies * len(keys) / max(1, len(server.members) - 1)
     if moved > most:
         # Keys are still moving, so a count at this moment would differ from the final one.
-        return violation(f"one change among {len(server.members)} members has moved more than {MOVED} times one "
-                         f"server's fair share of the replicas of {len(keys)} keys", nodes=[server.id])
+        return violation(f"too many replicas moved when a server joined or left: more than {MOVED} times one "
+                         "server's fair share", nodes=[server.id])
     return None
 
 

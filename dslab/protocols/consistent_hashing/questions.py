@@ -70,7 +70,8 @@ ONE_MORE = {
          "The new server gets about 10 keys. But most of the other keys get a new remainder too, and move "
          "between the old servers.", "S11"),
         ("most", "About 50 keys.",
-         "A key keeps its owner only if hash % 5 equals hash % 6. That is true for 5 of every 30 numbers."),
+         "A key keeps its owner only if hash % 5 equals hash % 6. That is true for 5 of every 30 numbers. "
+         "The picture counts both replicas of each key: 88 of 120 move."),
         ("half", "About 30 keys.",
          "The two remainders are equal for only one key in six. All other keys get a new owner.", "S11"),
     ],

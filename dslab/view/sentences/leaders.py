@@ -144,8 +144,8 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
     if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
         what = f"`{payload(entry)}` of an older term"
         if is_majority(len(scene.holders(leader.committed + 1, entry)), scene):
-            return f"A majority holds {what}, but {leader.id} does not count it as committed."
-        return f"{leader.id} leads, but does not count {what} as committed."
+            return f"A majority holds {what}, but {leader.id} has not committed it yet."
+        return f"{leader.id} leads, and {what} is not committed yet."
     slots = leader.fields.get("slots")
     if isinstance(slots, dict):
         chosen = {str(number) for number, slot in slots.items() if isinstance(slot, dict) and slot.get("chosen")}

@@ -143,7 +143,8 @@ class LogTurns(Teller):
             return _minor(headline, "With this empty entry, a new leader learns what is committed.", "opens term", me)
         if "walkthrough" in self.reading.trace.shown_as[me]:
             known = [peer for peer, match in node.fields["match_index"].items() if match >= last]
-            reason = f"With {listed(known)} acknowledging, {me} knows that a majority has it." if known else ""
+            only = "only " if len(known) < len(node.fields["match_index"]) else ""
+            reason = f"It has heard from {only}{listed(known)}. With its own copy, that is a majority." if known else ""
             return _major((f"{me} commits and applies {list_commands(entries)}", *headline), reason, "commits", last)
         is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
         said = say(headline, f"{copies}, and a majority is enough.")

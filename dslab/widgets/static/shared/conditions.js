@@ -201,11 +201,15 @@ export function readCondition(text, spec) {
       everyEvent = true;
       return (env) => linkedServers(given[0](env), spec.servers, env.frame);
     }
+    if (name === "rings" && !given.length) {
+      everyEvent = true;
+      return (env) => closedRings(spec.servers, env.frame);
+    }
     if (EVENT_CALLS.has(name) && given.length <= 3) {
       everyEvent = true;
       return (env) => messagesAt(env, EVENT_CALLS.get(name)).some((k) => matches(env.trace.messages, k, given.map((item) => item(env))));
     }
-    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} values is unknown; there are any, all, count, len, side, sent, delivered, dropped, did, had, answered, violated and reached.`);
+    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} values is unknown; there are any, all, count, len, side, rings, sent, delivered, dropped, did, had, answered, violated and reached.`);
   }
 
   const test = either(false);
@@ -316,6 +320,21 @@ function hasVerdict({ branch, event }, status, names) {
 /** The servers whose link with `id` is open at least one way, and `id` itself. Undefined if it is no server. */
 function linkedServers(id, servers, { cut }) {
   return servers.includes(id) ? servers.filter((other) => !cut.has(`${id}>${other}`) || !cut.has(`${other}>${id}`)) : undefined;
+}
+
+/** How many rings the running servers form; 0 unless each reaches its successor and is that server's predecessor. */
+function closedRings(servers, { nodes, cut }) {
+  const field = (id, name) => fieldOf(nodes.get(id), name);
+  const next = (id) => partOf(field(id, "successors"), 0) ?? id;
+  const left = new Set(servers.filter((id) => field(id, "status") === "up"));
+  const isLinked = (id, to) => left.has(to) && !cut.has(`${id}>${to}`) && (field(to, "predecessor") ?? to) === id;
+  if (![...left].every((id) => field(id, "successors") && isLinked(id, next(id)))) return 0;
+  let rings = 0;
+  for (let id of left) {
+    rings += 1;
+    while (left.delete(id)) id = next(id);
+  }
+  return rings;
 }
 
 const sentBy = new WeakMap();

@@ -31,7 +31,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins
 # All three servers chose n3, because every number arrived in time. The next lab opens at the end of that election.
 # Can a single slow message change the result?
 #
-# 1. Find the arrow from n3 to n2, which carries "I am 3". Drag its head below n2's timer. Who leads now?
+# 1. Find the last arrow that reaches n2, which comes from n3. Drag its head below n2's timer. Who leads now?
 #
 # <details><summary>With the keyboard</summary>
 #

@@ -100,7 +100,7 @@ Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=
 # First press play, and see that `x=1` survives. Then press *Start over*, click one server, and choose *Crash*. Try each
 # server. Does it matter which one crashes?
 
-# %% name="commit-break" tags=["play"] done=["time > 352 then wait 600 then not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true
+# %% name="commit-break" tags=["play"] done=["count(commit_index >= 1) == 5 and not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true
 Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=own_raft.N5_RETURNS, start=352,
     title="A leader that only counts")
 

@@ -70,9 +70,10 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # 1. Press *Partition*, click n1 and n2, and press *Cut 6 links*. Wait until the other side has a leader, too.
 # 2. Press *Request*, and *Send* `x=1` from c1 to the new leader.
 # 3. In the same way, send `x=2` from c2 to n1. Which of the two requests gets a reply?
-# 4. Press *Heal*, and watch the log of n1. A filled entry is committed.
+# 4. Press *Heal*. What happens to `x=2` in n1's log? A filled entry is committed.
+# 5. Press play. Does `x=2` return?
 
-# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] then did('heal') then all(commit_index >= 2)"] fold=true
+# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true
 Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
 
 # %% [markdown] name="raft-play-answer" tags=["play"]

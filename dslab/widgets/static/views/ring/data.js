@@ -442,8 +442,9 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   const others = contacts.filter((item) => item.name !== hop.name);
   const better = others.filter((item) => !passes(item.position) && way(item.position) > way(there) && way(item.position) < toKey)
     .sort((a, b) => way(b.position) - way(a.position))[0];
-  const word = chosen ? linkWords(chosen) : `${hop.parent}'s choice`;
-  if (detour) return `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${word}` : "another server"}`}`;
+  const link = chosen ? linkWords(chosen) : "choice";
+  const word = `${hop.parent}'s ${link}`;
+  if (detour) return `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${link}` : "another server"}`}`;
   if (hop.role === "owner" && way(there) < toKey) return `${hop.parent} names it as the owner`;
   if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
   if (passes(there)) return `${word} lies past the key`;
@@ -472,7 +473,7 @@ export function sharedBits(a, b, bits) {
   return differing === 0 ? bits : Math.max(0, bits - 1 - Math.floor(Math.log2(differing)));
 }
 
-/** A hop in one sentence, for those who hear it: "Hop 2: n606, finger 8 goes furthest without passing the key; 127 left" */
+/** A hop in one sentence, for those who hear it: "Hop 2: n606, n7's finger 8 goes furthest without passing the key; 127 left" */
 export function hopSentence(lookup, index, history, bits) {
   if (index < 0) return `${lookup.node} asks for key ${keyText(lookup.key, bits)}`;
   const hop = lookup.hops[index];

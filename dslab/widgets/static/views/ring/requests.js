@@ -151,6 +151,8 @@ function ringStatus(model, health) {
   const wrong = links.filter(({ fault }) => fault);
   const joining = [...model.states].find(([, state]) => state === "joining");
   if (!members.size) return "No server of the ring runs.";
+  const deadEnd = links.find(({ to, fault }) => !fault && model.nodes.get(to).alone);
+  if (rings.length > 1 && deadEnd) return `${deadEnd.to} knows no successor.`;
   if (rings.length > 1) return `There are ${rings.length} separate rings.`;
   if (wrong.length) return wrong.length > 1 ? `${wrong.length} successors are wrong.` : `${wrong[0].from}'s successor is wrong.`;
   if (joining) return `${joining[0]} is not in the ring yet.`;
