@@ -2,8 +2,8 @@
 
 A breadth-first search that grows large goes on in numpy, many states at a time; see levels/.
 
-There is no partial-order reduction, because it does not pay (measured: tests/benchmarks/reduction.py). Sleep sets leave
-a third to two thirds of the steps and all of the states, and take no less time: a step is no more than a look-up.
+There is no partial-order reduction, because it does not pay (tests/benchmarks/reduction.py at 299d1d05). Sleep sets
+leave a third to two thirds of the steps and all of the states, and take no less time: a step is no more than a look-up.
 Persistent sets that keep what properties see would leave 58 to 93 % of the states of Paxos, two-phase commit and Raft,
 even if an oracle said for nothing who can still send something to whom.
 """
