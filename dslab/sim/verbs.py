@@ -1,11 +1,22 @@
 """The verbs of a schedule with their arguments and sentences; faults.py carries each out.
 
-A new verb has its effect in sim/faults.py, its button in widgets/static/panels/popover.js, its words in
-view/sentences/faults.py and widgets/static/panels/events.js, and its method for processes in live/running.py. A fault
-is also in live/supervisor.py, told by view/story/standing.py, and drawn by view/survey.py and
-widgets/static/shared/trace.js. A random one is in check/random_faults.py, and in nemesis.py, styles.py and tried.py of
-check/random_search. A verb that waits for a message has its effect in sim/traffic.py, and the menu that takes it back
-is in widgets/static/lab/pastverbs.js.
+To add a verb, enter it in `VERB_TABLE` and `VerbName`, and run `python -m tests.reference`, whose `VERB_TYPES` needs
+any new argument. The methods of a Lab, `PLANS`, `PLANNED` and the browser's `verb_table` are derived. Then write:
+
+- Its effect: `_do_VERB` in sim/faults.py. What a link remembers is in sim/network.py, and what happens as a message is
+  sent is in sim/traffic.py. A verb with `waits` and a `rank` needs no `_do_VERB`: sim/plans.py finds its message, and
+  widgets/portable.py turns clicks into such verbs.
+- Its button: widgets/static/lab/serververbs.js for a node's menu, widgets/static/lab/messageverbs.js for a message's,
+  widgets/static/panels/links.js for a link, or widgets/static/panels/popover.js for a rare action on a node.
+- The words for a new kind of event: view/sentences/faults.py, view/lanes/phrases.py, view/story/general.py and
+  widgets/static/panels/events.js. Details of a failure's step are in check/steps_text.py.
+- For processes: a method in live/running.py and its effect in live/supervisor.py, or a refusal in `SIMULATED`.
+- For a fault: the assumptions that it breaks in sim/assumptions.py, and its marks in view/survey.py, view/keyframes.py
+  and view/lanes/reader.py. If it lasts, also view/scene.py, view/story/standing.py, widgets/static/shared/trace.js and
+  widgets/static/shared/conditions.js.
+- For a random fault: check/random_faults.py, and nemesis.py, styles.py and tried.py in check/random_search/.
+- An example in tests/sim/test_schedule.py, tests/view/test_lanes.py, tests/widgets/test_lab.py and
+  tests/widgets/test_agrees_with_browser.py.
 """
 
 from __future__ import annotations
