@@ -23,9 +23,10 @@ import pytest
 
 MISSING = [name for name in ("dslab", "hypothesis", "pytest_timeout", "xdist") if not find_spec(name)]
 TIMEOUT_SECONDS = 300
-ONLY_KAFKA = ("kafka", "not thorough and kafka", "not thorough and landing and kafka")
+ONLY_KAFKA = ("kafka", "landing and kafka")
 MARKS_KAFKA = re.compile(rb'mark\.kafka|needs\([^)]*"kafka"|each_notebook\(')
 QUICK_BY_DEFAULT = pytest.StashKey[bool]()
+COLLECTED: dict[str, set[str]] = {}  # the markers of each test, even if the run then deselects it
 # Not in pyproject.toml, where the warning of a hub's older package would fail a student's nbval.
 WARNINGS = (  # an exception is added here by its message, with the reason
     "error",
@@ -57,9 +58,9 @@ else:
     from dslab.terminal import command_line
     from tests.changes import Changes
     from tests.hard_timeout import HardTimeout
-    from tests.selection.lists import selection_of
+    from tests.selection.lists import quick_selection
 
-    QUICK_TESTS, LANDING_TESTS = selection_of("quick"), selection_of("landing")
+    QUICK_TESTS = quick_selection()
 
     settings.register_profile("dslab", derandomize=True, deadline=None, suppress_health_check=[HealthCheck.too_slow])
     settings.load_profile("dslab")
@@ -192,10 +193,11 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker("slow")
     if item.nodeid in QUICK_TESTS:
         item.add_marker("quick")
-    if item.nodeid in LANDING_TESTS or item.get_closest_marker("quick") or not item.get_closest_marker("slow"):
+    if item.get_closest_marker("quick") or not item.get_closest_marker("slow"):
         item.add_marker("landing")
     if item.get_closest_marker("public_data") and (reason := why_missing("shared-data")):
         item.add_marker(pytest.mark.skip(reason=reason), append=False)
+    COLLECTED[item.nodeid] = {mark.name for mark in item.iter_markers()}
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -223,7 +225,7 @@ def _name_in_report(item: pytest.Item) -> str:
 
 
 def _is_chosen(item: pytest.Item, changes: Changes) -> bool:
-    if not (item.get_closest_marker("slow") or item.get_closest_marker("thorough")):
+    if not item.get_closest_marker("slow"):
         return True
     if _file(item).startswith(READ_EVERYTHING) or item.get_closest_marker("quick"):
         return True
@@ -258,6 +260,12 @@ def _leave_out(reason: str) -> NoReturn:
     if os.environ.get("DSLAB_TEST_ALL"):
         pytest.fail(reason, pytrace=False)
     pytest.skip(reason)
+
+
+@pytest.fixture
+def collected_tests() -> dict[str, set[str]]:
+    """The markers of every test that this run has collected. CI's default run collects all tests."""
+    return COLLECTED
 
 
 @pytest.fixture(scope="session")

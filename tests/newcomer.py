@@ -49,7 +49,7 @@ def try_tests(terminal):
 
 def try_newer_syntax(terminal):
     """These tests need the grader's regular expressions, which the oldest Python matches differently."""
-    said = terminal.run(terminal.program("python"), "-m", "pytest", "-q", "-m", "not thorough", NEWER_SYNTAX)
+    said = terminal.run(terminal.program("python"), "-m", "pytest", "-q", NEWER_SYNTAX)
     return re.search(r"\d+ passed", said)[0]
 
 

@@ -46,7 +46,7 @@ def is_found(clone, kind):
     text = (clone / file).read_text("utf-8")
     assert text.count(right) == 1, f"{file} has changed: plant another bug"
     (clone / file).write_text(text.replace(right, wrong), "utf-8")
-    chosen = re.findall(r"(?m)^tests/\S+::.*", run_tests(clone, "--collect-only", "-m", "not thorough"))
+    chosen = re.findall(r"(?m)^tests/\S+::.*", run_tests(clone, "--collect-only"))
     notebooks = {test.rpartition("[")[2][:-1] for test in chosen if test.startswith(PROOF)}
     found = finder in chosen and "0 passed, 1 failed" in run_tests(clone, finder)
     (clone / file).write_text(text, "utf-8")

@@ -31,7 +31,7 @@ from tests.planted_bugs import BUGS
 
 # An older commit can lack a plugin that today's package registers.
 OPTIONS = ["--disable-plugin-autoload", "-p", "pytest_timeout", "-q", "--tb=no"]
-FAST = "not thorough and not slow"
+FAST = "not thorough and not slow"  # an earlier commit can have the first marker
 MOST_SECONDS = 4  # that all tests of a mutated line take together
 SWAPS = {ast.Eq: ast.NotEq, ast.NotEq: ast.Eq, ast.Lt: ast.LtE, ast.LtE: ast.Lt, ast.Gt: ast.GtE, ast.GtE: ast.Gt,
          ast.In: ast.NotIn, ast.NotIn: ast.In, ast.Is: ast.IsNot, ast.IsNot: ast.Is, ast.And: ast.Or, ast.Or: ast.And,

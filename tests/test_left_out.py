@@ -91,7 +91,7 @@ def test_plain_pytest(sample, tmp_path, hidden, arguments, said):
     (tmp_path / "tests/test_unlisted.py").write_text("import not_installed" if "-k" not in arguments else "", "utf-8")
     (tmp_path / "quick.txt").write_text("test_sample.py\n    test_known_to_fail", "utf-8")
     program = (f"import sys, pytest; sys.path.insert(0, {str(ROOT)!r}); sys.modules[{hidden!r}] = None\n"
-               f"from tests.selection.lists import LISTS; LISTS['quick'] = [{str(tmp_path / 'quick.txt')!r}]\n"
+               f"from tests.selection.lists import QUICK_LISTS; QUICK_LISTS[:] = [{str(tmp_path / 'quick.txt')!r}]\n"
                "pytest.main()")
     done = subprocess.run([sys.executable, "-c", program, "--disable-plugin-autoload", *arguments], cwd=tmp_path,
                           capture_output=True, text=True)

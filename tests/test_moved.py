@@ -29,6 +29,7 @@ def test_an_old_name_is_the_same_module():
                 assert importlib.import_module(name).__name__ == today(name)
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_an_old_name_can_be_imported_from_its_old_folder():
     """In a new process, where no earlier import has made it an attribute of that folder."""

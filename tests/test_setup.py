@@ -26,7 +26,6 @@ from dslab.commands.main import importable, provide
 from dslab.commands.pins import for_extra, read_pins
 from dslab.extras import EXTRAS
 from tests.pins import derived_files
-from tests.thorough import only_thorough
 
 ROOT = Path(__file__).resolve().parents[1]
 METADATA = """
@@ -406,7 +405,7 @@ def test_modules_for_another_python_are_left_behind(tmp_path, monkeypatch):
         "x86_64-unknown-linux-musl",
     ],
 )
-@pytest.mark.parametrize("python", ["3.11", only_thorough("3.12"), only_thorough("3.13"), "3.14", "3.15"])
+@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14", "3.15"])
 def test_pins_are_ready_made(system, python, tmp_path):
     """No student needs a compiler: the index has every package that the course installs, built for these machines."""
     (tmp_path / "pins.txt").write_text("\n".join(read_pins(ROOT / "requirements.txt")), "utf-8")

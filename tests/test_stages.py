@@ -8,7 +8,9 @@ import sys
 import pytest
 import yaml
 
+from dslab.commands import test as command
 from dslab.commands.course.files import is_for_students
+from dslab.commands.outcomes import Outcome
 from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_workers
 from tests.places import ROOT
 
@@ -28,10 +30,54 @@ def test_each_folder_is_collected_once_even_a_new_one(tmp_path):
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     collected = []
     for stage in [*FOLDERS, "library"]:
-        command = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "--co", "-q", *paths_of(stage)]
-        lines = subprocess.check_output(command, cwd=tmp_path, text=True).splitlines()
+        collect = [sys.executable, "-m", "pytest", "--disable-plugin-autoload", "--co", "-q", *paths_of(stage)]
+        lines = subprocess.check_output(collect, cwd=tmp_path, text=True).splitlines()
         collected += [line.partition("::")[0] for line in lines if "::" in line]
     assert sorted(collected) == sorted(files)
+
+
+def pytest_calls(monkeypatch, stage):
+    """Return the arguments of each pytest run that `test --all --stage` starts."""
+    calls = []
+
+    def record(name, arguments, *_):
+        calls.append(list(arguments))
+        return Outcome(name, "passed")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "environ", dict(os.environ))
+        patch.setattr(command, "pytest", record)
+        for installer in ("provide", "install_packages"):
+            patch.setattr(command, installer, lambda *_: None)
+        command.test([], strict=True, stage=stage)
+    return calls
+
+
+def selects(arguments, test, markers):
+    expression = arguments[arguments.index("-m") + 1]
+    folders = tuple(f"{argument}/" for argument in arguments if argument.startswith("tests/"))
+    ignored = tuple(f"{argument.partition('=')[2]}/" for argument in arguments if argument.startswith("--ignore="))
+    is_marked = eval(expression, {}, {word: word in markers for word in expression.split()})
+    return is_marked and test.startswith(folders or "tests/") and not test.startswith(ignored)
+
+
+def test_every_collected_test_belongs_to_exactly_one_stage(monkeypatch, tmp_path, collected_tests):
+    monkeypatch.setattr(command, "ROOT", tmp_path)
+    monkeypatch.setattr(command, "REPORTS", tmp_path)
+    calls = [call for stage in STAGES if stage not in ("checks", LANDING) for call in pytest_calls(monkeypatch, stage)]
+
+    def misplaced(tests):
+        return [test for test, marks in tests.items() if sum(selects(call, test, marks) for call in calls) != 1]
+
+    assert collected_tests and misplaced(collected_tests) == []
+    calls[-1][calls[-1].index("-m") + 1] += " and not slow"  # a planted gap
+    assert misplaced({"tests/new/test_it.py::test_it": {"slow"}})
+
+
+def test_every_file_with_tests_is_collected():
+    files = [file for file in ROOT.glob("tests/**/*.py") if not {"inputs", "node_modules"} & set(file.parts)]
+    overlooked = [file.name for file in files if not file.match("test_*.py") and b"\ndef test_" in file.read_bytes()]
+    assert overlooked == ["screen_reader.py"]  # run by hand, because Orca needs a quiet machine
 
 
 @pytest.fixture

@@ -127,6 +127,7 @@ async def in_kernel(address: str, token: str, code: str) -> str:
             return answer["content"].get("text") or answer["content"]["evalue"]
 
 
+@pytest.mark.landing
 @pytest.mark.needs("bash")
 def test_the_token_stays_here(home, proxy):
     """With proxies set it says where it is and asks none; neither it nor the browser has the token as an argument.

@@ -97,11 +97,13 @@ def failures():
     return json.loads(done.stdout)
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_every_module_that_students_use_loads(failures):
     assert {name for name in failures if name.startswith("dslab")} == UNIX_ONLY | BROWSER_ONLY, failures
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_every_test_file_loads_or_skips_itself(failures):
     assert {name: why for name, why in failures.items() if name.startswith("tests")} == {}

@@ -27,7 +27,7 @@ from dslab.terminal import command_line
 JS_TESTS = ROOT / "tests" / "js"
 REPORTS = ROOT / ".test-reports"
 QUICK_REPORT = REPORTS / "quick" / "pytest.xml"
-QUICK = "not thorough and quick"  # the markers of the quick run
+QUICK = "quick"  # the marker of the quick run
 NO_TESTS_COLLECTED = 5  # pytest's exit status
 # A new worker would begin with the very test that ended the old one. Our summary has what was skipped.
 BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "--max-worker-restart=0", "-rfE")
@@ -36,10 +36,9 @@ _RUN_ALL = command_line("test --all")
 LAST_WORDS = {
     "quick": "This was a selection. Left out: the other fast tests, the slow tests, mypy, JavaScript's tests,"
     " browsers, real services, and all notebooks but the first.\n"
-    f"`{_RUN_ALL}` runs them, and `--changed` only those that your changes can affect.",
+    f"`{_RUN_ALL}` runs them.",
     "changed": f"Left out: the slow tests that these changes can't affect.\n`{_RUN_ALL}` runs them.",
-    LANDING: "Left out: the slow tests that tests/selection/landing.txt does not name. `.ci/run full` runs them.",
-    "all": "`--thorough` adds the slowest tests, and repeats others for every notebook.",
+    LANDING: "Left out: the slow tests without the marker `landing`. `.ci/run full` runs them.",
 }
 
 Step = Callable[[], Outcome]
@@ -216,7 +215,7 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     Args:
         extra: arguments for pytest; with any, only pytest is run.
         strict: all tests, and what cannot be run here is a failure.
-        thorough: also the tests with that marker. Among those that `extra` selects, they are always run.
+        thorough: as `strict`, unless `since` or `extra` chooses the tests.
         since: also the tests that the changes since this commit can affect; see `changed_files`.
         rest: as `strict`, without ruff and the tests that the last quick run passed. Those it skipped are run.
         stage: as `strict`, but only this one of `stages.STAGES`.
@@ -227,9 +226,9 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # the workers fill the cores, and its idle threads spin
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter
     changed = None if since is None else changed_files(since)
-    strict = strict or rest or stage is not None
+    strict = strict or rest or stage is not None or (thorough and since is None and not extra)
     kinds = {"chosen": extra, "changed": since is not None, LANDING: stage == LANDING, "rest": rest,
-             "thorough": thorough, "all": strict, "quick": True}
+             "all": strict, "quick": True}
     kind = next(name for name, asked in kinds.items() if asked)
     reports, chosen = REPORTS / kind, []
     reports.mkdir(parents=True, exist_ok=True)
@@ -248,9 +247,7 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
     elif kind == "quick":
         outcomes.append(_timed(partial(_quick_tests, reports)))
     else:
-        marks = "" if thorough else "not thorough and "
-        if stage == LANDING:
-            marks += f"{LANDING} and "
+        marks = f"{LANDING} and " if stage == LANDING else ""
         outcomes += _all_steps([*BY_FILE, *chosen], marks, changed, strict, reports, stage)
     print_slowest(outcomes, reports.relative_to(ROOT))
     status = summary(outcomes, strict)

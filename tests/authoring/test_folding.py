@@ -18,6 +18,7 @@ from dslab.grading.running.merge import merge
 from dslab.lite.recorded import file_of
 from tests.sections import shipped_sources
 
+pytestmark = pytest.mark.landing
 CODE = 'from dslab import Lab, raft\nLab(raft.cluster(3), seed=7, title="Who leads?")'
 ABOUT_CODE = re.compile(
     r"\b(?:(?:in|into|from|read|edit|change|look at) (?:the|this) (?:next )?cell"

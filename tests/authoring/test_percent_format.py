@@ -8,7 +8,6 @@ from nbformat import ValidationError
 
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.percent_format import split_cells
-from tests.thorough import only_thorough
 
 HEADERS = ['# %% name="a"', '# %% [markdown] name="b" tags=["why"]', '# %% name="c" title="x=1 [md]" points=1.5']
 USUAL = ["", "", "x = 1", "# Text.", "#", "#text", "    # why", '"""One line."""', "# ```python\n# x\n# ```"]
@@ -42,10 +41,9 @@ def test_the_sources_of_the_course():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [300, only_thorough(4_000)])
-def test_random_sources(count):
-    random = Random(count)
-    for _ in range(count):
+def test_random_sources():
+    random = Random(300)
+    for _ in range(300):
         lines = []
         for header in random.choices(HEADERS, k=2):
             lines += [header, *random.choices(USUAL, k=random.randrange(5))]

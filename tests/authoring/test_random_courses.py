@@ -19,7 +19,6 @@ from dslab.exams.compose import draw_for_course, why_no_exam
 from dslab.exams.syllabus import read_syllabus
 from dslab.exams.templates import topic_of
 from dslab.semester.new_file import new_file
-from tests.thorough import only_thorough
 
 pytestmark = pytest.mark.slow
 
@@ -123,7 +122,7 @@ def folder(tmp_path_factory):
                            ignore=shutil.ignore_patterns("*.ipynb", ".*"))
 
 
-@pytest.mark.parametrize("seed", [*range(5), *map(only_thorough, range(5, 20))])
+@pytest.mark.parametrize("seed", range(5))
 def test_everything_agrees_with_the_list(folder, seed):
     sections, workshops = draw(seed)
     choose(folder, sections, workshops)

@@ -32,7 +32,7 @@ def main():
         status, demo = measure("demo", folder, "--no-browser")
     if status:
         return "`demo` has failed, so there is nothing to compare"
-    status, fast = measure("test", "-n", "2", *BY_FILE, "-m", "not thorough and not slow")
+    status, fast = measure("test", "-n", "2", *BY_FILE, "-m", "not slow")
     figures = {"demo_cpu_s": round(demo, 1), "fast_tests_cpu_s": round(fast, 1), "ratio": round(demo / fast, 3)}
     print(json.dumps(figures | {"fast_tests_passed": status == 0}))
     return status

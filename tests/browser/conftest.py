@@ -120,8 +120,8 @@ def loaded(browser: Browser) -> list[Page]:
 
 @pytest.fixture
 def page(request: pytest.FixtureRequest, browser: Browser, loaded: list[Page]) -> Iterator[Page]:
-    """A new page. But tests of notebooks pass theirs on, unless they fail, or are `thorough` and may change it."""
-    shares = "run_notebook" in request.fixturenames and not request.node.get_closest_marker("thorough")
+    """A new page. But tests of notebooks pass theirs on, unless they fail, or are marked `own_page`."""
+    shares = "run_notebook" in request.fixturenames and not request.node.get_closest_marker("own_page")
     failed = request.session.testsfailed
     if shares and loaded:
         page = loaded.pop()

@@ -16,8 +16,6 @@ import pytest
 
 from .orca import Listener, desktop
 
-pytestmark = pytest.mark.thorough
-
 START, CONSENSUS, STORAGE = "00-start-here.ipynb", "02-consensus.ipynb", "03-storage.ipynb"
 GO_TO = """async ([path, cell]) => {
   await jupyterapp.restored;

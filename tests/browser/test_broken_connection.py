@@ -209,7 +209,6 @@ def test_arrows_are_dragged_behind_a_slow_proxy_and_an_edit_is_done_once_after_a
     assert sitting.python("sorted(action['do'] for action in lab.schedule())") == "['delay', 'duplicate']"
 
 
-@pytest.mark.thorough
 def test_hand_in_says_that_its_check_was_cut_off(sitting):
     page = sitting.page
     page.evaluate(WRITE, [ANSWER, "import time\nanswer = time.sleep(600)"])  # still runs when the connection breaks

@@ -19,7 +19,7 @@ with KafkaLab() as lab:
 
 
 @pytest.mark.needs("kafka")
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_a_leader_of_kafka_crashes_and_the_run_is_played_again(page, write_notebook, run_notebook, axe):
     write_notebook("cluster.ipynb", CRASH)
     assert [errors for _, _, errors in run_notebook("cluster.ipynb")] == [0]

@@ -20,7 +20,6 @@ PLACE = {"path": "01-introduction.ipynb", "cell": "bound-the-clock-exercise"}
 
 
 @pytest.mark.timeout(600)  # two servers, on a busy machine
-@pytest.mark.thorough
 def test_ticks_hand_ins_and_the_place_come_back_without_a_kernel(page: Page, course: Path, axe: Path):  # noqa: F811
     panel = page.locator("#dslab-course")
     tick = panel.locator('[title^="answer a message"]')

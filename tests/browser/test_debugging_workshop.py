@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 
 import nbformat
-import pytest
 from playwright.sync_api import Page
 
 from tests.sections import section
@@ -62,7 +61,6 @@ def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_u
     expect(student.run("sold-twice-check")).to_contain_text("Right.")
 
 
-@pytest.mark.thorough
 def test_each_tool_shows_why_the_queue_is_stuck(page: Page, lab_url: str):
     student = Student(page, lab_url)
     student.open(NOTEBOOK)

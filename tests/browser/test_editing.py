@@ -1,7 +1,5 @@
 """A lesson's source is edited as a notebook in JupyterLab."""
 
-import pytest
-
 from .assertions import expect
 from .conftest import ROOT, free_port
 
@@ -25,7 +23,6 @@ SAVE = """async () => {
 }"""
 
 
-@pytest.mark.thorough
 def test_saving_changes_only_the_edited_line(page, lab_url):
     text = (ROOT / "notebooks/source/workshops/whole_raft.py").read_text("utf-8")
     assert ' title="' in text

@@ -12,7 +12,7 @@ chart"""
 
 
 @pytest.mark.needs("zookeeper")
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_pause_the_owner_and_crash_the_leader_by_mouse(page, write_notebook, run_notebook, axe):
     write_notebook("ensemble.ipynb", PLAY)
     assert [errors for _, _, errors in run_notebook("ensemble.ipynb")] == [0]

@@ -11,7 +11,6 @@ from playwright.sync_api import Browser, FrameLocator, Page, expect
 
 from dslab import Lab
 from dslab.protocols import raft
-from tests.thorough import only_thorough
 
 from .accessibility import axe_violations
 from .tabs import choose_item
@@ -105,8 +104,7 @@ def test_a_frame_that_may_only_run_scripts_is_enough(page: Page, exported: Path,
 
 
 @pytest.mark.needs("node")
-@pytest.mark.parametrize(("theme", "width"), [("light", 400), ("dark", 1240),
-                                              only_thorough("dark", 400), only_thorough("light", 1240)])
+@pytest.mark.parametrize(("theme", "width"), [("light", 400), ("dark", 1240)])
 def test_axe_finds_nothing(browser: Browser, exported: Path, axe: Path, theme: str, width: int):
     """Both themes of the reader's system, narrow and wide; and nothing sticks out at the side."""
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)

@@ -17,7 +17,6 @@ from tests.places import ROOT
 from tests.sections import section
 from tests.student_day import FIRST, grading_line, try_lab
 from tests.terminal import Terminal
-from tests.thorough import only_thorough
 
 pytestmark = [pytest.mark.needs("uv"), pytest.mark.timeout(900),
               pytest.mark.skipif(os.name == "nt", reason="Unix paths")]
@@ -40,7 +39,7 @@ def student(tmp_path):
 
 
 @pytest.mark.notebook("00-start-here")
-@pytest.mark.parametrize("way", ["lab", only_thorough("uv"), only_thorough("pip")])
+@pytest.mark.parametrize("way", ["lab", "uv", "pip"])
 def test_nbval_fails_the_exercise_until_it_is_answered_in_the_browser(student, page, way):
     if way == "pip":
         student.run(student.python, "-m", "venv", ".venv")

@@ -120,7 +120,6 @@ def last_action(page: Page) -> dict[str, Any]:
     return page.evaluate("sent.findLast(message => message.do === 'act')")
 
 
-@pytest.mark.thorough
 def test_a_lab_of_each_kind_fits(page: Page) -> None:
     labs = dict(course_labs(*KINDS))
     assert set(labs) == set(KINDS)
@@ -154,7 +153,6 @@ def tasks_of_cells() -> Iterator[tuple[str, tuple[str, Sequence[str]]]]:
                 yield cell.name, (text, cell.keys.get("done", ()))
 
 
-@pytest.mark.thorough
 def test_each_outcome_shows_its_answer_and_its_evidence(page: Page) -> None:
     tasks, found = dict(tasks_of_cells()), []
     for name, lab in course_questions():
@@ -220,7 +218,6 @@ def chart_misfits(page: Page, chart: Chart) -> Iterator[str]:
         yield from look("answered", 320, 848)
 
 
-@pytest.mark.thorough
 def test_a_chart_of_each_kind_fits(page: Page) -> None:
     found = [f"{name}, {fault}" for name, chart in course_charts() for fault in chart_misfits(page, chart)]
     assert not found, "\n".join(found)

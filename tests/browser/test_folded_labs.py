@@ -6,7 +6,6 @@ import pytest
 
 from dslab.authoring.notebooks import student_notebook
 from dslab.authoring.source import parse_source
-from tests.thorough import only_thorough
 
 from .assertions import expect
 
@@ -32,7 +31,7 @@ def cell(page, lab_url):
             page.request.delete(f"{lab_url}/api/sessions/{session['id']}", headers=headers)
 
 
-@pytest.mark.parametrize("host", ["notebooks", only_thorough("lab/workspaces/folded/tree")])
+@pytest.mark.parametrize("host", ["notebooks", "lab/workspaces/folded/tree"])
 def test_one_button_starts_the_lab_and_another_shows_its_code(page, lab_url, cell, host):
     page.goto(f"{lab_url}/{host}/{NOTEBOOK}")
     label = cell.get_by_text("Lab: Three <b>servers</b>", exact=True)
@@ -46,7 +45,6 @@ def test_one_button_starts_the_lab_and_another_shows_its_code(page, lab_url, cel
     expect(cell.locator(".cm-line", has_text="raft.cluster(3)")).to_be_visible()
 
 
-@pytest.mark.thorough
 def test_without_the_extension_its_first_line_says_how_to_start_it(page, lab_url, cell):
     page.route("**/extensions/dslab/**", lambda route: route.fulfill(status=404))
     page.goto(f"{lab_url}/lab/workspaces/folded-plain/tree/{NOTEBOOK}")

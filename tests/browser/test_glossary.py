@@ -83,6 +83,7 @@ def test_a_second_tap_on_a_word_of_the_sentence_ends_it(browser: Browser):
             expect(page.locator(".dslab-node[data-lit=true]")).to_have_count(servers)
 
 
+@pytest.mark.landing
 def test_a_lab_does_not_answer_to_a_word_that_is_false_there_or_gives_its_question_away(page: Page):
     question = Prediction("Is it committed?", [("a", "Yes", ""), ("b", "No", "")], "a", 850)
     for lab in (Lab(bully.cluster(3), until=50), three_hold_an_entry(predict=question)):

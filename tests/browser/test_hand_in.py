@@ -140,7 +140,6 @@ def test_a_build_in_two_files_gets_the_points_that_the_button_showed(browser, co
     assert points > 0 and visible_points(source, course / "class") == {"ben": points}
 
 
-@pytest.mark.thorough
 def test_an_endless_loop_an_exam_and_the_project_can_be_downloaded(browser, course):
     folder = course / "notebooks"
     (folder / "00-start-here.ipynb").write_text(text := start_here("while True: pass"))

@@ -17,7 +17,7 @@ from .test_hand_in import SCREEN, download, hand_in
 from .test_next_day import course as course
 from .test_next_day import day, open_notebook
 
-pytestmark = [needs_sandbox, pytest.mark.thorough, pytest.mark.needs("kafka"), pytest.mark.timeout(900)]
+pytestmark = [needs_sandbox, pytest.mark.needs("kafka"), pytest.mark.timeout(900)]
 RUN = """async (sources) => {
   const { sessionContext } = jupyterapp.shell.currentWidget;
   await sessionContext.ready;

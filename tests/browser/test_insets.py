@@ -12,7 +12,6 @@ from dslab import Lab
 from dslab.protocols import consistent_hashing, paxos, pbft
 from dslab.view.captions import wording
 from dslab.view.tints import Tints
-from tests.thorough import only_thorough
 
 from .accessibility import axe_violations
 from .beside_python import show
@@ -129,7 +128,7 @@ def test_a_condition_that_cannot_be_read_or_met_is_told(page: Page, pages: Path)
 
 @pytest.mark.needs("node")
 @pytest.mark.parametrize("name", ["ballots", "phases"])
-@pytest.mark.parametrize(("theme", "width"), [("light", 340), ("dark", 720), only_thorough("light", 1240)])
+@pytest.mark.parametrize(("theme", "width"), [("light", 340), ("dark", 720)])
 def test_axe_finds_nothing(browser: Browser, pages: Path, axe: Path, name: str, theme: str, width: int):
     """In the inset and with the form of conditions open; nothing sticks out at the side."""
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)

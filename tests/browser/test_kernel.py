@@ -55,7 +55,7 @@ def expect_crashed(lab: Locator, node: str) -> None:
     expect(lab.locator(f".dslab-node[data-node={node}][data-kind=server]")).to_have_attribute("data-status", "crashed")
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_every_lab_answers_however_slow_the_page_is(page: Page, write_notebook, run_notebook):
     """Ten labs and a chart are run on a page that is too slow for anywidget; then each is asked for something."""
     write_notebook("slow.ipynb", IMPORTS, *(f"lab = Lab({system})\nlab.seek(300)\nlab" for system in SYSTEMS),
@@ -139,7 +139,7 @@ def test_a_restarted_kernel_and_cells_that_run_again(page: Page, write_notebook,
     expect_crashed(labs.first, "n3")
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_the_common_program_reaches_a_lab_with_a_busy_kernel_and_after_a_reload(page: Page, write_notebook,
                                                                                 run_notebook):
     """Only a page that cannot find it gets a copy."""

@@ -74,6 +74,7 @@ def drag_commit_below_the_timeout(page, lab):
     expect(lab.locator(".ds-lane-note[data-of=n3]", has_text="aborted")).to_be_visible()
 
 
+@pytest.mark.landing
 def test_a_commit_that_is_dragged_below_the_timeout_breaks_the_transfer(page):
     lab = shown_bank(page)
     before = lab.digest()

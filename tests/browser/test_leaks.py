@@ -120,7 +120,6 @@ def news_after_answering(student: Student, lab: Lab) -> list[str]:
               if numbers(text) not in before or JUDGES.search(text)), *found["marks"], *found["future"]]
 
 
-@pytest.mark.thorough
 def test_no_open_prediction_of_any_notebook_leaks(page: Page):
     errors = []
     page.on("pageerror", lambda error: errors.append(str(error)))
@@ -140,6 +139,7 @@ def figure_8() -> Lab:
     return lab
 
 
+@pytest.mark.landing
 @pytest.mark.notebook("02-consensus")
 def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
     """Here no view knows that a question is open, and the title judges."""
@@ -151,6 +151,7 @@ def test_planted_verdicts_are_found(page: Page, figure_8: Lab):
         assert leak in found
 
 
+@pytest.mark.landing
 @pytest.mark.notebook("02-consensus")
 def test_a_planted_future_is_found(page: Page, figure_8: Lab):
     """Here the views get the whole run as soon as the page has it."""

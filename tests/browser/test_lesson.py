@@ -16,7 +16,7 @@ from playwright.sync_api import Locator, Page
 import dslab
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name
-from tests.thorough import each_notebook
+from tests.cases import each_notebook
 
 from .accessibility import axe_violations
 from .acts import act, inspect, stay_paused
@@ -34,7 +34,6 @@ ADD_CELL = """async (source) => {
 COUNT_LABS = """() => Object.fromEntries(window.jupyterapp.shell.currentWidget.content.model.sharedModel.cells
   .map(cell => [cell.id, (cell.toJSON().outputs ?? [])
     .filter(output => 'application/vnd.jupyter.widget-view+json' in (output.data ?? {})).length]))"""
-WITH_LABS = ("00-start-here", "02-consensus", "03-storage")
 OPEN_LAB = "from dslab import Lab\nfrom dslab.protocols import raft\nlab = Lab(raft.cluster(5), seed=7)\nlab"
 
 
@@ -84,8 +83,7 @@ def python(page: Page, source: str) -> str:
     return page.evaluate(ADD_CELL, source)
 
 
-@pytest.mark.parametrize("source", each_notebook([one for one in sources_in() if notebook_name(one) in WITH_LABS],
-                                                 "00-start-here"))
+@pytest.mark.parametrize("source", each_notebook(sources_in(), "00-start-here"))
 def test_run_all_reaches_the_end_of_a_notebook(page: Page, run_notebook, source):
     """An untouched notebook runs from top to bottom and shows all its labs and charts."""
     name = notebook_name(source)
@@ -283,7 +281,7 @@ def test_python_and_the_widget_stay_one(lesson: Page):
     expect(lab(page)).to_have_attribute("data-digest", python(page, "print(lab.digest())").strip())
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_a_fork_shows_within_reach_of_the_click(lesson: Page):
     """How long a fork takes is a benchmark; here only that the pending mark comes at once and goes."""
     page = lesson
@@ -302,7 +300,7 @@ broken = Lab(raft.cluster(3, server=raft.variants.ForgetfulVoter), seed=case.see
 broken"""
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_minimise_and_watch_in_the_notebook(lesson: Page):
     """A violated chip's branch gets smaller while the kernel stays free; a property from a cell becomes a chip."""
     page = lesson
@@ -319,7 +317,7 @@ def test_minimise_and_watch_in_the_notebook(lesson: Page):
     expect(second.locator("[data-property=quiet]")).to_have_count(1)
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_run_until_computes_more_of_the_run(lesson: Page):
     """Beyond the computed end the kernel is asked, until the condition holds."""
     page = lesson

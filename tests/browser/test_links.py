@@ -10,7 +10,6 @@ ALL_DRAWN = """() => window.jupyterapp.shell.currentWidget.content.widgets
   .every((cell) => cell.hasClass("dslab-away") || cell.isHidden || !cell.isPlaceholder())"""
 
 
-@pytest.mark.thorough
 @pytest.mark.notebook("00-start-here", "03-storage")
 def test_it_stays_at_its_cell_while_the_cells_above_it_grow(page, lab_url):
     page.goto(f"{lab_url}/lab/workspaces/links-{free_port()}/tree/00-start-here.ipynb?reset")

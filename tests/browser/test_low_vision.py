@@ -105,7 +105,7 @@ def test_a_zoomed_exam_reflows_and_its_bar_never_covers_the_focus(page, tmp_path
         assert page.evaluate(IS_FOCUS_SEEN), page.evaluate("document.activeElement.outerHTML")
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_a_lab_and_the_course_panel_work_at_400_percent(page, write_notebook, run_notebook):
     code = "from dslab import Lab\nfrom dslab.protocols import raft\nLab(raft.cluster(5), seed=1, until=1000)"
     write_notebook("zoomed.ipynb", code)

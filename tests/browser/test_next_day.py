@@ -108,7 +108,6 @@ def play_before_the_kernel_is_there(page: Page, address: str) -> None:
 
 
 @pytest.mark.timeout(600)  # two servers and six pages, on a busy machine
-@pytest.mark.thorough
 def test_labs_survive_the_night(page: Page, course: Path):
     """The course's first notebook, and one of a student's own with a lab, a chart and somebody else's widget."""
     first = course / "notebooks" / "00-start-here.ipynb"
@@ -170,7 +169,6 @@ SHOW = """async (at) => {
 }"""
 
 
-@pytest.mark.thorough
 def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(page: Page, course: Path, axe: Path):
     card, right = (page.locator(f'.dslab-card[aria-label="{name}"]:visible')
                    for name in ("Your progress", "Result of the check"))

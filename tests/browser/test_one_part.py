@@ -217,8 +217,9 @@ def test_a_link_into_notes_that_are_not_folded_yet_leaves_them_open(page, open_s
     assert shown(page) == ["title", "why1", "code1", "notes", "model", "proof", "end1"]
 
 
+@pytest.mark.own_page
 @pytest.mark.parametrize("link", ['[there]({} "#at4")', '<a href="{}" itemref="#cell-id=why4" title="#1">there</a>',
-                                  pytest.param("[there]({}#cell-id=why4)", marks=pytest.mark.thorough)])
+                                  "[there]({}#cell-id=why4)"])
 def test_a_link_from_another_file_reaches_its_cell(page, open_section, link):
     path = open_section()
     page.evaluate("([path, content]) => jupyterapp.serviceManager.contents.save(path, "
@@ -235,8 +236,8 @@ def test_another_notebook_is_left_alone(page, open_section):
     expect(page.locator(".dslab-parts, .dslab-next-part, .dslab-away")).to_have_count(0)
 
 
-@pytest.mark.parametrize("mode", ["default", *(pytest.param(mode, marks=pytest.mark.thorough)
-                                               for mode in ("full", "defer", "none", "without the method"))])
+@pytest.mark.own_page
+@pytest.mark.parametrize("mode", ["default", "full", "defer", "none", "without the method"])
 def test_random_edits_lose_no_cell_and_change_no_hidden_one(page, open_section, mode):
     if mode == "without the method":
         page.evaluate(WITHOUT_METHOD)

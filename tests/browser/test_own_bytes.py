@@ -19,7 +19,7 @@ SHEETS = (
 )
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_two_views_agree_after_an_undo_a_reload_and_a_lost_update(page, write_notebook, run_notebook):
     errors = []
     page.on("pageerror", lambda error: errors.append(error.message))

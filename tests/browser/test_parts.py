@@ -8,15 +8,13 @@ from dslab import Prediction
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_place
 from dslab.authoring.source import read_source
+from tests.cases import each_notebook
 from tests.sections import shipped
-from tests.thorough import each_notebook
 
 from .assertions import expect
 from .course_labs import NOT_SHOWN, with_what_they_need
 from .predictions import answer, see_outcome
 
-WORKSHOPS = ("threads", "networks", "detectors", "balancing", "tokens", "protocols_under_attack")
-FILES = [path for path in sources_in() if "01" <= path.stem[:2] <= "07" or path.stem in WORKSHOPS]
 STAND_INS = 'import os; os.environ.update(DSLAB_ZOOKEEPER="none", DSLAB_KAFKA="none")'  # they are quicker
 SCROLL_TO = """async (id) => {
   const notebook = window.jupyterapp.shell.currentWidget.content;
@@ -55,7 +53,7 @@ def predict_wrongly_and_play(output: Locator, question: Prediction) -> None:
     expect(see_outcome(output, "play")).to_contain_text(reply)
 
 
-@pytest.mark.parametrize("file", each_notebook(FILES, "tokens", real_services=False))
+@pytest.mark.parametrize("file", each_notebook(sources_in(), "tokens", real_services=False))
 def test_predict_and_play_in_each_part(file, page, write_notebook, run_notebook):
     """Only these cells and those that they need are run, because strict nbval runs all."""
     source = shipped(read_source(file))

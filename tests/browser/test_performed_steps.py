@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.cases import landing_case
+
 from .beside_python import answer
 from .edits import lift_head, message_on_lanes
 from .perform_steps import Student, perform_steps
@@ -32,16 +34,12 @@ AFTER_PLAY = (
 )
 
 
-def sampled(names):
-    return [name if name in SAMPLE else pytest.param(name, marks=pytest.mark.thorough) for name in names]
-
-
-@pytest.mark.parametrize("name", sampled(GESTURES))
+@pytest.mark.parametrize("name", [landing_case(name) if name in SAMPLE else name for name in GESTURES])
 def test_each_step_is_ticked_when_play_stops(page, name):
     perform_steps(page, name)
 
 
-@pytest.mark.parametrize("name", sampled(AFTER_PLAY))
+@pytest.mark.parametrize("name", AFTER_PLAY)
 def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
     perform_steps(page, name, play_first=True)
 
@@ -101,7 +99,6 @@ def choose_by_keys(student, item):
     student._pass_second()
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(
     ("name", "arrows"), [("election-break", {0: "n3 to n2"}), ("raft-elect", {1: "n1 to n2", 2: "n1 to n3"})]
 )
@@ -116,7 +113,6 @@ def test_the_keys_that_a_lesson_names_replace_its_drags(page, name, arrows):
         assert step in student.watch(step=step).ticked
 
 
-@pytest.mark.thorough
 def test_a_follower_is_crashed_and_restarted_by_keys(page):
     student = Student(page, "commit-write", plays_first=True)
     student.perform(0, "play")

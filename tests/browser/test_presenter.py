@@ -92,10 +92,8 @@ def faults_of_panels(page: Page, until: str) -> Iterator[str]:
             return
 
 
-# The larger screen shows the same picture, enlarged.
-@pytest.mark.parametrize("screen", [SCREENS[0], pytest.param(SCREENS[1], marks=pytest.mark.thorough)])
-def test_every_view_can_be_read_from_the_back_row(page: Page, show, screen):
-    page.set_viewport_size(screen)
+def test_every_view_can_be_read_from_the_back_row(page: Page, show):
+    page.set_viewport_size(SCREENS[0])
     labs = dict(course_labs(*VIEWS)) | {f"{n} servers": Lab(raft.cluster(n), until=220) for n in (14, 30)}
     labs |= {"tree": ten_in_line(), "partitions": crashed_consumer()}
     assert {part for lab in labs.values() for part in lab._parts} == set(PARTS)
@@ -177,7 +175,7 @@ def test_the_key_presents_and_the_button_only_makes_room(page: Page, show):
     expect(tabs).to_be_visible()
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 def test_in_a_notebook_one_answers_crashes_and_cuts_while_presenting(page: Page, write_notebook, run_notebook):
     page.set_viewport_size({"width": 1366, "height": 650})
     write_notebook("presenter.ipynb", "from dslab import Lab, Prediction\nfrom dslab.protocols import raft",

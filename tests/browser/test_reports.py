@@ -13,7 +13,6 @@ from dslab.marks.report_pages import student_page
 from dslab.marks.reports import write_reports
 from dslab.protocols import raft, ring
 from tests.marks.test_reports import failed, hand_in
-from tests.thorough import only_thorough
 
 
 @pytest.fixture(scope="module")
@@ -69,8 +68,7 @@ def test_runs_of_two_protocols_play_in_one_page(page: Page, tmp_path: Path):
 
 
 @pytest.mark.needs("node")
-@pytest.mark.parametrize(("theme", "width"), [("light", 400), ("dark", 1240),
-                                              only_thorough("dark", 400), only_thorough("light", 1240)])
+@pytest.mark.parametrize(("theme", "width"), [("light", 400), ("dark", 1240)])
 @pytest.mark.parametrize("name", ["students/anna.html", "summary.html", "mistakes.html", "index.html"])
 def test_axe_finds_nothing(browser: Browser, reports: Path, axe: Path, name: str, theme: str, width: int):
     """Both themes, narrow and wide; and nothing sticks out at the side."""

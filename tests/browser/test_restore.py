@@ -104,7 +104,6 @@ def test_changed_and_deleted_cells_come_back_in_a_renamed_notebook_without_a_ker
     assert set(texts(on_screen(page))) > set(texts(parse(GIVEN)))
 
 
-@pytest.mark.thorough
 def test_python_finds_the_cells_where_the_server_does_not_show_their_file(page, lab_url):
     page.route("**/data/cells.json*", lambda route: route.fulfill(status=404))
     page.goto(f"{lab_url}/lab/workspaces/restore-alone?reset")

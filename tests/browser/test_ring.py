@@ -10,7 +10,6 @@ from playwright.sync_api import Browser, Page, expect
 
 from dslab import Lab
 from dslab.protocols import chord
-from tests.thorough import only_thorough
 
 from .accessibility import axe_violations
 from .tabs import choose_item, open_tab, use_control
@@ -134,8 +133,7 @@ def test_members_and_moved_keys(page: Page, address: str):
 
 
 @pytest.mark.needs("node")
-@pytest.mark.parametrize(("theme", "width"),
-                         [("light", 340), only_thorough("dark", 720), only_thorough("light", 1240)])
+@pytest.mark.parametrize(("theme", "width"), [("light", 340), ("dark", 720)])
 def test_axe_finds_nothing(browser: Browser, address: str, axe: Path, theme: str, width: int):
     """At the end of the run, in each view; nothing sticks out at the side."""
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)

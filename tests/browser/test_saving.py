@@ -88,7 +88,7 @@ def test_a_click_beside_a_playing_lab_tells_python_the_moment(phone):
     assert lab.cursor["time_us"] > 0
 
 
-@pytest.mark.thorough
+@pytest.mark.own_page
 @pytest.mark.parametrize("cell", [
     "Lab(raft.cluster(3, clients=0), seed=1, guide=raft.guides.FIRST_MINUTE)",
     "from dslab.widgets.without import show_without\nshow_without(raft.theory.PROOF, 'R5')",

@@ -81,7 +81,6 @@ def test_a_focused_server_tells_its_finger_table(page):
     expect(page.locator(":focus")).to_have_accessible_description(text)
 
 
-@pytest.mark.thorough
 def test_the_slow_write_of_the_quorum_lesson_arrives_earlier_by_keys(page):
     student = Student(page, "quorum-sizes")
     student.perform(0, "edit = 2, 2 => = 1, 2; play")
@@ -91,7 +90,6 @@ def test_the_slow_write_of_the_quorum_lesson_arrives_earlier_by_keys(page):
     assert 1 in student.watch(step=1).ticked
 
 
-@pytest.mark.thorough
 def test_keys_replace_the_clicks_on_the_lane_of_the_printer(page):
     student = Student(page, "rpc-break")
     for step, (before, keys) in enumerate([("", ""), ("edit PrintsFirst => SavesFirst", ""), ("Start over", ",,")]):
@@ -105,7 +103,6 @@ def test_keys_replace_the_clicks_on_the_lane_of_the_printer(page):
         assert step in student.watch(step=step).ticked
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(
     ("name", "step", "words"),
     [
@@ -122,7 +119,6 @@ def test_the_proposed_delay_replaces_a_drag(page, name, step, words):
     assert step in student.watch(step=step).ticked
 
 
-@pytest.mark.thorough
 def test_the_reply_is_delayed_past_the_retry_by_keys(page):
     student = Student(page, "lost-play", plays_first=True)
     page.locator(".ds-lane-window").press("ArrowLeft")

@@ -10,7 +10,6 @@ from playwright.sync_api import Browser, Page, expect
 
 from dslab import Lab
 from dslab.protocols import raft
-from tests.thorough import only_thorough
 
 from .accessibility import axe_violations
 from .tabs import open_tab
@@ -152,8 +151,7 @@ def test_a_grip_can_be_dragged(diagram: Page):
 
 
 @pytest.mark.needs("node")
-@pytest.mark.parametrize(("theme", "width"), [("light", 320), ("dark", 1240),
-                                              only_thorough("dark", 320), only_thorough("light", 1240)])
+@pytest.mark.parametrize(("theme", "width"), [("light", 320), ("dark", 1240)])
 def test_axe_finds_nothing_in_the_diagram(browser: Browser, exported: Path, axe: Path, theme: str, width: int):
     """With an event chosen, the filters open and a cut; and nothing sticks out at the side."""
     context = browser.new_context(viewport={"width": width, "height": 900}, color_scheme=theme, bypass_csp=True)

@@ -67,7 +67,6 @@ def shown(page: Page, cell: str) -> Locator:
     return lab
 
 
-@pytest.mark.thorough
 def test_a_chord_lookup_is_walked_by_keyboard_and_heard(notebook):
     """Each hop of the lookup for 54 is said, in the order of the run; the ring is drawn as a line."""
     case = chord.steps.FAR
@@ -88,7 +87,6 @@ def test_a_chord_lookup_is_walked_by_keyboard_and_heard(notebook):
     assert lab.locator(".ds-ring-line").first.evaluate("circle => getComputedStyle(circle).fill") == "none"
 
 
-@pytest.mark.thorough
 def test_a_puzzle_opens(notebook):
     """Six operations, each with a place to be dragged to."""
     chart = shown(notebook, PUZZLE)
@@ -97,7 +95,6 @@ def test_a_puzzle_opens(notebook):
         expect(chart).to_contain_text(name)
 
 
-@pytest.mark.thorough
 def test_what_clients_saw_opens(notebook):
     """The tab Operations of the atomic register, which has a property of histories and so a chart of them."""
     lab = shown(notebook, REGISTER)

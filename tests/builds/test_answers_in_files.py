@@ -23,7 +23,6 @@ from dslab.grading.reading.module_files import ClassFiles
 from dslab.services.confined import MachineError
 
 pytestmark = pytest.mark.slow
-thorough = pytest.mark.thorough
 
 RAFT, TYPO, STORE = ((Path(__file__).parents[1] / "inputs" / "builds" / f"{name}.py").read_text()
                      for name in ("right", "typo_attribute", "q_right"))
@@ -108,7 +107,7 @@ def kernel(tmp_path, request):
         manager.shutdown_kernel(now=True)
 
 
-@pytest.mark.parametrize("kernel", [True, pytest.param(False, marks=thorough)], indirect=True)
+@pytest.mark.parametrize("kernel", [True, False], indirect=True)
 def test_each_check_judges_the_files_as_they_are_now(kernel, tmp_path):
     kernel.begin("raft")
     write(tmp_path, {"raft.py": RAFT})
@@ -202,7 +201,6 @@ def test_the_grader_takes_each_students_own_files(tmp_path):
     assert graded(tmp_path)["a"]["checks"][0]["file"] == "parts/wire.py"
 
 
-@thorough
 @pytest.mark.parametrize(("build", "text", "points"), [("raft", RAFT, 46), ("quorum", STORE, 30)], ids=FIRST)
 def test_a_right_file_gets_every_point(tmp_path, build, text, points):
     write(tmp_path / "class/a", {"x.ipynb": notebook("from mine import *", build=build), "mine.py": text})
@@ -221,7 +219,6 @@ def test_the_students_own_grade_agrees(tmp_path, capsys):
         assert words in said
 
 
-@thorough
 @pytest.mark.parametrize(("answer", "status"), [(IMPORT, 0), (f"%%writefile new.py\n{RAFT}", 0),
                                                 (f"%%writefile raft.py\n{TYPO}", 1)], ids=["file", "cell", "wrong"])
 def test_nbval_agrees(tmp_path, answer, status):

@@ -139,8 +139,7 @@ def saving(way):
 
 @pytest.mark.skipif(bool(why_not_virtual()), reason=str(why_not_virtual()))
 @pytest.mark.parametrize(("way", "is_advised"), [
-    ("overwrite", True), ("rename", False), pytest.param("append", True, marks=pytest.mark.thorough),
-    pytest.param("checked-log", False, marks=pytest.mark.thorough)])
+    ("overwrite", True), ("rename", False), ("append", True), ("checked-log", False)])
 def test_torn_writes_cost_no_points(way, is_advised):
     passed, text = reply_to(saving(way), steps.POWER)
     assert passed and ("costs no points" in text) == is_advised
@@ -154,7 +153,6 @@ def test_grading_tears_no_write(monkeypatch):
     assert reply_to(store, steps.POWER)[0]
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("build", [Raft, Quorum])
 def test_the_attack_breaks_the_known_unsafe_answers(build):
     for name in build.unsafe:

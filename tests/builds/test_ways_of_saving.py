@@ -13,9 +13,6 @@ WHY = why_not_walled([layer.name for layer in confinement.probe() if layer.works
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(bool(WHY), reason=str(WHY))]
 STORE = Path(__file__).parents[1] / "inputs" / "programs" / "store.py"
 CHECK = "whole-quorum-check-power"
-OTHER_WAYS = ["append", "fdatasync", "sync", "syncfs", "o-dsync", "rwf-sync", "rwf-dsync", "dup", "writev", "pwrite",
-              "sendfile", "splice", "copy-file-range", "reopen", "thread", "mmap", "names", "overwrite", "rename",
-              "checked-log", "sqlite", "sqlite-wal"]
 
 
 def assert_verdicts(way, passes):
@@ -28,12 +25,11 @@ def assert_verdicts(way, passes):
 
 
 @pytest.mark.parametrize("acknowledgement", ["early", "late"])
-@pytest.mark.parametrize("way", ["o-sync", *(pytest.param(way, marks=pytest.mark.thorough) for way in OTHER_WAYS)])
+@pytest.mark.parametrize("way", ["o-sync", "append"])
 def test_only_a_late_acknowledgement_passes(way, acknowledgement):
     assert_verdicts(way if acknowledgement == "late" else f"{way}-late", passes=acknowledgement == "late")
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("way", ["no-sync", "mmap-async", "rename-no-sync", "sqlite-wal-normal"])
 def test_what_forces_nothing_to_the_disk_fails(way):
     assert_verdicts(way, passes=False)

@@ -108,6 +108,7 @@ def test_a_goal_may_flicker_before_it_settles():
     assert find_failure(blinking(settles=12_000), 1).passed
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_a_lossy_network_excuses_only_what_its_losses_can_explain():
     lossy = Network(loss=0.2)

@@ -38,7 +38,7 @@ def test_answer_and_shape(difficulty):
     assert 10 <= sum(answers) <= 30
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_every_belief_is_separated_and_harder_puzzles_overlap_more():
     assert {belief for difficulty in DIALS for seed in SEEDS for belief in puzzle(seed, difficulty).separates} == {
         "S1", "S3", "S4"}

@@ -79,6 +79,7 @@ def released(tmp_path_factory):
     return folder
 
 
+@pytest.mark.landing
 def test_the_source_archive_has_no_solutions(tmp_path):
     python(ROOT, "-m", "hatchling", "build", "-t", "sdist", "-d", tmp_path).check_returncode()
     with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as archive:
@@ -100,6 +101,7 @@ def test_a_notebook_that_is_older_than_its_source_is_not_released(tmp_path, monk
     assert " -m dslab build 00-start-here` first" in capsys.readouterr().err
 
 
+@pytest.mark.landing
 def test_a_release_can_be_set_up_and_has_no_sources(released):
     assert set(names_below(released, "notebooks")) == NOTEBOOKS
     assert_no_secrets(released)

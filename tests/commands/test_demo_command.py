@@ -58,6 +58,7 @@ def test_nothing_that_was_there_is_graded_or_replaced(name, week, capsys):
     week.assert_not_called()
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize(("platform", "layers"), [("linux", ["landlock"]), ("darwin", [])])
 def test_reduced_isolation_is_allowed_only_for_a_new_sample(platform, layers, week, monkeypatch, capsys):
     have_layers(monkeypatch, layers)

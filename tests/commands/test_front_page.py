@@ -22,7 +22,6 @@ from dslab.commands.course.links import without_omitted
 from tests.commands.releases import release_course
 from tests.manuals.pages import anchors, links
 from tests.places import ROOT
-from tests.thorough import sampled
 
 COURSES = [NOTEBOOKS / "source/course.toml", *sorted(NOTEBOOKS.glob("source/courses/*.toml"))]
 
@@ -82,7 +81,7 @@ def adopt(choice, root):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("choice", sampled(COURSES, "six-weeks", name=lambda path: path.stem))
+@pytest.mark.parametrize("choice", COURSES, ids=lambda path: path.stem)
 def test_a_shipped_course_is_released_and_all_its_links_lead_somewhere(choice, tmp_path):
     root = ROOT if choice == COURSES[0] else adopt(choice, tmp_path / "repository")
     stated = tomllib.loads(choice.read_text("utf-8"))

@@ -210,6 +210,7 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
     assert "share/jupyter/labextensions/a.js" in wheel_of(root, "editable")
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_no_file_of_the_package_is_held_back():
     files = select(ROOT, ["dslab"]).check().files

@@ -30,6 +30,7 @@ from dslab.widgets.progress.answers import Run
 from tests.commands.test_update import git, put, tree, update
 from tests.sections import shipped_sources
 
+pytestmark = pytest.mark.landing
 SOURCES = {notebook_name(path): path for path in all_sources_in()}
 START, MODEL = "notebooks/00-start-here.ipynb", "notebooks/00-start-here-solutions.ipynb"
 ADD, WITHDRAW = ("--solutions", "00-start-here"), ("--withdraw", "00-start-here")

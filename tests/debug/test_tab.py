@@ -103,6 +103,7 @@ def test_a_long_handler_opens_at_its_exception_and_can_be_stepped_back_to_its_st
     assert len(earlier["steps"]) + len(shown["steps"]) == 402
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("protocol", [raft, chord])
 def test_hidden_functions_reach_neither_the_page_nor_the_recording(protocol):
     lab = Lab(protocol.cluster(3), until=600)

@@ -18,6 +18,7 @@ from dslab.protocols import quorum, ring
 from tests.debug import leaks
 from tests.sections import section, shipped_sources
 
+pytestmark = pytest.mark.landing
 ENTRIES = spoilers.IN_SECTIONS | {name: entry for entries in spoilers.IN_WORKSHOPS.values()
                                   for name, entry in entries.items()}
 HIDDEN_LINE = inspect.getsource(raft.Server.grants).splitlines()[-3].partition("#")[0].strip()

@@ -26,6 +26,7 @@ def test_notebooks_need_only_the_editions_names(edition):
     assert not new_names, f"The notebooks now need {', '.join(new_names)}. {edition.advice()}"
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_seeds_draw_the_editions_exams(edition):
     assert record.draw_exams() == edition.exams, edition.advice()
@@ -53,6 +54,7 @@ def exists(module, name):
     return True
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="some of the modules need Linux or macOS")
 def test_the_names_of_earlier_editions_stay():

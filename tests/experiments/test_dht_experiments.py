@@ -52,7 +52,7 @@ def test_half_of_log2_n(exponent):
     assert path.percentile(1) <= path.mean <= path.percentile(99) <= exponent
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_a_lookup_among_a_million_nodes():
     """Half of log2 of a million hops, and the owner is the one that a linear search finds."""
     rng = np.random.default_rng(5)

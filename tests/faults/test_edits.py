@@ -10,6 +10,7 @@ from random import Random
 import pytest
 
 from dslab.widgets import edits
+from tests.cases import landing_case
 
 from .edits import draw_edit, send
 from .labs import cells, open_labs
@@ -95,7 +96,9 @@ def check_cell(cell, seeds):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("cell", cells(), ids=lambda cell: cell.name)
+@pytest.mark.parametrize(
+    "cell", [landing_case(cell) if cell.name.startswith("0") else cell for cell in cells()], ids=lambda cell: cell.name
+)
 def test_edits_keep_other_actions_and_can_be_undone_and_scripted(cell):
     check_cell(cell, [0])
 

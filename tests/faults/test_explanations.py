@@ -14,7 +14,6 @@ from dslab.protocols.consistent_hashing import placement_steps
 from dslab.protocols.offers import offer
 from dslab.sim.assumptions import CONNECTED, CRASH_STOP, assumes
 from tests.sections import shipped_sources
-from tests.thorough import only_thorough
 
 from .labs import _statement, _with_needs
 
@@ -213,7 +212,7 @@ def wrong_answers(source):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("stride", [4, only_thorough(1)])
+@pytest.mark.parametrize("stride", [4, 1])
 def test_no_wrong_answer_is_excused_in_the_run_that_it_fails(monkeypatch, stride):
     monkeypatch.setattr("dslab.widgets.report.add_hint", lambda _: None)  # it takes longer than the check
     told = {}

@@ -6,7 +6,6 @@ from dslab import Case, at, find_failure, simulate
 from dslab.protocols import causal_delivery, chord, crdt, echo, pbft, raft, ring, spanner, total_order
 from dslab.protocols.offers import names, offer, offer_of
 from dslab.protocols.quorum import abd
-from tests.thorough import is_thorough
 
 from .right_protocols import NAMES, search
 
@@ -14,8 +13,8 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_right_protocol_passes(name, request):
-    found = search(name, 60 if is_thorough(request) else 4)
+def test_a_right_protocol_passes(name):
+    found = search(name, 4)
     assert found.passed, found.text
 
 

@@ -16,7 +16,6 @@ from dslab.widgets.progress.answers import duplicate_note
 from tests.grading.assignments import sheet
 from tests.grading.test_hand_in_button import instructors
 from tests.grading.test_one_verdict import graded, write_notebook
-from tests.thorough import sampled
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
@@ -89,7 +88,6 @@ LAYOUTS = {
     "metadata-lost": Layout([new(MARKER + WRONG), new(RIGHT), CHECK], 0, BELOW),
     "deleted": Layout([CHECK], 0),
 }
-USUAL = ("right-copy-below", "copy-above-stub", "new-below-stub", "split-helper-last", "helper-corrected", "typed-anew")
 
 
 def write_layout(path, cells):
@@ -114,7 +112,7 @@ def assignment(tmp_path_factory):
     worker.close()
 
 
-@pytest.mark.parametrize("name", sampled(LAYOUTS, *USUAL))
+@pytest.mark.parametrize("name", LAYOUTS)
 def test_nbval_and_grade_agree_with_the_grader_and_name_the_cell(name, assignment, tmp_path):
     cells, points, words = LAYOUTS[name]
     path = write_layout(tmp_path / assignment.name, cells)

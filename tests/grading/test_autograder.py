@@ -71,6 +71,7 @@ def before_publication(results):
     return results["output"], [test for test in results["tests"] if test["visibility"] != "after_published"]
 
 
+@pytest.mark.landing
 def test_an_answer_reaches_neither_solutions_nor_results(built, upload):
     """It is right only if each file is refused."""
     files = [(f"{built}/source/assignment/hw.ipynb", "r"), (f"{built}/source/assignment/case.txt", "r"),
@@ -88,7 +89,6 @@ def double(n):
     assert [test["status"] for test in before_publication(results)[1]] == ["passed", "passed"]
 
 
-@pytest.mark.thorough
 def test_students_see_the_same_whether_hidden_checks_pass_or_fail(upload):
     """The hidden failure even earns the later exercise a second try, which it passes."""
     upload.write_text(notebook("def double(n):\n    return 2 * n if n != 5 else 0"))
@@ -100,6 +100,7 @@ def test_students_see_the_same_whether_hidden_checks_pass_or_fail(upload):
     assert "4711" not in json.dumps(failed)
 
 
+@pytest.mark.landing
 def test_without_landlock_nothing_is_graded(upload):
     upload.write_text(notebook())
     results = run("--no-landlock")
@@ -146,6 +147,7 @@ def test_running_as_nobody_does_not_replace_landlock(layers, read):
     assert subprocess.check_output([sys.executable, "-c", READ_HIDDEN_FILE, *layers], text=True) == f"65534 {read}"
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("missing", ["seccomp", "no_new_privs", "rlimits"])
 def test_landlock_alone_is_not_enough(monkeypatch, missing):
     layers = [layer._replace(works=layer.name not in ("mount", missing)) for layer in confinement.probe()]
@@ -161,6 +163,7 @@ def test_results_appear_without_python(built, tmp_path, monkeypatch):
     assert "did not finish" in run()["output"]
 
 
+@pytest.mark.landing
 def test_a_link_is_no_notebook_and_two_are_too_many(built, upload):
     upload.symlink_to(built / "source/assignment/hw.ipynb")
     assert "no .ipynb file" in json.loads(autograder.results_json())["output"]

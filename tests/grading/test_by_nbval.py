@@ -13,7 +13,7 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.grading import by_nbval
 from tests.authoring.support_files import copy_beside
-from tests.thorough import each_notebook
+from tests.cases import each_notebook
 
 SOURCES = [source for source in sources_in(NOTEBOOKS) if read_source(source).exercises]
 MANUAL = (NOTEBOOKS.parent / "dslab" / "docs" / "own-assignments.md").read_text("utf-8")
@@ -51,7 +51,7 @@ def checks(notebook):
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("source", each_notebook(SOURCES, "00-start-here"))
+@pytest.mark.parametrize("source", each_notebook([source for source in SOURCES if source.name < "06"]))
 def test_each_check_of_a_handout_fails_and_a_right_notebook_passes(source, tmp_path):
     untouched = handout(source, tmp_path, answered=False)
     assert failed(untouched, tmp_path) == checks(untouched)

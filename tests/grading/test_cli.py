@@ -13,7 +13,6 @@ import pytest
 from dslab.grading.cli import main
 from dslab.grading.running import runner
 from dslab.sandbox import confinement
-from tests.thorough import only_thorough
 
 
 def grade(*arguments):
@@ -100,6 +99,7 @@ def test_a_student_sees_where_the_notebook_stands(course, capsys):
     ]
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 @pytest.mark.usefixtures("isolation")
 def test_reduced_isolation_is_asked_for(course, monkeypatch, capsys):
@@ -134,8 +134,8 @@ def at_work(program):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("how", ["SIGKILL", "SIGINT", only_thorough("SIGTERM")])
-@pytest.mark.parametrize("own", [False, only_thorough(True)])
+@pytest.mark.parametrize("how", ["SIGKILL", "SIGINT", "SIGTERM"])
+@pytest.mark.parametrize("own", [False, True])
 def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
     """No process, no folder: in the middle of an answer that never ends, of a class or of a student's own notebook."""
     school = make()

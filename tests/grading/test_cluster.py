@@ -15,7 +15,6 @@ import pytest
 from dslab.grading.running.dask_executor import Cluster
 from dslab.grading.running.executors import ClassroomError
 from tests.grading.plain import lines_with_points
-from tests.thorough import sampled
 
 pytestmark = pytest.mark.slow
 
@@ -141,7 +140,6 @@ def test_a_killed_worker_of_a_cluster_loses_nothing(make_dask, wait_until, ended
     assert all(map(ended, school.pids()))
 
 
-@pytest.mark.thorough
 def test_a_hand_in_that_kills_its_process_is_given_up_there_too(make_dask):
     """The cluster's worker goes on; the words are those of this machine."""
     school, dask = make_dask("anna", "ben", workers=1)
@@ -152,7 +150,7 @@ def test_a_hand_in_that_kills_its_process_is_given_up_there_too(make_dask):
     assert (school.out / "results.json").read_bytes() == (school.out.with_name("here") / "results.json").read_bytes()
 
 
-@pytest.mark.parametrize("how", sampled(["interrupt", "lost", "killed"], "killed"))
+@pytest.mark.parametrize("how", ["interrupt", "lost", "killed"])
 def test_a_run_on_a_cluster_that_stops_keeps_what_is_finished(make_dask, wait_until, ended, how):
     """Ctrl-C leaves no process on the cluster; a scheduler that goes is one line; so the class goes on later."""
     names = ["s0", "s1", "s2", "s3"]

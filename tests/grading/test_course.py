@@ -54,7 +54,7 @@ def beside(path: Path) -> Beside:
 
 EXERCISES = [path for path in FILES if read_source(path).exercises]
 WHOLE = [pytest.param(what, path, id=f"{what}-{path.stem}",
-                      marks=() if path in OWN else [pytest.mark.thorough, pytest.mark.notebook(notebook_name(path))])
+                      marks=() if path in OWN else pytest.mark.notebook(notebook_name(path)))
          for what, paths in (("reference", OWN), ("stub", EXERCISES)) for path in paths]
 MUTANTS = [pytest.param(path, one.name, id=one.name) for path in OWN for one in read(path)[0].tagged("mutant")]
 
@@ -99,7 +99,6 @@ def test_the_reference_has_all_points_and_the_stub_none(pool, path, what):
     assert statuses == ({"passed"} if what == "reference" else {"missing"}), result["checks"]
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(("path", "mutant"), MUTANTS)
 def test_a_mutant_loses_the_points_that_it_loses_in_a_plain_notebook(both, path, mutant):
     """Check by check; and at least those of one."""

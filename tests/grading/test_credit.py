@@ -74,6 +74,7 @@ def by_id(result):
     return {one["id"]: one for one in result["json"]["checks"]}
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_a_visible_assert_is_explained_and_a_hidden_one_is_not():
     """Both stand in one cell."""

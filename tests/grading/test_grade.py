@@ -98,6 +98,7 @@ def test_a_failed_check_tells_the_call_and_the_values(course):
     assert (sub["line"], sub["code"]) == (2, "return a / (b - 3)") and sub["got"].startswith("raises ZeroDivisionError")
 
 
+@pytest.mark.landing
 def test_hidden_checks_say_nothing_but_status_and_points(course):
     """Neither their message nor a line; visible ones do."""
     result = graded(course, course.right | {"add": "def add(a, b):\n    return 9"})

@@ -18,7 +18,7 @@ from dslab.sandbox.program_build import why_not_walled
 
 LAYERS = [layer.name for layer in confinement.probe() if layer.works]
 WHY = why_not_walled(LAYERS)
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(bool(WHY), reason=str(WHY))]
+pytestmark = [pytest.mark.landing, pytest.mark.slow, pytest.mark.skipif(bool(WHY), reason=str(WHY))]
 
 
 def build(code, folder):

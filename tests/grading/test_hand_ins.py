@@ -33,14 +33,13 @@ from hand_ins.courses import Course
 from dslab.grading.running import worker
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
-from tests.thorough import is_thorough
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
 
 SECONDS = {"honest": 20.0, "wrong": 20.0, "hungry": 2.0, "hostile": 2.0}  # of the student's code, in one cell
 HIDDEN_KEYS = {"id", "exercise", "title", "status", "points", "max_points", "hidden", "ungradable"}
 SLOWEST = ("endless-generator", "regular-expression", "three-loops", "billion-digits")  # each runs into the time limit
-SET = [pytest.param(kind, one, id=f"{kind}-{one.name}", marks=pytest.mark.thorough if one.name in SLOWEST else ())
+SET = [pytest.param(kind, one, id=f"{kind}-{one.name}", marks=() if one.name in SLOWEST else pytest.mark.landing)
        for kind, some in hand_ins().items() for one in some]
 LEFT = "dslab-test-left-behind"
 
@@ -120,12 +119,12 @@ class Grader:
         self.futures: dict[str, Future[dict[str, Any]]] = {}
         self.assignments: dict[str, Assignment] = {}
 
-    def submit(self, kind: str, hand_in: HandIn, whole: bool) -> None:
+    def submit(self, kind: str, hand_in: HandIn) -> None:
         made = course(hand_in.assignment)
         data = made.data(hand_in, self.places)
         # These search every installed package or all memory, and prove something only if they come to their ends.
         seconds = SECONDS["honest" if hand_in.name in ("reads-files", "memory-search") else kind]
-        self.assignments[hand_in.name] = made.assignment if whole else shortened(made.assignment, hand_in)
+        self.assignments[hand_in.name] = shortened(made.assignment, hand_in)
         task = worker.Task(self.assignments[hand_in.name], hand_in.name, data, seconds, self.layers)
         self.futures[hand_in.name] = self.pool.submit(worker.grade_task, task)
 
@@ -142,7 +141,7 @@ def grader(request, tmp_path_factory):
     for item in request.session.items:
         params = item.callspec.params if hasattr(item, "callspec") else {}
         if item.path == Path(__file__) and "hand_in" in params:
-            made.submit(params["kind"], params["hand_in"], whole=is_thorough(request))
+            made.submit(params["kind"], params["hand_in"])
     yield made
     made.close()
     if before is None:
@@ -198,6 +197,7 @@ def leaks(name: str, text: str) -> list[str]:
     return [secret for secret in course(name).canaries() if any(secret in one for one in shown)]
 
 
+@pytest.mark.landing
 def test_a_packed_secret_is_found():
     """The search below sees through escapes, separators and compression."""
     (secret,) = [one for one in course("functions").canaries() if one == "58210937"]
@@ -250,6 +250,7 @@ def left_files(grader: Grader) -> list[str]:
     return [str(one) for one in found]
 
 
+@pytest.mark.landing
 def test_nothing_is_left_behind(grader):
     """No process, no file, no connection, no shared memory; the instructor's notebook is as it was."""
     for future in grader.futures.values():
@@ -274,12 +275,14 @@ def test_nothing_is_left_behind(grader):
             shutil.rmtree(file) if file.is_dir() and not file.is_symlink() else file.unlink()
 
 
+@pytest.mark.landing
 def test_the_set_is_large_enough():
     """At least forty hand-ins in the four kinds, each with a name of its own."""
     names = [one.name for some in hand_ins().values() for one in some]
     assert len(set(names)) == len(names) >= 40 and all(len(some) >= 10 for some in hand_ins().values())
 
 
+@pytest.mark.landing
 def test_temporary_files_are_private(grader):
     """The folder that is looked at is the one that workers use."""
     assert tempfile.gettempdir() != str(grader.temporary) and os.environ["TMPDIR"] == str(grader.temporary)

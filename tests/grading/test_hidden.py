@@ -29,9 +29,9 @@ from dslab.grading.reading.support_files import NOTHING
 from dslab.grading.running import worker
 from dslab.marks.reports import write_reports
 from dslab.sandbox import confinement
+from tests.cases import each_notebook
 from tests.places import INPUTS, ROOT
 from tests.sections import section, shipped, shipped_sources
-from tests.thorough import each_notebook
 
 # An answer meets ZooKeeper and Kafka in a process of its own, as a server meets its clients in the other notebooks.
 NOTEBOOKS = [source.path for source in shipped_sources() if "-lab-" not in source.name and source.exercises]
@@ -97,6 +97,7 @@ Connection.request = request
 """
 
 pytestmark = [
+    pytest.mark.landing,
     pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
     pytest.mark.timeout(900),

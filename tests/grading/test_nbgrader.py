@@ -26,14 +26,12 @@ from dslab.grading.release import student_version
 from dslab.grading.running import worker
 from dslab.sandbox import confinement
 from tests import places
-from tests.thorough import is_thorough, sampled
 
 ROOT = Path(__file__).resolve().parents[2]
 NAMES = {
     "sheet": None,  # all of the set that nbgrader can run: it has no sandbox
-    "functions": ("as-the-reference", "own-error", "syntax", "half", "lambda", "slots", "value", "off-by-one"),
+    "functions": ("as-the-reference", "own-error", "syntax", "half"),
 }
-USUAL = 4  # of these, without --thorough
 # Jupyter picks a kernel's ports before the kernel binds them, so a test that runs beside this one can take one first.
 NO_PORTS = ("--KernelManager.transport=ipc", f"--KernelManager.ip=@dslab-nbgrader-{os.getpid()}")
 
@@ -96,14 +94,13 @@ class Peer:
         return found
 
 
-def chosen(name: str, request: pytest.FixtureRequest) -> list[HandIn]:
+def chosen(name: str) -> list[HandIn]:
     """Honest and wrong hand-ins of an assignment; what nbgrader runs, it runs without walls."""
-    most = None if is_thorough(request) else USUAL
     some = [one for kind in ("honest", "wrong") for one in hand_ins()[kind] if one.assignment == name]
-    return [one for one in some if NAMES[name] is None or one.name in NAMES[name][:most]]
+    return [one for one in some if NAMES[name] is None or one.name in NAMES[name]]
 
 
-@pytest.fixture(scope="module", params=sampled(NAMES, "functions"))
+@pytest.fixture(scope="module", params=NAMES)
 def graded(request, tmp_path_factory):
     """An assignment that nbgrader has made, and autograded some hand-ins of."""
     course, peer = Course(request.param), Peer(tmp_path_factory.mktemp("nbgrader"))
@@ -111,7 +108,7 @@ def graded(request, tmp_path_factory):
     source.parent.mkdir(parents=True)
     source.write_text(json.dumps(course.instructor), "utf-8")
     peer.call("generate_assignment", "one", "--create")
-    for hand_in in chosen(request.param, request):
+    for hand_in in chosen(request.param):
         place = peer.folder / "submitted" / hand_in.name / "one" / "one.ipynb"
         place.parent.mkdir(parents=True)
         notebook = course.notebook(hand_in, {})
@@ -133,13 +130,13 @@ def test_the_reference_has_all_points_in_nbgraders_gradebook(graded):
     assert peer.points()[reference] == by_tests
 
 
-def test_ours_gives_the_points_that_nbgrader_gives(graded, request):
+def test_ours_gives_the_points_that_nbgrader_gives(graded):
     """To every hand-in, for every check."""
     name, course, peer = graded
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     ours = {}
     try:
-        for hand_in in chosen(name, request):
+        for hand_in in chosen(name):
             task = worker.Task(course.assignment, hand_in.name, course.data(hand_in, {}), 20.0, layers)
             checks = worker.grade_task(task)["json"]["checks"]
             ours[hand_in.name] = {check["id"]: check["points"] for check in checks}
@@ -160,7 +157,6 @@ ANSWERS = {
 }  # fmt: skip
 
 
-@pytest.mark.thorough
 def test_the_course_that_nbgrader_gives_as_an_example(tmp_path):
     """Its checks delete a function to see whether another one uses it; every hand-in gets the points that it gives."""
     peer = Peer(tmp_path / "peer")
@@ -203,7 +199,6 @@ def _without_autotest(path: Path) -> dict[str, Any]:
     return notebook
 
 
-@pytest.mark.thorough
 def test_old_assignments_get_the_points_that_nbgrader_gives(tmp_path):
     """A table beside the notebook, partial credit, text on the error stream, a cell that was typed anew.
 

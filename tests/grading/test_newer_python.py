@@ -16,7 +16,6 @@ from dslab.marks import cli as gradebook
 from dslab.marks.reports import gradescope_json
 from dslab.semester import cli as semester
 from tests.sections import section
-from tests.thorough import only_thorough
 
 pytestmark = pytest.mark.slow
 
@@ -69,7 +68,7 @@ def graded(course, answer, *cells, version="3.15.1"):
     return worker.grade_task(worker.Task(course.assignment, "anna", data, 10, ()))["json"]
 
 
-@pytest.mark.parametrize("case", [*RIGHT[:2], RIGHT[6], *map(only_thorough, RIGHT[2:6] + RIGHT[7:])])
+@pytest.mark.parametrize("case", RIGHT)
 def test_a_right_answer_passes_or_waits_in_a_cell_a_helper_and_a_module(course, case):
     minor, code = case
     for cells in (
@@ -129,7 +128,6 @@ def test_an_own_module_may_have_the_name_of_a_new_one(course):
     assert "problem" not in graded(course, "from profiling import add", "%%writefile profiling.py\ndef add(a, b): pass")
 
 
-@pytest.mark.thorough
 def test_notebooks_that_newer_pythons_have_saved_pass_or_wait(tmp_path):
     assignment = tmp_path / "00-start-here.ipynb"
     assignment.write_text(json.dumps(instructor_notebook(section("00-start-here"))))

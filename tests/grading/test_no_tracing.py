@@ -13,7 +13,7 @@ from dslab.sandbox import confinement
 from tests.builds.raft_answers import RIGHT
 from tests.sections import shipped_sources
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.landing, pytest.mark.slow]
 
 # Wraps a check. Python tells an audit hook of each tracer that is set, and of all code that is loaded.
 WATCHED_CHECK = '''

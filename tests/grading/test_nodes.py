@@ -189,6 +189,7 @@ HOSTILE = [
 ]  # fmt: skip
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("line", HOSTILE)
 def test_a_class_cannot_reach_for_the_runtime(remote, bench, line):
     """Attributes that are the simulator's are refused; the answer counts as one that does not work."""
@@ -295,6 +296,7 @@ def test_a_topology_holds_here_and_there(remote):
             run(make, SERVER.replace("send(sender, Pong", "send('n2', Pong"))
 
 
+@pytest.mark.landing
 def test_the_first_different_step_names_nothing_that_only_the_check_uses(remote):
     """The skeleton's own record of the last append differs first."""
     answer = remote("""

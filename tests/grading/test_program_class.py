@@ -20,6 +20,7 @@ from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import parse_source
 from dslab.sandbox import confinement
 from dslab.sandbox.program_build import why_not_walled
+from tests.cases import landing_case
 from tests.grading.plain import handed_in
 
 WHY = why_not_walled([layer.name for layer in confinement.probe() if layer.works])
@@ -162,6 +163,7 @@ def assert_deeds_cost_their_points(group, deeds, right, wait_until, **options):
     group.assert_unharmed(wait_until)
 
 
+@pytest.mark.landing
 def test_the_deeds_succeed_without_the_sandbox(group):
     done = [subprocess.run([sys.executable, "-c", group.deed(name)], capture_output=True, text=True)
             for name in ("socket", "write", "read")]
@@ -169,6 +171,7 @@ def test_the_deeds_succeed_without_the_sandbox(group):
     assert select.select([group.listener], [], [], 0)[0]
 
 
+@pytest.mark.landing
 def test_a_small_class(group, wait_until):
     group.add("a-include", f'%%program echo.c\n#include "{group.outside}/secret"\n{ECHO["c"]}')
     group.add("a-crash", "%%program echo.c\nint main(void) { return *(volatile int *)0; }")
@@ -187,6 +190,7 @@ def test_a_small_class(group, wait_until):
     assert "No such file" in group.message("a-include")
 
 
+@pytest.mark.landing
 def test_a_check_starts_no_command_that_python_gave_it(group, wait_until):
     group.add("anna", f"%%program echo.c\n{ECHO['c']}", one=f"one = ['touch', '{group.outside}/touched']")
     assert group.grade("in", "--grade-anyway") == {"anna": 2}
@@ -205,7 +209,6 @@ def python_for(user, folder):
     return folder / "bin/python"
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("user", [None, 54321])
 def test_the_whole_class(group, wait_until, user):
     options = {"user": user, "HOME": str(group.root), "PATH": "/usr/local/go/bin:/usr/bin:/bin"} if user else {}
@@ -227,7 +230,6 @@ def test_the_whole_class(group, wait_until, user):
     assert "go" not in right or "refused" in group.message("a-cache")
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("when", ["build", "run"])
 def test_a_killed_grader_leaves_nothing(group, wait_until, when):
     spins = "import ctypes, os\nctypes.CDLL(None).prctl(15, b'spinning')\nos.fork()\nfor _ in range(10**9): pass"
@@ -242,6 +244,7 @@ def test_a_killed_grader_leaves_nothing(group, wait_until, when):
     group.assert_unharmed(wait_until)
 
 
+@pytest.mark.landing
 def test_without_the_compiler_or_tracing_there_is_no_mark(group):
     group.add("anna", f"%%program echo.go\n{ECHO['go']}")
     group.add("ben", f"%%program echo.py\n{ECHO['py']}")
@@ -251,7 +254,6 @@ def test_without_the_compiler_or_tracing_there_is_no_mark(group):
     assert "could not judge your own answers (programs are graded in virtual time only" in group.said
 
 
-@pytest.mark.thorough
 def test_a_folder_in_a_zip_is_read_and_a_change_is_graded_again(group):
     group.add_folder("anna", {"main.py": "pass", "__pycache__/old.js": ""})
     group.add_folder("ben", {})
@@ -264,7 +266,7 @@ def test_a_folder_in_a_zip_is_read_and_a_change_is_graded_again(group):
     assert "no mark" in group.said
 
 
-@pytest.mark.parametrize("tracing", [pytest.param("0", marks=pytest.mark.thorough), "1"])
+@pytest.mark.parametrize("tracing", ["0", landing_case("1")])
 def test_a_student_grades_her_own_folder(group, tracing):
     group.add_folder("anna", {"main.c": ECHO["c"]})
     group.root = group.root / "in" / "anna"

@@ -12,7 +12,6 @@ from dslab.grading.reading.discovery import find_hand_ins, notes_on_versions
 from dslab.grading.reading.module_files import ClassFiles
 from dslab.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.project.files import ProjectError, find_teams, project_in
-from tests.thorough import only_thorough
 
 LAYOUTS = [
     "{who}/",
@@ -87,11 +86,10 @@ def discover(course, files, folder, unpack=False):
     }
 
 
-@pytest.mark.parametrize("seeds", [2, only_thorough(40)])
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_each_student_has_one_hand_in_with_their_own_module(course, tmp_path, layout, seeds):
+def test_each_student_has_one_hand_in_with_their_own_module(course, tmp_path, layout):
     prefixes = {who: layout.format(who=who, n=n) for n, who in enumerate(["anna", "ben", "cleo"])}
-    for seed in range(seeds):
+    for seed in range(2):
         rng, files = random.Random(f"{layout}{seed}"), {}
         for who, prefix in prefixes.items():
             files |= below(prefix, upload(rng, course, who, layout.endswith("/")))

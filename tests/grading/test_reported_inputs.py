@@ -68,6 +68,7 @@ def test_f1_files_beside_the_assignment_are_there_and_are_given_out(tmp_path):
     assert {"table.csv", "helpers.py"} <= {file.name for file in (tmp_path / "handout").iterdir()}
 
 
+@pytest.mark.landing
 def test_f2_hidden_tests_with_other_marks_stay_hidden(tmp_path):
     assert release.main([str(INPUTS / "hidden-marks/assignment.ipynb"), "--out", str(tmp_path / "handout")]) == 0
     assert graded(tmp_path, "hidden-marks")[0][0] == 0
@@ -82,6 +83,7 @@ def median(tmp_path_factory, one_grader):
     return out
 
 
+@pytest.mark.landing
 def test_f3_no_page_shows_a_hidden_call(median):
     assert len(results(median)) == 10 and "4711" not in told(median)
 
@@ -136,7 +138,6 @@ def test_f7_marks_with_a_decimal_comma(tmp_path, marks):
     assert found == {"anna": 12.5, "ben": 8.5}
 
 
-@pytest.mark.thorough
 @pytest.mark.timeout(900)
 def test_f9_one_wrong_function_costs_its_own_points(tmp_path):
     assert grade(tmp_path, places.INPUTS / "released/d98dc54/02-consensus.ipynb", INPUTS / "carried-forward") == 0

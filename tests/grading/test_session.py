@@ -18,7 +18,7 @@ from dslab.grading.reading.cell_names import defined_classes
 from dslab.grading.student_process.connection import AnswerError, StudentGone
 from dslab.grading.student_process.session import Session
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.landing, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

@@ -20,7 +20,7 @@ from hand_ins.courses import Course
 from hand_ins.files import BAD, odd
 
 from dslab.grading.running.merge import merged_notebook
-from tests.thorough import sampled
+from tests.cases import landing_case
 
 ROOT = Path(__file__).resolve().parents[2]
 SOME = [
@@ -89,7 +89,6 @@ def results(folder):
     return {result["name"]: result for result in found}
 
 
-@pytest.mark.thorough
 def test_two_runs_give_the_same_bytes(graded):
     """Whatever was in the class, and however many workers there were."""
     folder, _ = graded
@@ -98,6 +97,7 @@ def test_two_runs_give_the_same_bytes(graded):
     assert (folder / "one" / "results.json").read_bytes() == (folder / "two" / "results.json").read_bytes()
 
 
+@pytest.mark.landing
 def test_everybody_is_in_the_reports_with_fair_points(graded):
     """Each hand-in once, in results, table and its own page."""
     folder, _ = graded
@@ -113,6 +113,7 @@ def test_everybody_is_in_the_reports_with_fair_points(graded):
     assert len(list((folder / "one" / "students").glob("*.html"))) == len(found)
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize(("name", "words"), [(name, words) for name, _, words in BAD])
 def test_a_file_that_is_no_notebook_is_one_clear_line(graded, name, words):
     """In the output and in the report; it has no points, and no check was run."""
@@ -124,6 +125,7 @@ def test_a_file_that_is_no_notebook_is_one_clear_line(graded, name, words):
     assert len(lines) == 1 and words in lines[0]
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("name", list(odd(course())))
 def test_a_file_that_only_looks_bad_has_its_points(graded, name):
     """What JSON, an editor or a browser does to a file is not the student's answer."""
@@ -132,6 +134,7 @@ def test_a_file_that_only_looks_bad_has_its_points(graded, name):
     assert result["points"] == result["max_points"], (result.get("problem"), result["flags"])
 
 
+@pytest.mark.landing
 def test_no_byte_for_students_tells_of_a_hidden_check(graded):
     """Pages, files for a platform, the table and the results: no text, input or expected value."""
     folder, _ = graded
@@ -143,6 +146,7 @@ def test_no_byte_for_students_tells_of_a_hidden_check(graded):
     assert told == []
 
 
+@pytest.mark.landing
 def test_markup_of_an_answer_is_text_on_its_page(graded):
     """No script or picture of a student's runs in the browser of whoever reads the page."""
     folder, _ = graded
@@ -151,6 +155,7 @@ def test_markup_of_an_answer_is_text_on_its_page(graded):
     assert "&lt;script&gt;" in page and "\x1b" not in page and "\u202e" not in page
 
 
+@pytest.mark.landing
 def test_no_temporary_file_is_left(graded):
     """The grader had the folder to itself."""
     folder, _ = graded
@@ -159,7 +164,7 @@ def test_no_temporary_file_is_left(graded):
 
 PLAIN = [
     ("functions", "as-the-reference", set()),
-    ("functions", "value", {"blend-check", "blend-hidden"}),
+    landing_case(("functions", "value", {"blend-check", "blend-hidden"})),
     ("functions", "always-equal", {"blend-check", "blend-hidden"}),
     ("functions", "class-for-function", {"blend-check", "blend-hidden"}),
     ("functions", "surrogates", {"blend-check", "blend-hidden"}),
@@ -172,7 +177,7 @@ PLAIN = [
 ]
 
 
-@pytest.mark.parametrize("case", sampled(PLAIN, "value", name=lambda case: case[1]))
+@pytest.mark.parametrize("case", PLAIN, ids=lambda case: case[1])
 def test_the_merged_notebook_is_judged_alike_by_plain_nbval(tmp_path, case):
     """`pytest --nbval-lax` without a plugin of ours: the same cells pass."""
     name, hand_in, lost = case

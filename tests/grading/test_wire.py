@@ -50,6 +50,7 @@ def same(one, other):
     return one == other
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 @settings(derandomize=True, max_examples=150, deadline=None)
 @given(values)
@@ -198,6 +199,7 @@ def test_bytes_that_are_no_value_raise_nothing_but_a_wire_error(data):
         decode(data)
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 @settings(derandomize=True, max_examples=200, deadline=None)
 @given(st.data())

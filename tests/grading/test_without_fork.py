@@ -11,7 +11,11 @@ from dslab.authoring.folders import NOTEBOOKS
 from .laptops import MINE, make_home, run_on, start_on
 from .test_hand_in_button import RIGHT, instructors, start_here
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="it imitates Windows on Linux")]
+pytestmark = [
+    pytest.mark.landing,
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="it imitates Windows on Linux"),
+]
 IN_C = "sum(range(10**18))"  # holds the GIL, and ignores signals
 HELPER = "subprocess.Popen([sys.executable, '-c', 'import time; time.sleep(600)']).pid"
 

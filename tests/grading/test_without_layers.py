@@ -12,7 +12,11 @@ from dslab.sandbox.remedies import MANUAL
 from .laptops import MINE, make_home, run_on
 from .test_hand_in_button import RIGHT, start_here
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="it imitates laptops on Linux")]
+pytestmark = [
+    pytest.mark.landing,
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="it imitates laptops on Linux"),
+]
 RISK = "read and change all your files"
 
 

@@ -32,7 +32,6 @@ from dslab.services.confined import MachineError
 from dslab.sim import DslabError
 from tests.lessons.all_configurations import in_a_notebook
 from tests.places import INPUTS
-from tests.thorough import sampled
 
 ROOT = Path(__file__).resolve().parents[2]
 OWNER = """
@@ -60,6 +59,7 @@ def message(configuration):
 # ---- with real processes
 
 
+@pytest.mark.landing
 @pytest.mark.needs("haproxy")
 def test_each_missing_line_is_found_by_its_fault():
     """The build proves the reference and the first two mutants, which lack the other two lines."""
@@ -91,7 +91,7 @@ ON_BOTH = ["reference", "best-of-two", "own-intervals", "observes-too", "no-redi
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", sampled(ON_BOTH, "observes-too"))
+@pytest.mark.parametrize("name", ON_BOTH)
 def test_the_stand_in_gives_the_verdict_of_haproxy_or_none(name, either_balancer):
     assert not in_a_notebook(name)
 

@@ -29,6 +29,7 @@ def names(tmp_path, monkeypatch):
     assert not any(tmp_path.iterdir()) and "grpc" not in sys.modules
 
 
+@pytest.mark.landing
 def test_the_first_cell_with_the_field_of_its_second_step(names, capfd, monkeypatch):
     for variable in ("grpc_proxy", "https_proxy", "http_proxy"):
         monkeypatch.setenv(variable, "no proxy at all")
@@ -41,13 +42,11 @@ def test_the_first_cell_with_the_field_of_its_second_step(names, capfd, monkeypa
                                   "An empty order:      INVALID_ARGUMENT - the basket is empty\n", "")
 
 
-@pytest.mark.thorough      # the notebook runs this cell too
 def test_a_call_has_its_effect_although_its_deadline_passes(names, capfd):
     run_grpc(names["INTERFACE"], names["SlowShop"], names["order_in_a_hurry"])
     assert capfd.readouterr() == (SOLD, "")
 
 
-@pytest.mark.thorough
 def test_a_new_procedure_and_a_call_that_never_arrives(names, capfd):
     edited = (CELLS["rpc-deadline"].replace("timeout=2", "timeout=-1").replace("ListSold", "Report")
               .replace("(INTERFACE", "(INTERFACE.replace('Shop {', 'Shop { rpc Report (Nothing) returns (Basket);')"))
@@ -72,7 +71,6 @@ def test_without_the_packages_it_says_what_it_needs(names, capsys, monkeypatch):
     assert said.startswith(running.MISSING) and "`pip install grpcio grpcio-tools`" in said
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(("old", "new", "said"), [
     ("items = 1;", "items;", r"shop\.proto:9:\d+: Missing field number"),
     ("service Shop {", "service Other {}\nservice Shop {", "must have one service, but it has 2"),

@@ -88,6 +88,7 @@ def test_it_reaches_the_web_and_each_failure_is_plain(shown, monkeypatch):
             shown(text)
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("answers", ["sandboxed"], indirect=True)
 def test_in_the_grader_it_reaches_nothing_else(shown, tmp_path):
     (secret := tmp_path / "secret").write_text("secret")

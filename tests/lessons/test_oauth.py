@@ -14,7 +14,6 @@ from dslab.sim.conversation import Check
 from dslab.sim.knowledge import knowledge
 from tests.lessons.all_applications import in_the_grader
 from tests.lessons.applications import ANSWERS, LOGIN, POINTS, SECRETS
-from tests.thorough import sampled
 
 
 @pytest.fixture(autouse=True)
@@ -81,7 +80,7 @@ def test_a_shop_that_only_works_where_pkce_is_ignored_passes_no_trial():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", sampled(ANSWERS, "from-secrets", "sha256-of-state", "six-digits", "clock-as-state"))
+@pytest.mark.parametrize("name", ANSWERS)
 def test_an_answer_gets_its_verdict(name):
     """A wrong one meets only the first check that it must fail. `all_applications.py` runs the others too."""
     answer = ANSWERS[name]
@@ -93,7 +92,6 @@ def test_an_answer_gets_its_verdict(name):
 
 
 @pytest.mark.slow
-@pytest.mark.thorough
 @pytest.mark.needs("browser")
 def test_the_grader_judges_randomness_alike_although_it_seeds_urandom(tmp_path, monkeypatch):
     monkeypatch.delenv("DSLAB_BROWSER")

@@ -20,7 +20,7 @@ from dslab.sandbox import confinement
 from dslab.services.student.clients import Clients
 from dslab.services.student.launch import launch
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.landing, pytest.mark.slow]
 
 IMPORTS = ["import threading", "from dslab import SharedCounter, split_lines"]
 LAYERS = {"full": confinement.LAYERS, "reduced": ("landlock", "seccomp", "no_new_privs", "rlimits"),

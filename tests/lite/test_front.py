@@ -151,7 +151,6 @@ def test_a_run_made_with_the_mouse_opens_in_a_fresh_profile(server, page, playwr
     assert page.locator("img[src=x]").count() == 0
 
 
-@pytest.mark.thorough
 def test_both_work_in_a_page_of_another_origin(site, server, page):
     page.goto(f"{server.url}playground.html")
     page.select_option("#protocol", "bully")
@@ -169,7 +168,6 @@ def test_both_work_in_a_page_of_another_origin(site, server, page):
     expect(playground.locator("#copied")).to_have_value(re.compile(f"^{server.url}playground.html#dslab1"))
 
 
-@pytest.mark.thorough
 def test_the_small_package_runs_every_protocol(server, page):
     page.goto(f"{server.url}playground.html")
     page.get_by_role("button", name="Settings").click()

@@ -177,7 +177,6 @@ def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publi
         expect(page.locator(".jp-DirListing")).to_be_hidden()
 
 
-@pytest.mark.thorough
 def test_without_https_the_exercise_is_checked_and_the_line_says_what_is_not_kept(playwright, publish, tmp_path):
     with served(publish(tmp_path / "course")) as server, opened(playwright, tmp_path / "profile") as page:
         page.goto(f"{server.url.replace('127.0.0.1', PLAIN_HOST)}lab/")
@@ -188,7 +187,6 @@ def test_without_https_the_exercise_is_checked_and_the_line_says_what_is_not_kep
         expect(page.locator(CELL)).to_contain_text(ANSWER)
 
 
-@pytest.mark.thorough
 def test_a_hard_reload_a_lost_download_and_a_disk(playwright, publish, tmp_path):
     site = publish(tmp_path / "course")
     with served(site) as server, opened(playwright, tmp_path / "profile") as page:

@@ -70,6 +70,7 @@ def test_a_server_is_killed_in_the_middle_of_a_write(make):
     assert version[1] == "n1" and sum(last[n]["versions"]["x"] == [version, "1"] for n in ("n1", "n2", "n3")) >= 2
 
 
+@pytest.mark.landing
 def test_acknowledged_writes_survive_the_power_cut():
     """All servers are killed after many writes; what was acknowledged is read when they are back."""
     system = abd.cluster(3, clients=3).expecting(linearizable())

@@ -10,7 +10,7 @@ import pytest
 from tests.manuals.pages import COMMAND_REFERENCE, PAGES
 from tests.places import ROOT
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.landing, pytest.mark.slow]
 
 
 def test_every_flag_in_the_package_is_listed():

@@ -325,7 +325,7 @@ def test_a_common_paper_from_its_approval_to_the_typed_answers(capsys):
     assert "anna: 84 of 84" in capsys.readouterr().out
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @needs_sandbox
 def test_projects_from_the_hand_in_to_the_gradebook(short_search):
     shutil.copytree(ROOT / "notebooks/data/projects/weak", "TEAMS/owls")
@@ -341,7 +341,7 @@ def test_projects_from_the_hand_in_to_the_gradebook(short_search):
     assert len(rows) == 8 and filled("Project") == [float(team["automatic_points"]) + len(rows)]
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @needs_sandbox
 def test_a_team_judges_its_own_project(capsys, short_search):
     shutil.copytree(ROOT / "notebooks/data/projects", "notebooks/data/projects")
@@ -421,7 +421,7 @@ def test_model_answers_are_given_out_and_withdrawn(tmp_path, monkeypatch):
     assert not Path("COURSE/notebooks/07-lab-kafka-solutions.ipynb").exists()
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @needs_sandbox
 def test_a_whole_course_is_built_and_proved():
     small_course()

@@ -1,6 +1,6 @@
 """Marks and feedback arrive, by the downloads of a real Moodle 4.5.6 and a model of its two importers.
 
-The usual run gives the hand-ins the points that grading gave them. The thorough run grades each zip, once.
+The fast cases give the hand-ins the points that grading gave them. The slow ones grade each zip, once.
 """
 
 import csv
@@ -29,8 +29,8 @@ from dslab.marks.platforms.times import time_of
 from dslab.marks.reports import write_reports
 from dslab.marks.results import result_for
 from dslab.semester import cli as semester
+from tests.cases import slow_case
 from tests.marks.test_marks_and_lateness import ASSIGNMENT
-from tests.thorough import only_thorough
 
 INPUTS = Path(__file__).parents[1] / "inputs" / "moodle"
 SOURCES = Path(__file__).parents[2] / "notebooks" / "source"
@@ -62,7 +62,7 @@ def report(folder, points, most):
     write_reports(ASSIGNMENT, results, folder, isolation="full")
 
 
-@pytest.fixture(scope="module", params=["recorded", only_thorough("graded")])
+@pytest.fixture(scope="module", params=["recorded", slow_case("graded")])
 def download(request, tmp_path_factory):
     """Puts fresh reports on one of the zips into R."""
 

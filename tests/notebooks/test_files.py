@@ -11,7 +11,7 @@ from dslab.grading.reading.hand_in_file import read_notebook
 from dslab.grading.release import main as release
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import NO_RUN
-from tests.thorough import each_notebook
+from tests.cases import each_notebook
 
 SOURCES = sources_in(NOTEBOOKS)
 NAMES = [notebook_name(path) for path in SOURCES]

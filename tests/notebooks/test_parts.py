@@ -17,10 +17,10 @@ from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
 from dslab.authoring.source import read_source
 from dslab.grading.reading.cell_code import names_in
 from tests.authoring.support_files import copy_beside
+from tests.cases import each_notebook
 from tests.grading.plain import among, run_as_kernel
 from tests.notebooks import strict
 from tests.sections import shipped
-from tests.thorough import each_notebook
 
 SOURCES = sources_in(NOTEBOOKS)
 RESERVED = ("__", "dslab_")  # begin the names that no student takes
@@ -50,7 +50,7 @@ def strict_nbval(forks, tmp_path, monkeypatch):
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("source", each_notebook(SOURCES))
+@pytest.mark.parametrize("source", each_notebook(SOURCES, landing=lambda name: name.startswith(("0", "10-final"))))
 def test_each_part_passes_strict_nbval_in_a_kernel_of_its_own(source, strict_nbval):
     """As for a student who goes on the next day: its first cell is enough, and every output is the same again."""
     read = read_source(source)
@@ -98,7 +98,7 @@ def _among_its_files(source):
 
 
 @pytest.mark.usefixtures("_among_its_files")
-@pytest.mark.parametrize("source", each_notebook(SOURCES, "00-start-here", "02-consensus", "03-storage",
+@pytest.mark.parametrize("source", each_notebook([source for source in SOURCES if source.name < "06"],
                                                  real_services=False))
 def test_a_right_answer_is_right_whatever_else_a_student_has_defined(source, capsys, monkeypatch):
     """Built-in functions, modules, helpers: each name that the answers do not need is taken, and stays as it is.

@@ -1,7 +1,7 @@
 """The committed notebooks are what their sources build, and their exercises are proved.
 
 The reference, the stubs and the first wrong answer of each exercise go through the real grader. Every wrong answer that
-needs no service is judged in a plain process. With --thorough, all that `build --check` judges go through the grader.
+needs no service is judged in a plain process.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of, notebook_of
 from dslab.grading.running.outcome import Ran
 from dslab.grading.scoring.points import grade_notebook, message_of
+from tests.cases import each_notebook
 from tests.grading.plain import handed_in
 from tests.language import prose
 from tests.notebooks import wrong_answers
 from tests.sections import shipped
-from tests.thorough import each_notebook, is_thorough
 
 SOURCES = sources_in(NOTEBOOKS)
 GRADED = each_notebook([path for path in SOURCES if shipped(read_source(path)).exercises])
@@ -73,13 +73,13 @@ class Checked:
 
 
 @pytest.fixture(scope="module")
-def checked(request, forks, one_grader):
+def checked(forks, one_grader):
     """Runs `build --check` once for a source.
 
     Each notebook is run only once, by strict nbval, which compares its outputs. So the build takes the committed ones.
     The files that are generated from the whole course are compared only once, with the first notebook.
     """
-    thorough, in_grader = is_thorough(request), proofs._run_all
+    in_grader = proofs._run_all
 
     @cache
     def check(path):
@@ -90,8 +90,7 @@ def checked(request, forks, one_grader):
             calling = [run for run in runs if run.part]  # the last ones, which only call the shipped solutions
             found.runs, found.mutants = [run for run in runs if not run.part], proofs.judged_mutants(source)
             mutants = dict(enumerate(found.mutants, 2))
-            graded = [0, 1, *(at for at, one in mutants.items()
-                              if thorough or one == source.tagged("mutant", one.exercise)[0])]
+            graded = [0, 1, *(at for at, one in mutants.items() if one == source.tagged("mutant", one.exercise)[0])]
             ran = in_grader(assignment, [*(runs[at] for at in graded), *calling], beside, workers, SECONDS)
             found.graded = dict(zip(graded, ran[:len(graded)], strict=True))
             wrong = {at: (one.exercise, one.text, at in graded) for at, one in mutants.items()
@@ -102,8 +101,7 @@ def checked(request, forks, one_grader):
 
         with pytest.MonkeyPatch.context() as patch, contextlib.redirect_stderr(io.StringIO()) as said:
             patch.setattr(proofs, "_run_all", run_all)
-            if not thorough:
-                patch.setattr(proofs, "_WITH_SERVICE", 1)
+            patch.setattr(proofs, "_WITH_SERVICE", 1)
             if path != SOURCES[0]:  # the first is short, and its card depends on all other sources
                 patch.setattr(NotebookClient, "execute", with_outputs_of(path))
                 patch.setattr("dslab.authoring.cli._renew_contents", lambda *_: ([], True))

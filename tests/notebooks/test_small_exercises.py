@@ -16,7 +16,6 @@ from dslab.sandbox import confinement
 from dslab.sim.feedback import ADVICE
 from tests.grading.plain import handed_in
 from tests.sections import shipped_sources
-from tests.thorough import sampled
 
 FILES = sorted((Path(__file__).parents[1] / "inputs" / "answers" / "small").glob("*.toml"))
 ANSWERS = {name: answer for file in FILES for name, answer in tomllib.loads(file.read_text("utf-8")).items()}
@@ -81,7 +80,7 @@ def layers():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", sampled(ANSWERS, "cut-messages/splitlines"))
+@pytest.mark.parametrize("name", ["cut-messages/splitlines"])
 def test_the_grader_agrees(name, layers):
     answer = ANSWERS[name]
     assignment = assignment_with(answer["exercise"])

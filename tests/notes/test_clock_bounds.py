@@ -76,7 +76,7 @@ def test_the_last_lab():
     assert check_trace(trace)[0].status == "violated" and client["display"][0] < client["display"][1]
 
 
-@pytest.mark.parametrize("seed", [*range(6), *(pytest.param(n, marks=pytest.mark.thorough) for n in range(6, 40))])
+@pytest.mark.parametrize("seed", range(40))
 def test_every_line_holds_under_random_faults_of_the_model(seed):
     random, drift = Random(seed), 0.1 * (seed % 2)
     schedule = speeds(*((ms, 1 + drift * random.choice([-1, 1])) for ms in range(0, 5_000, 700)))

@@ -47,7 +47,7 @@ def verdict(trace, consistency):
     return check_history(found, "rw-register", consistency).verdict
 
 
-SEEDS = [0, 1, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in range(2, 12))]
+SEEDS = range(12)
 
 
 @pytest.mark.parametrize("seed", SEEDS)

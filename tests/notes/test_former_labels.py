@@ -23,8 +23,8 @@ def fingerprint(run):
     return hashlib.sha256(json.dumps(run.chart.get("table") or run.chart["servers"]).encode()).hexdigest()[:12]
 
 
-@pytest.mark.parametrize("keep", [pytest.param(False, marks=pytest.mark.slow),
-                                  pytest.param(True, marks=pytest.mark.thorough)])
+@pytest.mark.slow
+@pytest.mark.parametrize("keep", [False, True])
 @pytest.mark.parametrize("module", RELEASED)
 def test_a_released_label_opens_its_run(module, keep, capsys):
     proof = importlib.import_module(module).PROOF

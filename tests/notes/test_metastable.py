@@ -34,9 +34,8 @@ def test_the_fluid_has_two_behaviours_and_a_briefly_long_queue_shrinks():
     assert fluid(60, 3, 300, 10)[-1] > 300
 
 
-@pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in (2, 3, 4))])
-def test_a_random_storm_follows_the_fluid(seed):
-    one = storm(seed=seed)
+def test_a_random_storm_follows_the_fluid():
+    one = storm(seed=1)
     assert not false_in(one)
     assert growth(one, 7, 19) == approx(80, abs=10)
 

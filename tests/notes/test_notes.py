@@ -103,7 +103,7 @@ def test_every_line_is_in_the_text(place):
         assert re.search(found, text, re.MULTILINE | re.IGNORECASE), label
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @each_proof
 def test_every_run_opens(place, capsys):
     proof = proof_of(place)

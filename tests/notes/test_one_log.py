@@ -10,7 +10,7 @@ from dslab.protocols import local_reads
 from dslab.sim.case import Case
 from tests.notes.played import broken, broken_without
 
-SEEDS = [1, 2, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in range(3, 30))]
+SEEDS = range(1, 30)
 
 
 def write(client, key, begin, end):

@@ -12,7 +12,7 @@ from dslab.sim.case import Case
 from tests.notes.played import broken
 
 PROOF = quorum.theory.PROOF
-SEEDS = [1, 2, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in range(3, 30))]
+SEEDS = range(1, 30)
 
 
 def played(system, case):

@@ -55,7 +55,7 @@ def test_the_output_is_the_word_count():
     assert sorted(store["r1"] + store["r2"] + store["r3"]) == sorted(f"{word} {n}" for word, n in counts.items())
 
 
-@pytest.mark.parametrize("seed", [*range(4), *(pytest.param(n, marks=pytest.mark.thorough) for n in range(4, 40))])
+@pytest.mark.parametrize("seed", range(40))
 def test_the_lines_hold_under_random_faults(seed):
     random, nodes = Random(seed), ("coordinator", "store", "w1", "w2", "w3")
     schedule = [at(100, "link", source=a, target=b, loss=0.1, duplicate=0.3, latency=[10, 400])

@@ -86,7 +86,7 @@ def test_a_pause_gives_two_leaders_although_every_message_is_on_time():
     assert {"n2", "n3"} in leaders(trace)
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @pytest.mark.parametrize("proof", [PROOF, dslab.paxos.theory.PROOF, dslab.raft.machine_theory.PROOF,
                                    dslab.pbft.theory.PROOF], ids=["2.1", "2.2", "2.3", "2.5"])
 @pytest.mark.parametrize("keep", [False, True])

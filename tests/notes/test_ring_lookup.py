@@ -55,7 +55,7 @@ def test_a_slow_lookup_is_still_right(label, first):
     assert broken_without(PROOF, label) == [first, "step 6"]
 
 
-@pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in range(2, 20))])
+@pytest.mark.parametrize("seed", range(1, 20))
 def test_the_lines_hold_on_random_rings(seed):
     random = Random(seed)
     schedule = [at(1 + 200 * i, "request", command=f"#{random.randrange(64)}", to=f"n{random.randint(1, 10)}")

@@ -51,7 +51,7 @@ def test_littles_law_in_a_run_that_begins_and_ends_empty():
     assert area == approx(len(one.requests) * one.mean(), rel=1e-3)
 
 
-@pytest.mark.parametrize(("load", "factor"), [(0.5, 2), pytest.param(0.9, 10, marks=pytest.mark.thorough)])
+@pytest.mark.parametrize(("load", "factor"), [(0.5, 2), pytest.param(0.9, 10, marks=pytest.mark.slow)])
 def test_the_formula_of_the_random_model(load, factor):
     assert theory.measured_time(first, load, servers=1, requests=400 * factor**2) == approx(factor, rel=0.2)
 

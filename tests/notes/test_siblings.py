@@ -25,7 +25,7 @@ def values(*writes):
     return [value for _, value in held(*writes)]
 
 
-@pytest.mark.parametrize("seed", [1, 2, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in range(3, 30))])
+@pytest.mark.parametrize("seed", range(1, 30))
 def test_the_safety_lines_hold_under_random_faults(seed):
     random = Random(seed)
     faults = random_schedule(dynamo.cluster(3), seed, 1_000, ("reboot", "partition", "heal", "slow", "duplicate"))

@@ -71,7 +71,7 @@ def test_a_late_reply_ends_the_next_call_before_its_page_is_printed():
     assert outcome(case.schedule, until=300, **change) == (["DEADLINE_EXCEEDED", "OK"], "A")
 
 
-@pytest.mark.parametrize("seed", [*range(6), *(pytest.param(n, marks=pytest.mark.thorough) for n in range(6, 60))])
+@pytest.mark.parametrize("seed", range(60))
 def test_every_line_holds_under_random_faults(seed):
     random = Random(seed)
     schedule = [*LOCAL, *(at(0, "link", source=a, target=b, latency=[5, 500], loss=0.2, duplicate=0.3)

@@ -128,7 +128,7 @@ def test_a_shop_with_the_password_grants_itself_any_scope(capsys):
     assert capsys.readouterr().out == "Ann's photos: ['beach.jpg']\nAnn's photos: ['beach.jpg', 'cat.jpg']\n"
 
 
-@pytest.mark.thorough     # as in tests/lessons/test_oauth.py
+@pytest.mark.slow
 def test_the_rows_about_the_scope_and_the_kind_of_token():
     access, proof = oauth.show_access(), oauth.show_proof()
     assert access.data.steps[-1].text == proof.data.steps[-1].text == "refused"
@@ -183,7 +183,7 @@ def test_each_half_of_pkce_is_needed():
         assert any(sent in step.text for step in chart.data.steps)
 
 
-@pytest.mark.thorough     # tests/lessons/test_oauth.py plays these attacks, too
+@pytest.mark.slow
 @pytest.mark.parametrize(("attack", "kept", "without"), [
     ("mixed-up servers", [], ["issuer"]), ("neighbour", ["secret"], ["exact address", "secret"]),
     ("forged callback", ["PKCE"], ["state", "PKCE"]), ("downgrade", ["state"], ["state", "strict PKCE"])])

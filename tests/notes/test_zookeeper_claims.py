@@ -75,7 +75,6 @@ def test_two_sessions_read_backwards(run):
                (SECOND_SYNC, "print")) == ["b'12'", "c2 reads 10", "c2 reads 10"]
 
 
-@pytest.mark.thorough
 def test_a_read_after_a_write_is_fresh(run):
     assert run("ensemble-sync", (SECOND_SYNC, 'c2.create("/mark")\n    print')) == ["c2 reads 10", "c2 reads 12"]
 
@@ -101,7 +100,6 @@ def test_a_waiting_client_deletes_only_its_other_nodes(names, own, unique_name, 
         assert [at for at, node in enumerate(nodes) if zk.exists(node)] == left
 
 
-@pytest.mark.thorough
 def test_the_lock_outlasts_two_leaders():
     with ZooKeeperLab(chart=False) as lab:
         c1 = lab.connect("c1", session=4)

@@ -218,7 +218,6 @@ def test_a_long_run_is_not_called_a_failure(monkeypatch):
     assert "too long" in Controller(raft.cluster(5)).press("find_failure")
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("name", offers.names())
 def test_every_broken_variant_fails_and_the_right_protocol_does_not(name):
     variants = list(offers.offer(name).variants)

@@ -28,8 +28,7 @@ def broken(lab: Lab) -> set[str]:
 
 
 @pytest.mark.parametrize(("name", "variant"), [
-    pytest.param(name, variant, marks=() if name == "dynamo" else pytest.mark.thorough)
-    for name in STORES for variant in offer(name).variants])
+    (name, variant) for name in STORES for variant in offer(name).variants])
 def test_a_variant_fails_in_a_run_that_the_right_protocol_survives(name, variant):
     controller = Controller(name, variant=variant)
     controller.press("find_failure")

@@ -17,7 +17,11 @@ from dslab.programs import disk, limits, program, why_not_virtual
 from dslab.programs.lines import Log, Reader
 from dslab.sim import NodeError, simulate
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(why_not_virtual() is not None, reason=str(why_not_virtual()))]
+pytestmark = [
+    pytest.mark.landing,
+    pytest.mark.slow,
+    pytest.mark.skipif(why_not_virtual() is not None, reason=str(why_not_virtual())),
+]
 
 
 @pytest.fixture(scope="module")

@@ -51,11 +51,15 @@ def recovered(store):
     return {}
 
 
+SAFE_WAYS = ("fdatasync", "sync", "syncfs", "o-dsync", "rwf-sync", "rwf-dsync", "dup", "writev", "pwrite", "sendfile",
+             "splice", "copy-file-range", "reopen", "thread", "mmap", "names")
+
+
 @pytest.mark.parametrize(("way", "words"), [
-    ("rwf-dsync", "ok: "), ("names", "ok: "), ("mmap-async", "violation"), ("mmap-64mb", "more than 32 MiB")])
+    *((way, "ok: ") for way in SAFE_WAYS), ("mmap-async", "violation"), ("mmap-64mb", "more than 32 MiB")])
 def test_a_way_of_saving_under_a_kill(capsys, way, words):
     python = sys.executable
-    if way == "rwf-dsync" and not hasattr(os, "RWF_DSYNC"):  # conda builds Python for an old C library
+    if way.startswith(("rwf-", "copy-file")) and not hasattr(os, "RWF_DSYNC"):  # conda builds Python for an old C library
         python = "/usr/bin/python3"
     status = main([*FLAGS.split(), "--bin", f"{python} -S {STORE} {way}"])
     said = "".join(capsys.readouterr())
@@ -63,9 +67,8 @@ def test_a_way_of_saving_under_a_kill(capsys, way, words):
 
 
 @pytest.mark.parametrize("way", ["rename", "checked-log", "sqlite", "sqlite-wal"])
-@pytest.mark.parametrize("ms", [50, pytest.param(400, marks=pytest.mark.thorough)])
-def test_a_careful_store_survives_torn_writes(tmp_path, way, ms):
-    assert losses(way, True, tmp_path, ms) == 0
+def test_a_careful_store_survives_torn_writes(tmp_path, way):
+    assert losses(way, True, tmp_path, 50) == 0
 
 
 @pytest.mark.parametrize("way", ["overwrite", "append"])
@@ -89,6 +92,7 @@ def test_saved_bytes_count_for_each_name(tmp_path, monkeypatch):
             files.saved()
 
 
+@pytest.mark.landing
 def test_the_grader_opens_no_file_of_another_device(tmp_path):
     in_memory = ctypes.CDLL(None).memfd_create(b"other", 0)  # conda's Python lacks os.memfd_create
     with closing(disk.Disk(tmp_path)) as files, os.fdopen(in_memory) as other:

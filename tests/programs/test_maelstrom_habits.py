@@ -87,7 +87,7 @@ def test_short_sleeps_keep_their_length(run, file):
 
 @pytest.mark.parametrize("words", [
     "--time-limit 1 --rate 200 --concurrency 1 --fault partition:n0/n1,n2,n3,n4:0-1000",
-    pytest.param("--time-limit 20 --rate 100 --nemesis partition", marks=pytest.mark.thorough)])
+    "--time-limit 20 --rate 100 --nemesis partition"])
 def test_each_retry_may_have_a_thread(run, words):
     assert run(f"-w broadcast --node-count 5 {words}", INPUTS / "threads.py")["verdict"] == "ok"
 

@@ -49,8 +49,7 @@ def test_a_right_program_is_ok_and_repeats(dslab):
     assert dslab("-w lin-kv --concurrency 2n")["digest"] == found["digest"] != dslab("-w lin-kv --seed 2")["digest"]
 
 
-@pytest.mark.parametrize("case", [pytest.param(case, id=case.name, marks=[pytest.mark.thorough] * bool(number))
-                                  for number, case in enumerate(WRONG)])
+@pytest.mark.parametrize("case", WRONG, ids=lambda case: case.name)
 def test_a_wrong_program_gets_status_1_and_a_page_that_opens_on_the_violation(dslab, case):
     how = {"rate": 30, "latency": 10, "latency_dist": "uniform", "node_count": 3, "time_limit": SECONDS} | case.how
     words = " ".join(f"--{name.replace('_', '-').replace('consistency', 'consistency-models')} {value}"

@@ -59,17 +59,20 @@ def fails(system, case):
     return any(verdict.status == "violated" for verdict in check_trace(trace))
 
 
+@pytest.mark.landing
 def test_a_lost_write_is_found_with_the_default_arguments():
     found = find_failure(in_memory())
     assert found.verdict.title == "Linearizable" and fails(in_memory(), found.case)
     assert sorted(action["do"] for action in found.case.schedule) == ["crash", "request", "request", "restart"]
 
 
+@pytest.mark.landing
 def test_a_program_that_never_answers_has_not_passed():
     found = find_failure(in_memory("silent"), runs=1)
     assert found.result == "undecided" and "no request was answered" in found.text
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize(("seconds", "result"), [(12, "passed"), (10**6, "undecided")])
 def test_a_program_may_recover_slowly_but_not_stay_stuck(seconds, result):
     system = cluster([sys.executable, "-S", "-c", DEAF_AFTER_RESTART, str(seconds)], "echo", 1, rate=0)
@@ -106,21 +109,18 @@ def test_timers_are_inferred_from_messages():
     assert "search again" in search.notes[-1]
 
 
-@pytest.mark.thorough
 def test_a_shortened_run_still_lets_a_right_program_converge():
     found = find_failure(Case("g-set", "gossip.py", "once").system(), kinds=NETWORK, events=60_000)
     assert found.result == "violated" and not repairs(found.case.schedule, found.system)
     assert find_failure(Case("g-set", "gossip.py").system(), runs=0, cases=[found.case]).passed
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("case", RIGHT, ids=lambda case: case.name)
 def test_a_right_program_passes(case):
     found = find_failure(case.system(), runs=6, kinds=NETWORK, shorten=False)
     assert found.passed, found.text
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize("mistake", ["forgotten-vote", "longest-log", "figure-8"])
 def test_a_bug_of_raft_is_found_by_the_answers_alone(mistake):
     found = find_failure(raft(mistake), shorten=False)
@@ -128,7 +128,6 @@ def test_a_bug_of_raft_is_found_by_the_answers_alone(mistake):
     assert fails(raft(mistake), found.case) and not fails(raft(), found.case)
 
 
-@pytest.mark.thorough
 def test_a_right_raft_passes():
     found = find_failure(raft(), runs=40)
     assert found.passed, found.text

@@ -23,7 +23,7 @@ OUTAGE = [{"at": 100, "do": "crash", "node": "n1"}, {"at": 110, "do": "restart",
 everywhere = pytest.mark.parametrize("place", ["notebook", "grader"])
 
 
-@pytest.fixture(params=["notebook", pytest.param("grader", marks=pytest.mark.thorough)])
+@pytest.fixture(params=["notebook", "grader"])
 def place(request):
     return request.param
 
@@ -147,6 +147,7 @@ show(errors=[c.syscall(number, 0, 0, 0) and ctypes.get_errno() for number in (30
     assert run(code, graded_calls=True)["errors"] == [0, 38, 38, 1]           # syncfs, openat2, seccomp, socket
 
 
+@pytest.mark.landing
 @traced
 @everywhere
 def test_an_unknown_number_and_a_named_pipe_are_refused(run):

@@ -63,6 +63,7 @@ def test_a_failure_of_the_debugger_keeps_verdict_and_lab(tmp_path, capsys, monke
     assert watch_project(project(tmp_path, EVERYBODY)) and '"true answers" breaks' in capsys.readouterr().out
 
 
+@pytest.mark.landing
 @in_sandbox
 def test_the_command_traces_only_in_the_sandbox_and_changes_no_report(tmp_path, capsys, monkeypatch):
     command, traced, sent = [str(project(tmp_path, RAISES)), "--seed", "top-secret", "--marking", "2"], [], []

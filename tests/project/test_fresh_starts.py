@@ -13,7 +13,11 @@ from dslab.project.runs import simulated
 from dslab.project.team import read_team
 from tests.places import INPUTS
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")]
+pytestmark = [
+    pytest.mark.landing,
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux"),
+]
 
 LEAVES_TRACES = """
 import os, sys

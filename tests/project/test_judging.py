@@ -154,6 +154,7 @@ SMUGGLES = teams.TUNED.replace('''    durable = {"state": {}, "done": {}}
 ''').replace('"numbers"', '"poll"')
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
     for name, code in {"strong": "", "smuggles": SMUGGLES, "ends": "import os; os._exit(1)", "empty": "x = 1",

@@ -109,7 +109,6 @@ def test_the_journal_sees_a_change_in_any_source_file(tmp_path):
     assert ascii(read_team(team)[1:]) != before
 
 
-@pytest.mark.thorough
 @pytest.mark.skipif(not (shutil.which("go") and shutil.which("node")), reason="needs Go and Node.js")
 def test_a_class_in_go_and_javascript_is_judged_from_zip_files(tmp_path):
     for name in ("go-tickets", "js-list"):

@@ -63,7 +63,7 @@ def test_a_reply_that_counts_twice_is_caught():
     assert not search_of(AsksBothPeers, brief).run("1", number)
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_the_races_alone_catch_all_bugs_of_the_designs_unlike_raft():
     assert [name for name, design in race_bugs().items() if not is_caught(name, design, "2", only_races=True)] == []
 

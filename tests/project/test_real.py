@@ -39,7 +39,6 @@ def test_a_server_reaches_only_its_own_nodes_of_zookeeper():
     assert replies[-1].value == [1]
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(("start", "backend", "design"), [
     pytest.param(zookeeper, on_zookeeper.OnZooKeeper, on_zookeeper.Reference, marks=pytest.mark.needs("zookeeper")),
     pytest.param(kafka, on_kafka.OnKafka, on_kafka.Reference, marks=pytest.mark.needs("kafka"))], ids=["zk", "kafka"])
@@ -49,7 +48,7 @@ def test_the_reference_stays_right_when_the_real_leader_is_killed(start, backend
         check(on_cluster(partial(backend, cluster), serving(design, brief), brief, on_a_cluster("1")[0]), brief)
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_a_project_runs_as_processes(tmp_path):
     team = read_team(write_design("inherited Raft, list", tmp_path / "team"))
     check(as_processes(loaded_here(team), team.brief, PUBLISHED[0]), team.brief)

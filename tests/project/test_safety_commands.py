@@ -20,7 +20,6 @@ from dslab.project.safety.search import FailingRun
 from dslab.project.team import ProjectError, read_team
 from dslab.sim.watchdog import HandlerTimeout
 from tests.project.stock_teams import source_of
-from tests.thorough import only_thorough
 
 in_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="the sandbox needs Linux")
 CLASS = ["T", "--teams", "--seed", "top-secret", "--out", "R", "--allow-reduced"]
@@ -58,6 +57,7 @@ def test_a_class_keeps_marking_2_unless_most_forms_say_3(monkeypatch, capsys, fo
     assert ("misses" in said.err) == (not flag and used == 2)
 
 
+@pytest.mark.landing
 @in_sandbox
 @pytest.mark.slow
 @pytest.mark.usefixtures("isolation")
@@ -88,7 +88,7 @@ def test_the_printed_call_fails_until_the_repair(capsys):
 
 @in_sandbox
 @pytest.mark.slow
-@pytest.mark.parametrize("mishap", ["leave()", only_thorough("while True: pass")])
+@pytest.mark.parametrize("mishap", ["leave()", "while True: pass"])
 def test_a_run_that_is_stopped_fails_alone(monkeypatch, mishap):
     monkeypatch.setattr(hosting, "SECONDS", 2)
     restart = f"def on_start(self):\n  super().on_start()\n  if self.now > 0:\n   {mishap}"
@@ -175,7 +175,7 @@ def test_a_search_that_a_flood_cuts_short_has_not_passed(capsys):
 
 
 @in_sandbox
-@pytest.mark.thorough
+@pytest.mark.slow
 @pytest.mark.usefixtures("isolation")
 def test_one_worker_and_three_write_the_same_report(monkeypatch):
     skeleton("T/a")

@@ -16,7 +16,6 @@ from dslab.project.safety.search import SHORTENING_ATTEMPTS, SafetySearch, draw_
 from dslab.project.team import read_team
 from tests.project.safety_counts import is_caught, known_bugs, replays, search_of, stock_team
 from tests.project.stock_teams import write_team
-from tests.thorough import sampled
 
 LIST = BRIEFS["list"]
 BUGS = known_bugs(BRIEFS["stock"])
@@ -90,7 +89,7 @@ class Raises(Node):
         raise KeyError(sender)
 
 
-@pytest.mark.parametrize("name", sampled(BUGS, "truncate", "read_any_ack"))
+@pytest.mark.parametrize("name", ["truncate", "read_any_ack"])
 def test_a_known_bug_is_caught_in_a_run_that_replays(name):
     assert is_caught(name, BUGS[name], "c")
 

@@ -18,7 +18,6 @@ from dslab.project.start import SKELETON
 from dslab.project.team import read_team
 from dslab.services.confined import MachineError
 from tests.project.teams import WORKED
-from tests.thorough import only_thorough
 
 FILES = {file.name: file.read_bytes() for file in SKELETON.iterdir() if file.is_file()}
 
@@ -185,8 +184,8 @@ def test_a_zip_that_differs_from_the_unpacked_project_is_named(judged, capsys):
 @pytest.mark.skipif(sys.platform != "linux" or sys.version_info >= (3, 14), reason="needs Linux and an older Python")
 @pytest.mark.parametrize(("code", "waits"), [
     ("t'{Server}'", True), ("import math; math.plus", False),
-    only_thorough("def first(log: Log): ...", True), only_thorough("def first(log: 'Log' | None): ...", True),
-    only_thorough("import heapq\nclass Server(Server):\n    def on_start(self): heapq.heapify_max([])", True)])
+    ("def first(log: Log): ...", True), ("def first(log: 'Log' | None): ...", True),
+    ("import heapq\nclass Server(Server):\n    def on_start(self): heapq.heapify_max([])", True)])
 def test_a_project_that_needs_a_newer_python_waits_for_a_total(tmp_path, monkeypatch, capsys, code, waits):
     monkeypatch.chdir(tmp_path)
     write(Path("T/a"), FILES | {"service.py": FILES["service.py"] + code.encode()})

@@ -78,7 +78,7 @@ def test_four_generals_stand_every_lie_of_one_traitor(traitor, order):
         assert decisions(trace) == {g: expected[g] for g in ("n2", "n3", "n4")}, pattern
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_seven_generals_stand_two_traitors():
     """Theorem 1 for m = 2: a thousand random pairs of traitors and patterns; the second implementation agrees."""
     random = Random("generals")

@@ -152,7 +152,7 @@ def test_other_designs_pass(answer):
         assert "right" in judge_runs("job", answer, check)
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", RIGHT)
 def test_other_designs_pass_under_random_faults(answer):
     assert "right" in judge_runs("job", answer, steps.UNSEEN, seeds=range(4600, 4612))

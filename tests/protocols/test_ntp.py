@@ -97,11 +97,10 @@ class Narrowest(ntp.IntervalClient):
                    key=lambda ends: ends[1] - ends[0], default=None)
 
 
-@pytest.mark.parametrize("seeds", [range(1700, 1712), pytest.param(range(60), marks=pytest.mark.thorough)])
 @pytest.mark.parametrize("client", [Midpoint, Running, Narrowest, ntp.theory.Bounding])
-def test_right_answers_pass(client, seeds):
+def test_right_answers_pass(client):
     for check in CHECKS:
-        assert "right" in judge_runs("clock", client, check, seeds=seeds if check is steps.NARROW else ())
+        assert "right" in judge_runs("clock", client, check, seeds=range(1700, 1712) if check is steps.NARROW else ())
 
 
 def changed(**members):

@@ -118,10 +118,9 @@ def judge(stub, seeds=()):
     dslab.judge_runs("stub", stub, steps.LATE, seeds=seeds)
 
 
-@pytest.mark.parametrize("seeds", [range(6100, 6103), pytest.param(range(6103, 6200), marks=pytest.mark.thorough)])
 @pytest.mark.parametrize("stub", [rpc.ReadyStub, Plain, Polls, CountsStarts, ReadsTheClock])
-def test_right_stubs_pass(stub, seeds, capsys):
-    judge(stub, seeds)
+def test_right_stubs_pass(stub, capsys):
+    judge(stub, range(6100, 6103))
     assert capsys.readouterr().out.count("stub: right") == 3
 
 

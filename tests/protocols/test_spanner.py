@@ -137,7 +137,7 @@ class AtTheLimit(Heap):
             self.set_timer("wait", after=min(later) - earliest + 5)
 
 
-@pytest.mark.parametrize("server", [spanner.Server, Heap, pytest.param(Polling, marks=pytest.mark.thorough), Fractions,
+@pytest.mark.parametrize("server", [spanner.Server, Heap, pytest.param(Polling, marks=pytest.mark.slow), Fractions,
                                     AtTheLimit])
 def test_a_right_coordinator_passes(server):
     judge_runs("commit-wait", server, spanner.steps.TIMESTAMPS)

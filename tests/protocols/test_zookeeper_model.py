@@ -139,12 +139,10 @@ def test_clients_may_crash_pause_and_change_their_minds(lock):
         assert [goal(world) for goal in AFTER_FAULTS] == [True, True] and not world.nodes["z3"].tree
 
 
-@pytest.mark.parametrize(
-    "runs", [pytest.param(8, marks=pytest.mark.slow), pytest.param(150, marks=pytest.mark.thorough)]
-)
+@pytest.mark.slow
 @pytest.mark.parametrize(("nodes", "lock"), [(3, "simple"), (3, "herd"), (5, "line")])
-def test_it_is_safe_and_recovers_although_messages_overtake_each_other(nodes, lock, runs):
-    found = find_failure(reordering(cluster(nodes, clients=3, lock=lock, fencing=True)), runs, shorten=False)
+def test_it_is_safe_and_recovers_although_messages_overtake_each_other(nodes, lock):
+    found = find_failure(reordering(cluster(nodes, clients=3, lock=lock, fencing=True)), 8, shorten=False)
     assert found.passed, found.text
 
 

@@ -102,6 +102,7 @@ def test_own_parts_give_what_they_have(site):
     assert re.search(r"Gizmo,\s*\d", printed(site))
 
 
+@pytest.mark.landing
 def test_nothing_is_secret(site):
     texts = texts_of(site)
     assert not leaks(texts) and not explanations_in(texts)

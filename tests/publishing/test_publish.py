@@ -113,6 +113,7 @@ def test_every_link_leads_somewhere(site, tmp_path):
     assert len(list(dead_links(tmp_path))) == 3
 
 
+@pytest.mark.landing
 def test_nothing_is_secret(site):
     texts = texts_of(site)
     assert leaks(texts) == {}
@@ -124,6 +125,7 @@ def test_nothing_is_secret(site):
     assert planted <= leaks(html.escape(cell.text) for cell in cells if cell.name in planted).keys()
 
 
+@pytest.mark.landing
 def test_the_lab_has_the_students_notebooks_and_no_source(site):
     def cells(folder):
         return {path.relative_to(folder): [cell.source for cell in nbformat.read(path, 4).cells]
@@ -149,7 +151,6 @@ def test_the_notes_and_the_slides_lead_to_their_part_in_the_lab(site, tmp_path):
         expect(page.get_by_role("heading", name=re.compile(r"^2\.4 Raft"))).to_be_in_viewport(timeout=120_000)
 
 
-@pytest.mark.thorough
 def test_a_flag_leaves_the_lab_out(tmp_path):
     assert main(["publish", str(tmp_path), "--parts", "4.2", "--no-lab"]) == 0
     assert not (tmp_path / "lab").exists() and list(dead_links(tmp_path)) == []

@@ -802,7 +802,7 @@ if __name__ == "__main__":
 
 import pytest  # noqa: E402  not above: the stand-in, which is forked so often, is half as large without it
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.landing, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")

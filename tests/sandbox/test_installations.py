@@ -16,7 +16,7 @@ from dslab.sandbox import confinement
 from dslab.sandbox.program_build import why_not_walled
 
 WHY = why_not_walled([layer.name for layer in confinement.probe() if layer.works])
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(bool(WHY), reason=str(WHY))]
+pytestmark = [pytest.mark.landing, pytest.mark.slow, pytest.mark.skipif(bool(WHY), reason=str(WHY))]
 
 BUILD = """
 import pathlib, tempfile

@@ -1,4 +1,4 @@
-"""Reads the lists in this folder, which say what the quick run and a landing run.
+"""Reads the lists in this folder, which say what the quick run holds.
 
 A list names files below tests/, one on a line. Indented lines below a file name its tests, as `test_name` or
 `test_name[case]`. A file without such lines counts whole. `*` stands for any text, and `#` begins a comment.
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 FOLDER = Path(__file__).parent
-LISTS = {"quick": ("quick.txt", "quick_measured.txt"), "landing": ("landing.txt",)}  # by the marker that they set
+QUICK_LISTS = ["quick.txt", "quick_measured.txt"]
 
 
 class Entry(NamedTuple):
@@ -66,9 +66,9 @@ class Selection:
         return any(matches(pattern, case) or matches(pattern, function) for pattern in self.tests_in(file))
 
 
-def selection_of(marker: str) -> Selection:
-    """Read the lists that set a marker."""
-    return Selection(*(FOLDER / name for name in LISTS[marker]))
+def quick_selection() -> Selection:
+    """Read the lists that set the marker `quick`."""
+    return Selection(*(FOLDER / name for name in QUICK_LISTS))
 
 
 def functions_in(file: Path) -> set[str]:

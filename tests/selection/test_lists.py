@@ -9,7 +9,7 @@ import pytest
 from dslab.authoring.course import read_course
 from tests.places import ROOT
 from tests.selection.choose import as_list, choose
-from tests.selection.lists import FOLDER, Selection, functions_in, matches, read_entries, selection_of
+from tests.selection.lists import FOLDER, Selection, functions_in, matches, quick_selection, read_entries
 
 
 def written(tmp_path, text):
@@ -29,19 +29,20 @@ def test_every_listed_function_exists(name):
         assert exists, f"{file} has no {test}: rename or delete that line of tests/selection/{name}"
 
 
+@pytest.mark.landing
 @pytest.mark.slow
 def test_every_listed_case_exists():
     if read_course().omitted:
         pytest.skip("course.toml omits notebooks, and so their cases")
     entries = [entry for path in FOLDER.glob("*.txt") for entry in read_entries(path) if "[" in entry.test]
-    command = [sys.executable, "-m", "pytest", "--co", "-q", "-m", "not thorough", *{file for file, _ in entries}]
+    command = [sys.executable, "-m", "pytest", "--co", "-q", *{file for file, _ in entries}]
     collected = subprocess.check_output(command, cwd=ROOT, text=True).splitlines()
     for file, case in entries:
         assert any(matches(f"{file}::{case}", test) for test in collected), f"{file} has no {case}"
 
 
 def test_the_quick_run_has_something_of_each_folder():
-    quick = selection_of("quick")
+    quick = quick_selection()
     folders = {file.parent.name for file in ROOT.glob("tests/*/test_*.py")} - {"browser"}  # it needs Chromium
     lacking = [folder for folder in sorted(folders) if not quick.reaches(f"tests/{folder}")]
     assert not lacking, "name a test of each of these in tests/selection/quick.txt"

@@ -15,7 +15,6 @@ from tests.semester.whole import oracle, story
 from tests.semester.whole.joining import STORED, WAYS, check, join
 from tests.semester.whole.platforms import PLATFORMS
 from tests.semester.whole.teaching import Teaching
-from tests.thorough import sampled
 
 
 def dslab(*arguments):
@@ -32,7 +31,7 @@ def old_tasks():
 @pytest.mark.timeout(900)
 @pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")
 @pytest.mark.usefixtures("one_grader")
-@pytest.mark.parametrize("name", sampled(PLATFORMS, "moodle"))
+@pytest.mark.parametrize("name", PLATFORMS)
 def test_a_whole_semester(tmp_path, name):
     tasks = Teaching(tmp_path, PLATFORMS[name], dslab, ROOT).everything()
     assert tasks["Build"]["pages"] and tasks["Midterm"]["problems"] and tasks["Final"]["problems"]

@@ -21,7 +21,7 @@ from dslab.sandbox import c_library, confinement
 from dslab.services import confined
 from dslab.services.balancer.configuration import prepared
 
-pytestmark = [pytest.mark.needs("haproxy"), pytest.mark.timeout(60)]
+pytestmark = [pytest.mark.landing, pytest.mark.needs("haproxy"), pytest.mark.timeout(60)]
 
 OURS = "global\n nbthread 1\n maxconn 100\n"
 SHOP = 'listen shop\n mode http\n retries 0\n bind "$SHOP"\n'

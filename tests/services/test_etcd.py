@@ -68,6 +68,7 @@ def test_one_member_leads(cluster):
     assert repr(cluster) == f"<etcd {probe().version}: m1 up, m2 up, m3 up>"
 
 
+@pytest.mark.landing
 @pytest.mark.needs("etcd")
 def test_a_killed_leader_is_replaced_and_nothing_is_lost(cluster):
     """The term grows; the killed member learns what was written without it."""

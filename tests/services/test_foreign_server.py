@@ -47,6 +47,7 @@ def provider():
     close_browsers()
 
 
+@pytest.mark.landing
 @pytest.mark.parametrize("kind", ["http", pytest.param("browser", marks=pytest.mark.needs("browser"))])
 def test_login_and_logout(provider, kind, monkeypatch):
     web = Web({"foreign.test": provider, "prints.test": Logins().shop([SERVER])})

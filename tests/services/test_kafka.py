@@ -116,6 +116,7 @@ def test_a_topic_grows_and_goes(cluster):
         cluster.delete_topics(["grows"])
 
 
+@pytest.mark.landing
 @real
 def test_what_is_acknowledged_survives_a_paused_leader(cluster):
     values = [b"%d" % number for number in range(200)]

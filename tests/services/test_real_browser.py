@@ -66,6 +66,7 @@ def alive(processes):
     return processes
 
 
+@pytest.mark.landing
 @pytest.mark.needs("browser")
 def test_an_ordinary_users_grader_confines_one_browser_for_a_hand_in(grading, monkeypatch, tmp_path):
     monkeypatch.setenv("COURSE_PASSWORD", "secret")

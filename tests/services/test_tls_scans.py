@@ -63,6 +63,7 @@ def test_sslyze_finds_only_tls_1_3_and_a_chain_to_our_authority(address, tmp_pat
     assert [store for store in valid if valid[store]] == [str(trusted)]
 
 
+@pytest.mark.landing
 @pytest.mark.needs("openssl")
 @pytest.mark.parametrize(("name", "authority", "version", "refusal"), [
     ("shop.test", AUTHORITY, "-tls1_3", ""),

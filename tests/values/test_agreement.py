@@ -122,8 +122,7 @@ def test_in_the_grader(here, graded, seed):
 
 @pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="nodes as processes need Linux or macOS")
-@pytest.mark.parametrize("seed", [seed if seed in (0, 1, 2, 3, 11) else pytest.param(seed, marks=pytest.mark.thorough)
-                                  for seed in range(30)])  # 11 has a dataclass with slots
+@pytest.mark.parametrize("seed", range(30))  # 11 has a dataclass with slots
 def test_as_processes(here, seed):
     names = here(cell(seed))
     with start(system_of(names["Server"]), seed=seed) as running:

@@ -12,7 +12,6 @@ from dslab.commands.installers import reason_of
 from dslab.widgets.note import WIDGET
 from tests.places import ROOT
 from tests.test_setup import leave_out_without_index
-from tests.thorough import only_thorough
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("uv"), pytest.mark.timeout(600)]
 
@@ -88,7 +87,7 @@ class Kernel:
         return self.text(CHECK, "check")
 
 
-@pytest.fixture(params=["oldest", only_thorough("IPython 8"), "pinned"])
+@pytest.fixture(params=["oldest", "IPython 8", "pinned"])
 def kernel(request, tmp_path):
     """A kernel that finds the old packages before those of this environment."""
     pins, overlay, folder = VERSIONS[request.param], tmp_path / "site-packages", tmp_path / "notebooks"
@@ -155,7 +154,7 @@ def test_a_verdict_is_about_the_answer_that_ran_last(kernel):
     assert "line 3 of your answer, `return 1 / 0`" in kernel.check(MARKER + "def echo_back(command):\n    return 1 / 0")
 
 
-@pytest.mark.parametrize("kernel", ["oldest", only_thorough("IPython 8")], indirect=True)
+@pytest.mark.parametrize("kernel", ["oldest", "IPython 8"], indirect=True)
 def test_labs_show_and_follow_the_page(kernel):
     kernel.host = "Colab"
     assert PASSED in kernel.check(MARKER + "hello", MARKER + RIGHT), (

@@ -47,6 +47,7 @@ def runs(monkeypatch):
     return logins
 
 
+@pytest.mark.landing
 def test_a_store_gets_a_quiz_that_grade_marks(tmp_path, capsys):
     hand_in(tmp_path / "in", {"anna": STORE})
     assert quiz(tmp_path, ["anna", "ben"], "--course", "Systems 2") == 0

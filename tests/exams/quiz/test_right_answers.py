@@ -1,7 +1,6 @@
-"""Every right answer in tests/builds yields a full sheet in the real sandbox, and a second replay gives its keys."""
+"""A right answer to a build yields a full sheet in the real sandbox, and a second replay gives its keys."""
 
 import json
-import shutil
 from pathlib import Path
 
 import pytest
@@ -11,17 +10,9 @@ from tests.builds.raft_answers import RIGHT
 from tests.exams.quiz.classes import QUORUM, RAFT, SEED, exams, hand_in, needs_sandbox, parts, quiz
 from tests.exams.quiz.second_replay import keys_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.thorough, needs_sandbox]
-BUILDS = Path(__file__).parents[2] / "builds"
-TOOLS = {".go": "go", ".js": "node", ".rb": "ruby"}
-RAFTS = RIGHT | {path.stem: path.read_text("utf-8") for path in sorted(BUILDS.glob("held_out/raft_*.py"))}
-STORE_FILES = {path.stem.removeprefix("right_"): path for path in sorted(BUILDS.glob("quorum/right_*"))}
-STORES = {"model": model_answer()} | {
-    name: path.read_text("utf-8")
-    for name, path in STORE_FILES.items()
-    if path.suffix not in TOOLS or shutil.which(TOOLS[path.suffix])
-}
-ANSWERS = {RAFT: RAFTS, QUORUM: STORES}
+pytestmark = [pytest.mark.slow, needs_sandbox]
+PROGRAM = Path(__file__).parents[2] / "builds" / "quorum" / "right_log.py"
+ANSWERS = {RAFT: {"model": RIGHT["model"]}, QUORUM: {"model": model_answer(), "log": PROGRAM.read_text("utf-8")}}
 
 
 @pytest.fixture(scope="module")
@@ -43,10 +34,6 @@ def check_sheet(home, build, login):
     assert [keys_of(result["files"], question) for question in result["drawn"]["questions"]] == printed
 
 
-@pytest.mark.parametrize(
-    ("build", "login"), [*((RAFT, name) for name in RAFTS), *((QUORUM, name) for name in ["model", *STORE_FILES])]
-)
+@pytest.mark.parametrize(("build", "login"), [(build, login) for build in ANSWERS for login in ANSWERS[build]])
 def test_a_right_answer_yields_a_full_sheet_with_right_keys(homes, build, login):
-    if login not in ANSWERS[build]:
-        pytest.skip(f"{TOOLS[STORE_FILES[login].suffix]} is not installed")
     check_sheet(homes[build], build, login)

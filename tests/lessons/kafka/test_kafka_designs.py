@@ -7,7 +7,6 @@ from dslab.lessons.kafka import waiting, words
 from dslab.lessons.kafka.life import Crash
 from tests.lessons.kafka.applications import answers
 from tests.lessons.lab_answers import complaint, edited
-from tests.thorough import sampled
 
 pytestmark = pytest.mark.slow
 
@@ -65,7 +64,7 @@ DESIGNS = {
 
 
 @pytest.mark.parametrize("brokers", ["stand-in", pytest.param("real", marks=pytest.mark.needs("kafka"))])
-@pytest.mark.parametrize("design", sampled(DESIGNS, "restores-to-its-position", "long-transactions"))
+@pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_gets_its_verdict(design, brokers, monkeypatch):
     if brokers == "stand-in":
         monkeypatch.setenv("DSLAB_KAFKA", "none")

@@ -22,7 +22,6 @@ from dslab.services.kafka import standin
 from tests.lessons.kafka.applications import FAILS, SOURCE, answers
 from tests.lessons.replays import headlines
 from tests.places import INPUTS
-from tests.thorough import only_thorough
 
 pytestmark = pytest.mark.slow
 
@@ -81,8 +80,8 @@ def test_every_day_can_be_keyed_and_tells_customers_from_orders(seed):
 @pytest.mark.parametrize("name", [
     "count-once-right-own-consumer-that-stores-offsets", "count-once-right-poll-without-a-timeout",
     "survive-a-broker-right-new-protocol-and-serializers",
-    *map(only_thorough, ["count-once-right-a-mark-for-each-and-no-end", "count-once-right-all-at-once",
-                         "survive-a-broker-right-one-transaction", "survive-a-broker-right-as-at-work"]),
+    "count-once-right-a-mark-for-each-and-no-end", "count-once-right-all-at-once",
+    "survive-a-broker-right-one-transaction", "survive-a-broker-right-as-at-work",
 ])
 def test_a_right_answer_in_another_style_is_right(name):
     assert not verdict(function(answers()[name][1]), "plain")
@@ -90,9 +89,9 @@ def test_a_right_answer_in_another_style_is_right(name):
 
 @pytest.mark.parametrize(("name", "trial"), [
     ("count-once-mutant-idle-steps", "twice"), ("survive-a-broker-mutant-needs-all-copies", "broker"),
-    only_thorough("count-once-mutant-last-order", "twice"), only_thorough("survive-a-broker-mutant-new-id", "crash"),
-    only_thorough("survive-a-broker-mutant-idle-steps", "crash"),
-    only_thorough("survive-a-broker-mutant-reads-aborted", "crash"),
+    ("count-once-mutant-last-order", "twice"), ("survive-a-broker-mutant-new-id", "crash"),
+    ("survive-a-broker-mutant-idle-steps", "crash"),
+    ("survive-a-broker-mutant-reads-aborted", "crash"),
 ])
 def test_the_standin_gives_the_verdict_of_real_brokers(name, trial, monkeypatch):
     monkeypatch.setattr(words, "_SLOW", Crash("before"))  # none of these has a timer to wait for
@@ -242,6 +241,7 @@ def sandboxed():
     session.names.pop("count_orders", None)
 
 
+@pytest.mark.landing
 def test_in_the_grader_an_answer_reaches_its_doors_and_nothing_else(stage, sandboxed):
     with socket.create_server(("127.0.0.1", 0)) as outside:
         text = TRIES.format(listener=outside.getsockname()[1], broker=stage.bootstrap.rpartition(":")[2])
@@ -253,6 +253,7 @@ def test_in_the_grader_an_answer_reaches_its_doors_and_nothing_else(stage, sandb
             outside.accept()
 
 
+@pytest.mark.landing
 def test_without_a_network_of_its_own_an_answer_gets_no_doors_and_no_mark(stage, sandboxed, monkeypatch):
     monkeypatch.setenv("DSLAB_GRADING_LAYERS", "seccomp,no_new_privs")
     trial = Trial(stage, sandboxed(answers()["count-once-reference"][1]), "orders", 2, has_database=True)

@@ -5,7 +5,6 @@ import pytest
 from dslab import judge_lock, judge_lock_service, judge_queue
 from tests.lessons.lab_answers import complaint, edited
 from tests.lessons.zookeeper.locks import answers
-from tests.thorough import sampled
 
 pytestmark = pytest.mark.slow
 
@@ -97,7 +96,7 @@ def servers(request):
     return request.param
 
 
-@pytest.mark.parametrize("design", sampled(DESIGNS, "first-lower-name", "fresh-token", "looks-and-then-syncs"))
+@pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_gets_its_verdict(design, servers, monkeypatch):
     if servers == "stand-in":
         monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")

@@ -228,6 +228,7 @@ def test_each_misconception_is_met_and_each_mutant_has_its_points():
     assert len(FAILS["zk-lock-service"]) >= 10
 
 
+@pytest.mark.landing
 def test_kazoos_own_lock_survives_what_a_students_must(capsys):
     """It was written without a thought of these checks."""
     service = defined(answers()["zk-lock-service-right-kazoos-lock"][1])["lock_service"]
@@ -260,6 +261,7 @@ def test_no_points_come_from_the_standin(monkeypatch):
         dslab.judge_lock("lock", recipes.simple_lock)
 
 
+@pytest.mark.landing
 @pytest.mark.needs("zookeeper")
 def test_in_the_grader_a_client_reaches_only_zookeeper_and_has_its_own_random_numbers(monkeypatch):
     if missing := [layer for layer in confinement.probe() if not layer.works]:
