@@ -13,8 +13,20 @@ from dslab.authoring.settings import suggestion
 from dslab.sim.verbs import VERBS
 
 _QUANTIFIERS = ("any", "all", "count")
-_CALLS = (*_QUANTIFIERS, "len", "side", "rings", "sent", "delivered", "dropped", "did", "had", "answered", "violated",
-          "reached")
+_CALLS = (
+    *_QUANTIFIERS,
+    "len",
+    "side",
+    "rings",
+    "sent",
+    "delivered",
+    "dropped",
+    "did",
+    "had",
+    "answered",
+    "violated",
+    "reached",
+)
 _WORDS = ("true", "True", "false", "False", "none", "None", "null", "time", "kind")
 _TOKEN = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[\d.]+|[=!<>]=)|(\w+)|&&|\|\||\S""")
 _PYTHON = {"=": "==", "≠": "!=", "≥": ">=", "≤": "<=", "&&": "and", "||": "or", "!": "not", "where": ", where ="}

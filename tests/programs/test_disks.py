@@ -59,7 +59,8 @@ SAFE_WAYS = ("fdatasync", "sync", "syncfs", "o-dsync", "rwf-sync", "rwf-dsync", 
     *((way, "ok: ") for way in SAFE_WAYS), ("mmap-async", "violation"), ("mmap-64mb", "more than 32 MiB")])
 def test_a_way_of_saving_under_a_kill(capsys, way, words):
     python = sys.executable
-    if way.startswith(("rwf-", "copy-file")) and not hasattr(os, "RWF_DSYNC"):  # conda builds Python for an old C library
+    # conda builds Python for an old C library
+    if way.startswith(("rwf-", "copy-file")) and not hasattr(os, "RWF_DSYNC"):
         python = "/usr/bin/python3"
     status = main([*FLAGS.split(), "--bin", f"{python} -S {STORE} {way}"])
     said = "".join(capsys.readouterr())
