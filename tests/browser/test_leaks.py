@@ -120,6 +120,7 @@ def news_after_answering(student: Student, lab: Lab) -> list[str]:
               if numbers(text) not in before or JUDGES.search(text)), *found["marks"], *found["future"]]
 
 
+@pytest.mark.timeout(1800)
 def test_no_open_prediction_of_any_notebook_leaks(page: Page):
     errors = []
     page.on("pageerror", lambda error: errors.append(str(error)))

@@ -212,8 +212,7 @@ def test_an_answer_from_the_boxes_passes(notebook, exercise, name, answer, monke
     monkeypatch.setattr(raft_box, "run_command", run_command)
     source, names = section(notebook), {}
     exec(next(cell.text for cell in source.cells if cell.name.endswith("-setup")), names)
-    checks = source.tagged("check", exercise) + source.tagged("hidden", exercise)
-    exec(checks[0].text, names | {name: answer})
+    exec(source.tagged("check", exercise)[0].text, names | {name: answer})
     assert "right" in capsys.readouterr().out
 
 

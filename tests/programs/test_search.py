@@ -128,6 +128,7 @@ def test_a_bug_of_raft_is_found_by_the_answers_alone(mistake):
     assert fails(raft(mistake), found.case) and not fails(raft(), found.case)
 
 
+@pytest.mark.timeout(900)
 def test_a_right_raft_passes():
     found = find_failure(raft(), runs=40)
     assert found.passed, found.text

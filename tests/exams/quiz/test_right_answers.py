@@ -10,7 +10,7 @@ from tests.builds.raft_answers import RIGHT
 from tests.exams.quiz.classes import QUORUM, RAFT, SEED, exams, hand_in, needs_sandbox, parts, quiz
 from tests.exams.quiz.second_replay import keys_of
 
-pytestmark = [pytest.mark.slow, needs_sandbox]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900), needs_sandbox]
 PROGRAM = Path(__file__).parents[2] / "builds" / "quorum" / "right_log.py"
 ANSWERS = {RAFT: {"model": RIGHT["model"]}, QUORUM: {"model": model_answer(), "log": PROGRAM.read_text("utf-8")}}
 
