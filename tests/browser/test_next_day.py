@@ -185,6 +185,7 @@ def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(pa
         expect(card).to_contain_text("1 of 5 exercises right")
         page.add_script_tag(path=axe)
         assert axe_violations(page, ".dslab-card") == []
+        card.get_by_text("Exercises by part").click()
         card.get_by_role("link", name="choose the size of a quorum").click()
         expect(page.get_by_role("heading", name="choose the size of a quorum")).to_be_in_viewport()
     with day(course) as address:
