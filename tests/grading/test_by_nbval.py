@@ -88,7 +88,7 @@ def test_a_cell_that_passes_after_a_timeout_is_no_failure_under_strict_xfail(tmp
     """The course's pyproject.toml sets `xfail_strict`, and nbval expects every cell after a timeout to fail."""
     notebook = handout(SOURCES[0], tmp_path, answered=True)
     answer = next(cell for cell in notebook.cells if cell.id == "start-echo-exercise")
-    answer.source += "\nimport time\ntime.sleep(600)"
+    answer.source += "\nimport time\ntime.sleep(600)"  # a cell that hangs, until nbval interrupts it
     nbformat.write(notebook, tmp_path / "mine.ipynb")
     command = [sys.executable, "-m", *LINE.split(), "mine.ipynb", "-o", "xfail_strict=true", "--nbval-cell-timeout=15"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
