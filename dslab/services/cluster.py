@@ -87,13 +87,13 @@ class Cluster:
         """Split the network, as `Wires.partition` does. The groups may also name these clients."""
         if not isinstance(groups, list | tuple) or not groups or not all(
                 isinstance(group, list | tuple) and group for group in groups):
-            raise ServiceError(f"a partition is a list of groups, such as {[self.members[:1]]}, not {groups!r}")
+            raise ServiceError(f"a partition must be a list of groups, such as {[self.members[:1]]}, not {groups!r}")
         known, named = [*self.members, *clients], [name for group in groups for name in group]
         for name in named:
             if name not in known:
                 raise ServiceError(f"there is no {name!r} to cut off; choose from {', '.join(known)}")
             if named.count(name) > 1:
-                raise ServiceError(f"the partition names {name} twice; put it into one group")
+                raise ServiceError(f"the partition lists {name} twice; put it in only one group")
         self.wires.partition(groups)
 
     def heal(self) -> None:
@@ -109,7 +109,7 @@ class Cluster:
     def restart(self, member: str) -> None:
         """Starts a crashed member again. If it reaches a majority, it returns when the member takes part."""
         if self._faults[self._known(member)] != "down":
-            raise ServiceError(f"{member} has not crashed, so it can't be restarted; crash it first")
+            raise ServiceError(f"{member} has not crashed, so it cannot be restarted; crash it first")
         self._start(member)
         if member in self.majority:
             self._wait_until_ready()
@@ -142,14 +142,14 @@ class Cluster:
             for member in self.running:
                 if (words := self._processes.last_words(member)) is not None:
                     self._faults[member] = "down"
-                    raise ServiceError(f"{member} has ended by itself, so restart it; it printed last: {words!r}")
+                    raise ServiceError(f"{member} exited unexpectedly, so restart it; its last output was: {words!r}")
             if (waited := time.monotonic() - start) > seconds:
                 raise ServiceError(f"there is no {what} after {seconds:g} s; restart members, or close some programs")
             time.sleep(max(0.03, waited / 30))  # on a busy machine, questions take the members' time
         if 2 * len(self.running) > len(self.members):
             raise ServiceError(f"there is no {what}, because no side of the partition has a majority; heal it")
-        raise ServiceError(f"there is no {what}, because only {len(self.running)} of {len(self.members)} members run; "
-                           "restart or resume one")
+        raise ServiceError(f"there is no {what}, because too few members are running ({len(self.running)} of "
+                           f"{len(self.members)}); restart or resume one")
 
     def _start(self, member: str) -> None:
         self._processes.start(member)
@@ -182,5 +182,5 @@ def member_names(letter: str, count: int, most: int) -> list[str]:
         ServiceError: the count is not from 1 to `most`.
     """
     if not isinstance(count, int) or not 1 <= count <= most:
-        raise ServiceError(f"choose 1 to {most} members, not {count!r}")
+        raise ServiceError(f"the number of members must be from 1 to {most}, not {count!r}")
     return [f"{letter}{number}" for number in range(1, count + 1)]

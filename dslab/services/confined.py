@@ -139,7 +139,7 @@ class Site:
             ports: the only ones to which it may connect.
         """
         if (path := find(name)) is None:
-            raise MachineError(f"{TITLES.get(name, name)} is not installed on the machine that grades")
+            raise MachineError(f"{TITLES.get(name, name)} is not installed on the grading machine")
         order = {"path": os.path.realpath(path), "arguments": [name, *arguments], "files": dict(files),
                  "environment": dict(environment), "ports": list(ports)}  # fmt: skip
         output = self._new_file()
@@ -161,7 +161,7 @@ class Site:
         try:
             return self._files.enter_context(tempfile.TemporaryFile())
         except OSError as error:
-            raise MachineError(f"the grader can't write a temporary file: {error}") from None
+            raise MachineError(f"the grader cannot write a temporary file: {error}") from None
 
     def _ask(self, what: str, about: Any = None, descriptors: Sequence[int] = ()) -> tuple[Any, list[int]]:
         request = json.dumps([what, about]).encode() + b"\n"
@@ -175,7 +175,7 @@ class Site:
                 self._control.close()  # a late reply must not be taken for that of the next request
                 if not isinstance(error, OSError | ValueError):
                     raise
-                problem = _text(self._errors).strip().rpartition("\n")[2] or "its keeper does not answer"
+                problem = _text(self._errors).strip().rpartition("\n")[2] or "its supervisor process is not responding"
         if problem:
             raise MachineError(f"the sandbox failed: {problem}")
         return value, made

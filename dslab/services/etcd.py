@@ -30,7 +30,7 @@ HEARTBEATS, LONGEST_TIMEOUT = 5, 50_000     # etcd's bounds on the election time
 OLDEST = (3, 4)                             # the first version whose gateway answers under /v3/
 START_SECONDS = 60                          # a busy machine may need so long until a leader is there
 PLACES = "/usr/bin:/usr/sbin:/usr/local/bin:/opt/homebrew/bin"
-GET = "get it: etcd.io; from Debian 12 and Ubuntu 24.04 on: `apt-get install etcd-server`"
+GET = "get it from etcd.io, or run `apt-get install etcd-server` (Debian 12, Ubuntu 24.04 or newer)"
 # How etcd names the architecture that it was built for when it refuses to run there: as text, or in a JSON log line.
 _UNSUPPORTED = re.compile(r'ETCD_UNSUPPORTED_ARCH(?:=|.*"arch": ?")(\w+)')
 
@@ -61,7 +61,7 @@ def probe() -> Found:
     if version is None:
         return Found(None, why_not=f"{path} is not etcd {needed}; {GET}")
     if (int(version[2]), int(version[3])) < OLDEST:
-        return Found(None, why_not=f"etcd {version[1]} is too old, {needed} is needed; {GET}")
+        return Found(None, why_not=f"etcd {version[1]} is too old ({needed} is required); {GET}")
     return Found(path, version[1])
 
 
@@ -84,15 +84,15 @@ def _check_timing(heartbeat: int, timeout: int, spelling: str) -> None:
         spelling: how the caller writes an election timeout, with the fields `shortest` and `longest`.
     """
     if not all(str(ms).isdecimal() and int(ms) > 0 for ms in (heartbeat, timeout)):
-        rule, beat, shortest = "whole numbers of ms above 0", HEARTBEAT, ELECTION_TIMEOUT
+        rule, beat, shortest = "positive whole numbers of milliseconds", HEARTBEAT, ELECTION_TIMEOUT
     elif not HEARTBEATS * int(heartbeat) <= int(timeout) <= LONGEST_TIMEOUT:
         rule = f"an election timeout of at least {HEARTBEATS} heartbeats and at most {LONGEST_TIMEOUT} ms"
         beat = min(int(heartbeat), LONGEST_TIMEOUT // HEARTBEATS)
         shortest = min(max(int(timeout), HEARTBEATS * beat), LONGEST_TIMEOUT)
     else:
         return
-    raise ServiceError(f"etcd refuses the heartbeat {heartbeat!r} with the election timeout {timeout!r}, because it "
-                       f"needs {rule}; use heartbeat={beat}, "
+    raise ServiceError(f"etcd rejects heartbeat {heartbeat!r} with election timeout {timeout!r}, because it requires "
+                       f"{rule}; use heartbeat={beat}, "
                        f"election_timeout={spelling.format(shortest=shortest, longest=2 * shortest)}")
 
 
@@ -181,14 +181,14 @@ class Cluster:
                 return str(said[0])
             self._look_for_the_dead()
             time.sleep(0.02)                             # members tell nobody unasked
-        raise ServiceError(f"the members have no leader after {seconds:g} s; m1 printed last: "
+        raise ServiceError(f"the cluster has no leader after {seconds:g} s; m1's last output was: "
                            f"{self._keeper.output('m1')[-200:]!r}")
 
     def _look_for_the_dead(self) -> None:
         for member, up in self.up.items():
             if up and not self._keeper.alive(member):
                 self.up[member] = False
-                raise ServiceError(f"{member} has ended by itself; it printed last: "
+                raise ServiceError(f"{member} exited unexpectedly; its last output was: "
                                    f"{self._keeper.output(member)[-300:]!r}")
 
     def _ask(self, path: str, body: dict[str, Any], member: str | None, seconds: float) -> dict[str, Any]:
@@ -201,7 +201,7 @@ class Cluster:
             answer = connection.getresponse()
             said = json.loads(answer.read())
         except (OSError, http.client.HTTPException, ValueError) as error:
-            raise NoAnswerError(f"{name} does not answer: {type(error).__name__}") from None
+            raise NoAnswerError(f"{name} is not responding: {type(error).__name__}") from None
         finally:
             connection.close()
         if answer.status != 200:
@@ -278,7 +278,7 @@ def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = 
         ServiceError: etcd is missing or too old, refuses these timings, or does not start.
     """
     if not isinstance(nodes, int) or not 1 <= nodes <= 9:
-        raise ServiceError(f"an etcd cluster here has 1 to 9 members, not {nodes!r}")
+        raise ServiceError(f"an etcd cluster here must have 1 to 9 members, not {nodes!r}")
     _check_timing(heartbeat, election_timeout, "{shortest}")
     found = probe()
     if found.path is None:
@@ -324,8 +324,9 @@ def compare_downtime(system: System, *, kills: int = 5, trials: int = TRIALS, se
     with etcd(len(system.servers), heartbeat=heartbeat, election_timeout=timeout) as cluster:
         real = [cluster.downtime()[0] for _ in range(kills)]
     return Downtimes({f"etcd {found.version}": real, **times},
-                     f"etcd: real processes, from SIGKILL until a survivor names a new leader; heartbeat {heartbeat} "
-                     f"ms, election timeout {timeout} to {2 * timeout} ms. It counts in steps of one heartbeat.")
+                     "etcd: real processes, timed from SIGKILL until a survivor reports a new leader; heartbeat "
+                     f"{heartbeat} ms, election timeout {timeout} to {2 * timeout} ms. etcd measures time in ticks of "
+                     "one heartbeat.")
 
 
 def _base64(text: str) -> str:

@@ -75,8 +75,8 @@ def make_room(needed: int) -> set[str]:
 def describe_stopped(titles: set[str]) -> str:
     """Tell a student what `make_room` has stopped."""
     return (
-        f"To free memory, dslab stopped {' and '.join(sorted(titles))} in your notebooks. "
-        "Nothing is lost, and each cell starts what it needs again."
+        f"To free memory, dslab stopped {' and '.join(sorted(titles))} in your notebooks. Nothing is lost, and each "
+        "cell restarts whatever it needs."
     )
 
 

@@ -55,7 +55,7 @@ class Wires:
                 async with asyncio.timeout(_LOOK_SECONDS):
                     early += await reader.read(_CHUNK)
             if reader.at_eof():
-                raise ConnectionError(f"{source} has given up calling {target}")
+                raise ConnectionError(f"{source} has given up connecting to {target}")
         return bytes(early)
 
     async def carry(self, source: str, target: str, reader: Reader, writer: Writer) -> None:

@@ -42,15 +42,15 @@ def _slow(at, source, *targets, by):
 
 CALM = Case(
     "calm",
-    "Nothing fails. p1 gets v chosen in four message delays, and p2 hears of it when it asks.",
+    "Nothing fails. p1 gets v chosen in four message delays, and p2 learns this when it asks.",
     [_proposes("p1", 10), _proposes("p2", 100)],
     until=300,
-    question="Which message makes v chosen, and who knows it then?",
+    question="With which message is v chosen, and who knows this at that point?",
 )
 
 OWN_MIND = Case(
     "own-mind",
-    "p1 gets v accepted by a1 and a2. Then p2, which wants w, has the promises of a2 and a3.",
+    "p1 gets v accepted by a1 and a2. Then p2, which wants w, receives promises from a2 and a3.",
     [
         *_cut(1, "p1", "a3"),            # 1. ballot 1.p1 is promised by a1 and a2,
         _proposes("p1", 10),             # 2. and both accept v
@@ -78,7 +78,8 @@ COMMONEST = Case(
     until=400,
     nodes=5,
     catalogue="C25",
-    question="p1 hears v, v and w. Which of the two can have been chosen, and which cannot?",
+    question="The promises to p1 report v, v and w. Which of the two values could have been chosen, and which could "
+             "not?",
 )
 
 LATE_ACCEPT = Case(
@@ -107,7 +108,7 @@ SAME_NUMBER = Case(
 
 RESTARTED_ACCEPTOR = Case(
     "restarted-acceptor",
-    "a2 promises 1.p2 and restarts. Then a late request of p1 reaches it, and then one of p2.",
+    "a2 promises 1.p2 and restarts. It then receives a delayed request from p1, followed by one from p2.",
     [
         *_cut(1, "p1", "a3"),
         *_cut(1, "p2", "a1"),
@@ -125,7 +126,7 @@ RESTARTED_ACCEPTOR = Case(
 
 SPLIT = Case(
     "split",
-    "a1 alone has accepted v, and a3 alone has accepted w under a higher ballot. Then a2 stops for good.",
+    "Only a1 has accepted v, and only a3 has accepted w, under a higher ballot. Then a2 crashes permanently.",
     [
         _proposes("p1", 10),
         *_cut(35, "p1", "a2", "a3"),
@@ -139,12 +140,12 @@ SPLIT = Case(
     ],
     until=500,
     catalogue="C36",
-    question="Neither v nor w is chosen yet. Whose mind must change, and under which ballot?",
+    question="Neither v nor w is chosen yet. Which acceptor must change its value, and under which ballot?",
 )
 
 PATIENCE = Case(
     "patience",
-    "p1 has its promises, but nobody hears its request to accept v. Meanwhile p2 gets w chosen.",
+    "p1 has its promises, but no acceptor receives its request to accept v. Meanwhile p2 gets w chosen.",
     [
         _proposes("p1", 10),
         *_cut(25, "p1", "a1", "a2", "a3"),
@@ -153,7 +154,7 @@ PATIENCE = Case(
     ],
     until=300,
     catalogue="C30",
-    question="p1 has waited in vain. What does it know about v?",
+    question="p1 has timed out without a reply. What does it know about v?",
 )
 
 TWO_HALVES = Case(
@@ -163,7 +164,7 @@ TWO_HALVES = Case(
     until=300,
     nodes=4,
     catalogue="C32",
-    question="Is there an acceptor that heard of both ballots?",
+    question="Has any acceptor seen both ballots?",
 )
 
 ONE_DOWN = Case(
@@ -185,7 +186,7 @@ def duel(rounds):
     schedule = [_proposes(("p1", "p2")[turn % 2], 10 + TURN_MS * turn) for turn in range(2 * rounds)]
     return Case(
         f"duel-{rounds}",
-        f"p1 and p2 begin {rounds} ballots each, always before the other has its value accepted.",
+        f"p1 and p2 start {rounds} ballots each, always before the other's value is accepted.",
         schedule,
         until=schedule[-1]["at"] + TURN_MS,
         catalogue="C29",
@@ -195,7 +196,7 @@ def duel(rounds):
 
 TWO_AT_ONCE = Case(
     "two-at-once",
-    "Two clients ask two servers, which play all roles, for v and for w at the same moment.",
+    "Each server plays all roles. Two clients ask two servers for v and w at the same moment.",
     [
         _at(10, "request", command="v", to="n1"),
         _at(10, "request", command="w", to="n2", client="c2"),

@@ -51,6 +51,6 @@ def worst_run(promises: int, accepts: int) -> str:
     first, second = final["p1"]["chosen"], final["p2"]["chosen"]
     return "\n".join([
         f"p1 gets {first} accepted by {listed(ACCEPTORS[:accepts])}, so {first} is chosen.",
-        f"p2 goes on after it has heard from {listed(ACCEPTORS[-promises:])}. It gets {second} chosen.",
+        f"p2 proceeds after hearing from {listed(ACCEPTORS[-promises:])}, and gets {second} chosen.",
         "The proposers agree." if first == second else "Two different values are chosen.",
     ])

@@ -45,13 +45,13 @@ def decides_within(ballots: int) -> Callable[[Any], Any]:
     """
     @title(f"Decides within {ballots} ballot{'s' if ballots > 1 else ''}")
     def accepted_by_then(world: Any) -> Any:
-        """When that many ballots have asked for a value and every request has arrived, one value is accepted."""
+        """Once that many ballots have proposed a value and every request has arrived, a value is accepted."""
         proposer = world.changed
         if getattr(proposer, "phase", None) == "accept":
             world.memory[told(proposer.ballot)] = True
         asked = set(world.memory)
         if len(asked) < ballots or any(a.accepted_ballot is not None or asked - {*a.refused} for a in acceptors(world)):
             return None
-        return violation(f"{len(asked)} ballot{'s' if len(asked) > 1 else ''} asked for a value, every request has "
-                         f"arrived, and nothing is accepted", nodes=[a.id for a in acceptors(world)])
+        return violation(f"{len(asked)} ballot{'s' if len(asked) > 1 else ''} proposed a value and every request has "
+                         "arrived, but no value has been accepted", nodes=[a.id for a in acceptors(world)])
     return accepted_by_then

@@ -4,7 +4,7 @@ from ..offers import Offer, Request, Setting, Variant, up_to_double
 from . import protocol, variants
 
 OFFER = Offer(
-    "Paxos", "Play until a value is chosen. Crash n1 and propose another: the first stays chosen.",
+    "Paxos", "Play until a value is chosen. Crash n1 and propose another value: the first stays chosen.",
     part="paxos", build=protocol.cluster, sizes=(3, 3, 7), idle=True,
     requests=(Request("Propose a value", lambda number: f"v{number}"),),
     faults=("crash", "restart", "reboot", "partition", "heal", "loss", "duplicate", "timeout"),

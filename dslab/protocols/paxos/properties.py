@@ -107,7 +107,7 @@ def ends_within(rounds):
     """
     @title(f"Ends within {rounds} ballot{'s' if rounds > 1 else ''} each")
     def accepted_by_then(world):
-        """When every proposer has had that many promises of a majority, some acceptor has accepted a value."""
+        """Once every proposer has completed phase 1 that many times, some acceptor has accepted a value."""
         proposer = world.changed
         if getattr(proposer, "phase", None) != "accept":
             return None
@@ -118,7 +118,8 @@ def ends_within(rounds):
                 any(a.accepted_ballot is not None for a in acceptors(world)):
             return None
         times = "once" if rounds == 1 else f"{rounds} times"
-        return violation(f"{' and '.join(proposers)} have each asked for a value {times}, and nothing is accepted",
+        return violation(f"{' and '.join(proposers)} have each proposed a value {times}, but no value has been "
+                         "accepted",
                          nodes=proposers)
     return accepted_by_then
 

@@ -28,7 +28,7 @@ COMMANDS = ANY_TEXT
 
 @message
 class Prepare:
-    """{source} asks {target} to accept nothing below ballot {ballot} any more."""
+    """{source} asks {target} to stop accepting ballots below {ballot}."""
 
     ballot: list
     label = "Prepare {ballot}"
@@ -36,7 +36,7 @@ class Prepare:
 
 @message
 class Promise:
-    """{source} promises {target} ballot {ballot}. Its accepted value is {accepted_value} (ballot {accepted_ballot})."""
+    """{source} promises ballot {ballot} to {target}. Accepted value: {accepted_value} (ballot {accepted_ballot})."""
 
     ballot: list
     accepted_ballot: list | None
@@ -265,10 +265,11 @@ def cluster(nodes=3, *, proposers=0, acceptors=3, learners=0, server=Server, pro
     usual = {"learners": 0, "server": Server, "proposer": Proposer, "acceptor": Acceptor, "clients": 1,
              "latency": LATENCY, "disk": DISK}
     if not proposers and (acceptors, learners, proposer, acceptor) != (3, 0, Proposer, Acceptor):
-        warn_user("acceptors, learners, proposer and acceptor do nothing while every server plays all roles; "
-                  "add proposers=2, or give nodes and server")
+        warn_user("acceptors, learners, proposer and acceptor have no effect when every server plays all roles; add "
+                  "proposers=2, or pass nodes and server instead")
     if proposers and (nodes != 3 or server is not Server or clients not in (0, 1)):
-        warn_user("nodes, server and clients do nothing beside proposers; give acceptors, proposer and acceptor")
+        warn_user("nodes, server and clients have no effect when proposers is set; pass acceptors, proposer and "
+                  "acceptor instead")
     rest = {"latency": latency, "disk": disk, **options}
     if not proposers:
         size, classes, given = f"{nodes}", server, {"server": server, "clients": clients, **rest}

@@ -96,7 +96,7 @@ def accepting(answer, nodes=5, **options):
 
 def _small_promises() -> Iterator[tuple[Any, ...]]:
     reports = [(None, None), ([1, "p1"], "y"), ([1, "p2"], ""), ([2, "p1"], "x"), ([10, "p1"], "y")]  # by ballot
-    question = "Any value can have been chosen. Which of these reports must the proposer respect, if any?"
+    question = "Any value could have been chosen. Which of these reports must the proposer respect, if any?"
     for size in (2, 3):
         for ranks in product(range(len(reports)), repeat=size):
             yield (f"{size} acceptors have promised.", ([reports[rank] for rank in ranks], "z"),

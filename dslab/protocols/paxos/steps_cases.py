@@ -54,7 +54,7 @@ SECOND_ASKS = _safety_case(
     [*_ONLY_A2_HEARS_BOTH, _asks(10, "p1", "v"), _asks(150, "p2", "w")],
     until=500,
     catalogue="C24",
-    question="p2 hears from two acceptors. What must a2 report, and which value must p2 then ask for?",
+    question="p2 hears from two acceptors. What must a2 report, and which value must p2 then propose?",
 )
 
 LATE_ACCEPT = _safety_case(
@@ -70,7 +70,7 @@ LATE_ACCEPT = _safety_case(
     ],
     until=400,
     catalogue="C26",
-    question="a2 has promised 1.p2 and gets an Accept under 1.p1. What did its promise say?",
+    question="a2 has promised 1.p2 and receives an Accept under 1.p1. What did its promise say?",
 )
 
 RESTARTED_ACCEPTOR = _safety_case(
@@ -109,7 +109,7 @@ FORGOTTEN_PROMISE = _safety_case(
 
 BETWEEN = _safety_case(
     "between",
-    "a2 has promised 1.p2 and accepted nothing. p1's Accept under 1.p1 comes before p2's under 1.p2.",
+    "a2 has promised 1.p2 but accepted nothing. p1's Accept under 1.p1 arrives before p2's under 1.p2.",
     [
         *_BOTH_FAST,
         *_cut(1, "p2", "a1"),
@@ -145,7 +145,7 @@ NEVER_ASKED = _safety_case(
     until=270,
     nodes=7,
     catalogue="C26",
-    question="a3 has accepted w under 1.p2, though it never saw that Prepare. Which ballots must it refuse from now "
+    question="a3 has accepted w under 1.p2, though it never saw that Prepare. Which ballots must it reject from now "
              "on?",
 )
 
@@ -163,12 +163,13 @@ LOWER_BALLOT = _safety_case(
     ],
     until=200,
     catalogue="C26",
-    question="a2 has given p2 a promise and now gets a Prepare with a lower ballot. What happens to its first promise?",
+    question="a2 has given p2 a promise and now receives a Prepare with a lower ballot. What happens to its first "
+             "promise?",
 )
 
 ASKED_ANEW = _safety_case(
     "asked-anew",
-    "v is chosen by a1 and a2. p2 has promises from a2 and a3, its Accepts are lost, and it asks both once more.",
+    "v is chosen by a1 and a2. p2 has promises from a2 and a3, but its Accepts are lost, so it asks both again.",
     [
         *_BOTH_FAST,
         *_ONLY_A2_HEARS_BOTH,
@@ -198,7 +199,7 @@ OLD_PROMISE = _safety_case(
     ],
     until=200,
     catalogue="C25",
-    question="Under which ballot has a1 accepted v? Under which has it only promised?",
+    question="Under which ballot has a1 accepted v? Which ballot has it only promised?",
 )
 
 TWICE_THERE = _safety_case(
@@ -214,12 +215,12 @@ TWICE_THERE = _safety_case(
     ],
     until=200,
     catalogue="C24",
-    question="a2 hears the same Prepare a second time. May its second answer say less than the first?",
+    question="a2 receives the same Prepare a second time. May its second reply report less than the first?",
 )
 
 NEVER_HEARD_OF = _case(
     "never-heard-of",
-    "p1 has promises from a1 and a2. a2 crashes, and a3, which was down, is back when p1's Accept comes.",
+    "p1 has promises from a1 and a2. a2 crashes, and a3, which was down, is back when p1's Accept arrives.",
     [
         *_fast("p1"),
         _at(2, "crash", node="a3"),
@@ -230,12 +231,13 @@ NEVER_HEARD_OF = _case(
     until=100,
     clients=1,
     catalogue="C26",
-    question="a3 has given no promise at all. Does it have any reason to refuse v?",
+    question="a3 has not made any promise. Does it have any reason to reject v?",
 )
 
 OLDER_PROMISE = _case(
     "older-promise",
-    "a3 has promised 1.p1 and missed 2.p1, which a1 and a2 have promised. a2 crashes, and a3 gets the Accept of 2.p1.",
+    "a3 has promised 1.p1 and missed 2.p1, which a1 and a2 have promised. a2 crashes, and a3 receives the Accept for "
+    "2.p1.",
     [
         *_fast("p1"),
         _asks(10, "p1", "v"),
@@ -273,7 +275,7 @@ SAME_COUNTER = _safety_case(
 
 HIGHER_NAME = _case(
     "higher-name",
-    "p1 gets v chosen under 1.p1. Then p2 asks under 1.p2, and its next ballot is not due before the end.",
+    "p1 gets v chosen under 1.p1. Then p2 starts ballot 1.p2, and the run ends before its next ballot is due.",
     [*_BOTH_FAST, _asks(10, "p1", "v"), _asks(80, "p2", "w")],
     until=170,
     catalogue="C27",
@@ -282,7 +284,7 @@ HIGHER_NAME = _case(
 
 TWO_VALUES = _case(
     "two-values",
-    "a1 alone has accepted v, and a3 alone has accepted w under a higher ballot. Then a2 crashes.",
+    "Only a1 has accepted v, and only a3 has accepted w, under a higher ballot. Then a2 crashes.",
     [
         *_BOTH_FAST,
         _asks(10, "p1", "v"),
@@ -356,12 +358,12 @@ TENTH_BALLOT = _safety_case(
     until=260,
     nodes=7,
     catalogue="C25",
-    question="p2 hears of the ballots 9.p2 and 10.p1. Which is higher, and what does your code compare?",
+    question="The promises to p2 report ballots 9.p2 and 10.p1. Which is higher, and what does your code compare?",
 )
 
 TENTH_PREPARE = _case(
     "tenth-prepare",
-    "p1's ninth ballot is the first to reach the acceptors, and its Accepts are lost. Then comes the tenth.",
+    "p1's ninth ballot is the first to reach the acceptors, and its Accepts are lost. Then p1 starts its tenth.",
     [
         *_fast("p1"),
         *_cut(1, "p1", "a1", "a2", "a3"),
@@ -376,13 +378,13 @@ TENTH_PREPARE = _case(
     until=160,
     clients=1,
     catalogue="C27",
-    question="The acceptors have promised 9.p1 and get a Prepare under 10.p1. Which is higher, and how does your code "
-             "compare them?",
+    question="The acceptors have promised 9.p1 and receive a Prepare under 10.p1. Which is higher, and how does your "
+             "code compare them?",
 )
 
 ITS_OWN = _safety_case(
     "its-own",
-    "a1 and a2 have accepted v under 2.p1, and p1 has not heard of it. a3 has w under 1.p2. p1 asks a1 and a3.",
+    "a1 and a2 have accepted v under 2.p1, but p1 does not know this. a3 has accepted w under 1.p2. p1 asks a1 and a3.",
     [
         *_BOTH_FAST,
         _asks(10, "p2", "w"),
@@ -398,12 +400,12 @@ ITS_OWN = _safety_case(
     ],
     until=140,
     catalogue="C24",
-    question="p1 hears of v, which it wanted itself, and of w. Which of the two may already be chosen?",
+    question="The promises report v, which is p1's own value, and w. Which of the two may already be chosen?",
 )
 
 ONLY_A_PROMISE = _safety_case(
     "only-a-promise",
-    "a2 has promised 1.p2 and accepted nothing when it restarts. Then p1's slow Accept arrives, and then p2's.",
+    "a2 restarts after promising 1.p2, having accepted nothing. Then p1's slow Accept arrives, followed by p2's.",
     [
         *_BOTH_FAST,
         *_ONLY_A2_HEARS_BOTH,
@@ -437,7 +439,7 @@ SAME_VALUE_AGAIN = _safety_case(
     ],
     until=140,
     catalogue="C25",
-    question="a1 has accepted v twice. Which of the two ballots does p2 need to hear of?",
+    question="a1 has accepted v twice. Which of the two ballots does p2 need to know about?",
 )
 
 ZERO_IS_CHOSEN = SECOND_ASKS._replace(

@@ -61,7 +61,7 @@ def never_back(world: World) -> Violation | None:
         if ballot and ballot != memory.get((node.id, field)):
             if ballot < (highest := memory.get(node.id, ballot)):
                 verb = "accepts under" if node.accepted_ballot == ballot else "promises"
-                return violation(f"{node.id} {verb} ballot {told(ballot)} after it has answered ballot {told(highest)}",
+                return violation(f"{node.id} {verb} ballot {told(ballot)} after replying to ballot {told(highest)}",
                                  nodes=[node.id])
             memory[node.id] = memory[node.id, field] = ballot
     return None
@@ -79,7 +79,7 @@ def overlap(world: World) -> Violation | None:
 
 @title("Step 4")
 def reported(world: World) -> Violation | None:
-    """One of the promises for a higher ballot reports the chosen ballot, or one above it."""
+    """One of the promises for a higher ballot reports the chosen ballot or a higher one."""
     for chosen, higher in _chosen_and_higher(world):
         if not any(ballot and ballot >= chosen.ballot for ballot in higher.reports.values()):
             return violation(f"{chosen.value} is chosen under {told(chosen.ballot)}, but no promise for "

@@ -27,16 +27,16 @@ Answer = Callable[[float], Any]
 START_MS = 10    # of p1's first ballot
 ROUNDS = 10      # waits in which everything that is sent has also arrived when the run ends
 LONGEST = 2      # waits that a message may take
-UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your delays at work."
+UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your delays in action."
 
 _ARGUMENTS = {"link": {"source", "target", "latency"}, "delay_next": {"source", "target", "latency", "type", "rank"}}
 _REFUSED = (
     ({"crash", "crash_after", "pause", "leave"}, "stops a server, but all servers must keep running",
-     "When does an acceptor that is running refuse an `Accept`?"),
+     "When does a running acceptor reject an `Accept`?"),
     ({"drop", "drop_next", "cut", "partition", "loss"}, "can lose or block messages, but every message must arrive",
-     "When is an `Accept` useless although it arrives?"),
+     "When is an `Accept` useless even though it arrives?"),
     ({"hold"}, "can hold a message forever, but every message must arrive",
-     "Until which event does an `Accept` have to be on its way?"),
+     "Until which event must an `Accept` stay in transit?"),
 )
 
 WHAT_IT_TAKES = {     # cases.duel(40)
@@ -70,7 +70,7 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
         DslabError: the answer raises or does not return, or the times are out of range.
     """
     if not (50 <= wait <= 10_000 and 0 <= chance <= 10_000):
-        raise DslabError("choose a wait from 50 to 10,000 ms, and a chance from 0 to 10,000 ms")
+        raise DslabError("`wait` must be from 50 to 10,000 ms, and `chance` from 0 to 10,000 ms")
     system = stage(retry=(wait, wait + chance))
     starts = [at(START_MS, "timeout", node="p1", timer="propose"),
               at(START_MS + wait / 2, "timeout", node="p2", timer="propose")]
@@ -80,7 +80,8 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
     try:
         actions = check_schedule(returned, system)
     except ScheduleError as error:
-        wrong = _asking(f"Your function's result does not fit: {error}.", "Does it return a list like the example's?")
+        wrong = _asking(f"Your function's result is not valid: {error}.",
+                        "Does it return a list like the one in the example?")
     else:
         wrong = _not_a_delay(actions)
     if wrong:
@@ -120,7 +121,7 @@ def _called(answer: Answer, wait: float) -> Any:
     except HandlerTimeout:
         raise BudgetError("your function does not return") from None
     except (Exception, SystemExit) as error:
-        raise DslabError(f"your function stops with {type(error).__name__}: {error}") from error
+        raise DslabError(f"your function raised {type(error).__name__}: {error}") from error
 
 
 def _asking(facts: str, question: str) -> str:
@@ -146,7 +147,7 @@ def _too_slow(trace: Trace, wait: float) -> str:
         if (takes := (m.due_us - m.sent_us) / 1000) > LONGEST * wait:
             return _asking(f"The `{m.type}` that {m.source} sends to {m.target} at {m.sent_us / 1000:g} ms takes "
                            f"{takes:,.0f} ms. Every message must arrive within {LONGEST * wait:g} ms.",
-                           "Until which event does an `Accept` have to be on its way?")
+                           "Until which event must an `Accept` stay in transit?")
     return ""
 
 
@@ -162,8 +163,8 @@ def _chosen(trace: Trace) -> str:
                      "value is chosen.")
             if any(one.type == "Accepted" and one.due_us - one.sent_us > 10_000 and one.id <= m.id
                    for one in trace.messages):
-                facts += " That is so even before the proposer hears of it."
-            return _asking(facts, f"Which message must reach these acceptors before the `Accept` of {ballot} does?")
+                facts += " This is true even before the proposer learns of it."
+            return _asking(facts, f"Which message must reach these acceptors before the `Accept` for {ballot} does?")
     return ""
 
 

@@ -40,32 +40,32 @@ PRIMARY_CRASHES = _case(
     [_asks("c1", X), _at(100, "crash", node="n1"), _asks("c2", Y, at=110, to="n2")],
     clients=2,
     catalogue="C24",
-    question="x=1 has number 1. What tells the new primary so, and who has to say it?",
+    question="x=1 has sequence number 1. How does the new primary learn this, and from whom?",
 )
 
 PRIMARY_SILENT = _case(
     "primary-silent",
-    "The primary n1 says nothing any more. A client asks for x=1.",
+    "The primary n1 goes silent. A client asks for x=1.",
     [_traitor("n1", "silent"), _asks("c1", X)],
     catalogue="C35",
-    question="Who notices that n1 is silent, and how many of them does it take to go on without it?",
+    question="Which replicas notice that n1 is silent, and how many are needed to continue without it?",
 )
 
 ONE_SILENT = _case(
     "one-silent",
-    "n4 says nothing. A client asks for x=1.",
+    "n4 is silent. A client asks for x=1.",
     [_traitor("n4", "silent"), _asks("c1", X)],
     catalogue="C35",
-    question="How many answers can a replica wait for, if one of four may never speak?",
+    question="How many replies can a replica wait for if one of the four may never respond?",
 )
 
 TWO_STORIES = _safety_case(
     "two-stories",
-    "The primary n1 gives number 1 to x=1 when it talks to n2, and to y=2 when it talks to n3 and n4.",
+    "The primary n1 tells n2 that sequence number 1 is x=1, but tells n3 and n4 that it is y=2.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n3", "n4"]), _asks("c1", X), _asks("c2", Y, at=12)],
     clients=2,
     catalogue="C34",
-    question="n2 hears prepares of n3 and n4. What do these say, and what did n2 hear from n1?",
+    question="n2 receives Prepare messages from n3 and n4. What do they say, and what did n1 tell n2?",
 )
 
 TWO_LIARS = _safety_case(
@@ -80,12 +80,12 @@ TWO_LIARS = _safety_case(
     until=400,
     clients=2,
     catalogue="C33",
-    question="n3 and n4 each hear a quorum. Which replicas are in both, and are they correct?",
+    question="n3 and n4 each hear from a quorum. Which replicas are in both, and are they correct?",
 )
 
 ONE_MORE_NODE = _safety_case(
     "one-more-node",
-    "There are five replicas. The primary n1 says x=1 to n2 and n3, and y=2 to n4 and n5.",
+    "There are five replicas. The primary n1 proposes x=1 to n2 and n3, and y=2 to n4 and n5.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n4", "n5"]), _asks("c1", X), _asks("c2", Y, at=12)],
     nodes=5,
     clients=2,
@@ -96,7 +96,7 @@ ONE_MORE_NODE = _safety_case(
 
 HALF_AND_HALF = _safety_case(
     "half-and-half",
-    "There are four replicas. The primary n1 says x=1 to n2 and n3, and y=2 to n4.",
+    "There are four replicas. The primary n1 proposes x=1 to n2 and n3, and y=2 to n4.",
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n4"]), _asks("c1", X), _asks("c2", Y, at=12)],
     clients=2,
     catalogue="C32",
@@ -118,12 +118,12 @@ HASTY = _safety_case(
     until=2_000,
     clients=2,
     catalogue="C33",
-    question="Which replicas could tell the new primary about x=1, and which of them did it hear?",
+    question="Which replicas could tell the new primary about x=1, and which of them did it hear from?",
 )
 
 NEW_PRIMARY_LIES = _safety_case(
     "new-primary-lies",
-    "The next primary, n2, is faulty. It leaves x=1 out of its new view and gives number 1 to y=2.",
+    "The next primary, n2, is faulty. It leaves x=1 out of its new view and assigns number 1 to y=2.",
     [
         _traitor("n2", "corrupt", fields={"proposals": [], "sequence": 1}),
         _asks("c1", X),
@@ -134,7 +134,7 @@ NEW_PRIMARY_LIES = _safety_case(
     until=4_000,
     clients=2,
     catalogue="C34",
-    question="A new view comes with the reports of a quorum. What do they say about number 1?",
+    question="A new view comes with reports from a quorum. What do they say about number 1?",
 )
 
 STOLEN_NUMBERS = _safety_case(
@@ -148,7 +148,7 @@ STOLEN_NUMBERS = _safety_case(
     ],
     clients=2,
     catalogue="C4",
-    question="A proposal of view 1 arrives from n1. Who is the primary of view 1?",
+    question="A proposal for view 1 arrives from n1. Who is the primary of view 1?",
 )
 
 GAP = _case(
@@ -163,23 +163,23 @@ GAP = _case(
     until=2_000,
     clients=2,
     catalogue="C31",
-    question="n4 knows that number 2 is committed and nothing of number 1. What may it run?",
+    question="n4 knows that number 2 is committed, but knows nothing about number 1. What may it execute?",
 )
 
 FALSE_CHECKPOINT = _case(
     "false-checkpoint",
-    "The faulty n4 says at the first checkpoint that it has executed 800 requests.",
+    "The faulty n4 claims at the first checkpoint that it has executed 800 requests.",
     [
         _traitor("n4", "corrupt", fields={"sequence": 800, "digest": "made up"}),
         *[_asks("c1", f"x={i}", at=10 * i) for i in range(1, 7)],
     ],
     catalogue="C34",
-    question="What does a replica throw away when it hears of a checkpoint, and who can give it back?",
+    question="What does a replica discard when it learns of a checkpoint, and who could restore it?",
 )
 
 FALSE_ANSWER = _case(
     "false-answer",
-    "The faulty n1 answers with a lie. The true answers travel longer.",
+    "The faulty n1 sends a false reply. The correct replies take longer to arrive.",
     [
         _traitor("n1", "equivocate", fields={"result": "lie"}, to=["c1"]),
         *[_at(2, "link", source=node, target="c1", latency=60) for node in ("n2", "n3", "n4")],
@@ -187,7 +187,7 @@ FALSE_ANSWER = _case(
     ],
     until=1_000,
     catalogue="C34",
-    question="How many equal replies does it take until one of them is surely true?",
+    question="How many matching replies guarantee that at least one of them is correct?",
 )
 
 

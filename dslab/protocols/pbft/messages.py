@@ -18,7 +18,7 @@ class Request:
 
 @message
 class Relay:
-    """{source} passes on a request that waits."""
+    """{source} forwards a pending request."""
 
     request: Request
     label = "Relay {request.command}"
@@ -27,7 +27,7 @@ class Relay:
 
 @message
 class Reply:
-    """{source} answers request {number} with {result}, in view {view}."""
+    """{source} replies to request {number} with {result}, in view {view}."""
 
     view: int
     number: int
@@ -37,7 +37,7 @@ class Reply:
 
 @message
 class PrePrepare:
-    """{source}, the primary of view {view}, gives {digest} the number {sequence}."""
+    """{source}, the primary of view {view}, assigns number {sequence} to {digest}."""
 
     view: int
     sequence: int

@@ -4,7 +4,7 @@ from ..offers import GET, PUT, Offer, Setting, Variant
 from . import cases, protocol, variants
 
 OFFER = Offer(
-    "PBFT", "Crash the primary n1, then write x: the backups change the view and answer.",
+    "PBFT", "Crash the primary n1, then write x: the backups change the view and reply.",
     part="liars", build=protocol.cluster, sizes=(4, 4, 7), requests=(PUT, GET), idle=True, answers=True,
     faults=("crash", "restart", "partition", "heal", "loss", "duplicate"),
     variants={

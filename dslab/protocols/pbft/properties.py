@@ -45,7 +45,7 @@ def primary_proposes(world):
 
 @title("Same state")
 def same_state(world):
-    """Correct replicas that have executed equally many requests hold the same state."""
+    """Correct replicas that have executed the same number of requests have the same state."""
     replica = world.changed
     if replica is None or replica.traitor or not hasattr(replica, "last_executed"):
         return None
@@ -54,7 +54,7 @@ def same_state(world):
     world.memory[replica.id] = replica.last_executed
     first, store = world.memory.setdefault(("store", replica.last_executed), (replica.id, replica.store))
     if store != replica.store and not world.nodes[first].traitor:
-        return violation(f"{first} and {replica.id} differ after {replica.last_executed} requests",
+        return violation(f"{first} and {replica.id} have different states after {replica.last_executed} requests",
                          nodes=[first, replica.id], index=replica.last_executed, expected=f"{store}",
                          found=f"{replica.store}")
     return None
@@ -62,7 +62,7 @@ def same_state(world):
 
 @title("Answers are true")
 def answers_are_true(world):
-    """A client believes a result only if a correct replica has sent it."""
+    """A client accepts a result only if a correct replica has sent it."""
     client = world.changed
     accepted = getattr(client, "accepted", None)
     if accepted is None or client.traitor or world.memory.get(client.id) == accepted:
@@ -74,7 +74,7 @@ def answers_are_true(world):
     if any(reply is not None and reply[0] == number and reply[1] == result for reply in true):
         return None
     said = next((reply[1] for reply in true if reply is not None and reply[0] == number), "nothing yet")
-    return violation(f"{client.id} believes `{result}`, which no correct replica answered", nodes=[client.id],
+    return violation(f"{client.id} accepts the result `{result}`, which no correct replica sent", nodes=[client.id],
                      expected=f"{said}", found=f"{result}")
 
 
@@ -87,7 +87,7 @@ def executes(world):
 
 @title("A client is answered")
 def answers(world):
-    """A client has enough equal replies."""
+    """A client receives enough matching replies."""
     return any(getattr(client, "accepted", None) is not None for client in world.clients)
 
 
@@ -102,7 +102,7 @@ def _conflict(world, states, key_of, done, done_alone):
         first, digest = world.memory.setdefault(key_of(slot, sequence), (replica.id, slot["digest"]))
         if digest != slot["digest"] and not world.nodes[first].traitor:
             who = f"{first} {done_alone}" if first == replica.id else f"{first} and {replica.id} {done}"
-            return violation(f"{who} different requests as number {sequence}",
+            return violation(f"{who} different requests under sequence number {sequence}",
                              nodes=[first, replica.id], index=int(sequence), expected=f"`{digest}`",
                              found=f"`{slot['digest']}`")
     return None

@@ -209,6 +209,6 @@ def cluster(nodes=4, *, server=Replica, client=Client, clients=1, latency=LATENC
     faults = options.get("faults", getattr(server, "faults", None))
     f = faults if isinstance(faults, int) else (n - 1) // 3
     if byzantine_quorum(n, f) > n:
-        warn_user(f"faults={f} needs a quorum of {byzantine_quorum(n, f)} among {n} replicas, so nothing is ever "
-                  f"decided; did you mean nodes={3 * f + 1}?")
+        warn_user(f"faults={f} needs a quorum of {byzantine_quorum(n, f)} but there are only {n} replicas, so nothing "
+                  f"is ever decided; did you mean nodes={3 * f + 1}?")
     return system.recovering(tolerates=max(0, min(f, n - byzantine_quorum(n, f))))

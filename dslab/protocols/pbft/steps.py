@@ -21,7 +21,8 @@ def _small_clusters() -> Iterator[tuple[Any, ...]]:
             unsafe = {size: "How many servers must two such quorums share? Can all of those be Byzantine?"
                       for size in range(n) if 2 * size - n <= f}
             stuck = dict.fromkeys(range(n - f + 1, n + 1), "How many servers answer if all Byzantine ones are silent?")
-            right = Condition(partial(is_whole, lowest=len(unsafe), highest=n - f), "a size that meets both demands")
+            right = Condition(partial(is_whole, lowest=len(unsafe), highest=n - f),
+                              "a size that meets both requirements")
             yield f"Of {n} servers, up to {f} can be Byzantine.", (n, f), right, unsafe | stuck
 
 

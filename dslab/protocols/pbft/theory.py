@@ -51,7 +51,7 @@ def _told(digest: str) -> str:
 
 @title("Lemma 2.5.1")
 def correct_overlap(world: World) -> Violation | None:
-    """Any two quorums share a correct server. This watches the quorums with which servers are prepared."""
+    """Any two quorums share a correct server. This is checked for the quorums with which servers become prepared."""
     for _, slot in _slots(world, *_PREPARED):
         primary = world.servers[slot["view"] % len(world.servers)].id
         group = frozenset({primary, *(who for who, digest in slot["prepares"].items() if digest == slot["digest"])})

@@ -43,7 +43,7 @@ class Proposal:
 
 @message
 class ViewChange:
-    """{replica} wants to go to view {view}."""
+    """{replica} wants to move to view {view}."""
 
     view: int
     stable: Stable

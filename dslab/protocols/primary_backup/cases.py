@@ -31,7 +31,7 @@ STILL_PRIMARY = _case(
     ],
     clients=3,
     catalogue="T4",
-    question="n1 has not heard of the new primary. Which server could it ask before it answers?",
+    question="n1 does not know about the new primary. Which server could it ask before it answers?",
 )
 
 ACKNOWLEDGED_AND_GONE = _case(
@@ -70,8 +70,8 @@ EMPTY_BACKUP = _case(
 
 STILL_TAIL = _case(
     "still-tail",
-    "The tail n3 is cut off from the other servers. The chain goes on without it, and x becomes 1. Then c3 reads x at "
-    "n3.",
+    "The tail n3 is cut off from the other servers. The chain continues without it, and x becomes 1. Then c3 reads x "
+    "at n3.",
     [
         *FIRST,
         _at(800, "partition", groups=[["n3"], ["n1", "n2", "m"]]),
@@ -81,12 +81,12 @@ STILL_TAIL = _case(
     ],
     clients=3,
     catalogue="T4",
-    question="n3 was the tail when it heard of the chain last. Who could tell it that it is not?",
+    question="As far as n3 knows, it is still the tail. Who could tell it otherwise?",
 )
 
 HEAD_FAILS = _case(
     "head-fails",
-    "A client writes x=1, but the messages of the head n1 are lost. Then n1 crashes, and c2 reads x.",
+    "A client writes x=1, but the messages from the head n1 are lost. Then n1 crashes, and c2 reads x.",
     [
         *FIRST,
         _at(800, "link", source="n1", target="n2", loss=1),
@@ -97,7 +97,7 @@ HEAD_FAILS = _case(
         _at(2_000, "restart", node="n1"),
     ],
     catalogue="T9",
-    question="The update is at the head only. What is left of it when the head is gone, and what was c1 told?",
+    question="Only the head has the update. What happens to it when the head crashes, and what was c1 told?",
 )
 
 MIDDLE_FAILS = _case(
@@ -111,7 +111,7 @@ MIDDLE_FAILS = _case(
         _at(2_000, "restart", node="n2"),
     ],
     catalogue="F2",
-    question="n1 has passed x=1 on to somebody who is gone. Who follows n1 now, and what does it lack?",
+    question="n1 has forwarded x=1 to a crashed server. Which server follows n1 now, and what is it missing?",
 )
 
 TAIL_FAILS = _case(
@@ -131,7 +131,7 @@ TAIL_FAILS = _case(
 
 READ_IN_THE_MIDDLE = _case(
     "read-in-the-middle",
-    "x=1 is slow on its way from n2 to n3, the tail. Meanwhile c2 reads at n1, and after that c3 at n3.",
+    "x=1 is delayed between n2 and the tail n3. Meanwhile c2 reads at n1, and then c3 reads at n3.",
     [
         *FIRST,
         _at(800, "link", source="n2", target="n3", latency=[300, 300]),
@@ -142,5 +142,5 @@ READ_IN_THE_MIDDLE = _case(
     ],
     clients=3,
     catalogue="S1",
-    question="n1 has x=1 before anybody was told. What if the tail is asked a moment later?",
+    question="n1 has x=1 before the write is acknowledged. What if the tail is asked a moment later?",
 )

@@ -24,7 +24,7 @@ COMMANDS = Commands(*WRITE_AND_READ)
 
 @message
 class Ping:
-    """{source} is alive and at work in view {number}."""
+    """{source} is alive and working in view {number}."""
 
     number: int
     label = ""
@@ -32,7 +32,7 @@ class Ping:
 
 @message
 class View:
-    """{source} tells {target} view {number}: primary {primary}, backup {backup}."""
+    """{source} informs {target} of view {number}: primary {primary}, backup {backup}."""
 
     number: int
     primary: object
@@ -42,7 +42,7 @@ class View:
 
 @message
 class Transfer:
-    """{source}, primary of view {tag}, gives {target} all that it has: {state}."""
+    """{source}, primary of view {tag}, sends {target} its entire state: {state}."""
 
     tag: list
     state: dict
@@ -50,14 +50,14 @@ class Transfer:
 
 @message
 class Transferred:
-    """{source} tells {target} that it has it all (view {tag})."""
+    """{source} tells {target} that it has received the entire state (view {tag})."""
 
     tag: list
 
 
 @message
 class Forward:
-    """{source}, primary of view {tag}, asks {target} to run {operation}, its number {place}."""
+    """{source}, primary of view {tag}, asks {target} to run {operation} as operation {place}."""
 
     tag: list
     place: int

@@ -50,8 +50,9 @@ SITUATIONS = (
      {("n1", "n2"): "The primary replies only when its backup has run the request. How long will it wait for n2?",
       IndexError: "Which backup do you return if no server is idle?"}),
     ("The new backup fell silent during the state transfer.", ("n1", "n2", False, ["n1", "n3"]), ("n1", "n3"),
-     {("n1", "n2"): "n1 can't finish its transfer to n2. Will it ever confirm this view?"}),
-    ("n2 has worked alone. Now n1 has restarted, with old data.", ("n2", None, True, ["n1", "n2"]), ("n2", "n1"),
+     {("n1", "n2"): "n1 cannot finish its transfer to n2. Will it ever confirm this view?"}),
+    ("n2 has been running without a backup. Now n1 has restarted, with old "
+     "data.", ("n2", None, True, ["n1", "n2"]), ("n2", "n1"),
      {("n2", None): "Only n2 has the data. Which server could become a second replica?",
       ("n1", "n2"): "Which writes has n1 missed?"}),
     ("The primary had no backup, and now it is silent.", ("n2", None, True, ["n1", "n3"]), ("n2", None),

@@ -49,13 +49,14 @@ HALF_WRITTEN = Case(
     until=1_500,
     clients=3,
     catalogue="S6",
-    question="c2 has read 1 before c3 asks. Which replicas answer c3's read, and has anything made sure that they hold "
-             "1?",
+    question="c2 has read 1 before c3 asks. Which replicas answer c3's read, and does anything guarantee that they "
+             "hold 1?",
 )
 
 UNKNOWN_WRITE = Case(
     "unknown-write",
-    "The write of 1 reaches only n1, then n1 is cut off, and c1 is told that it failed. Later c2 and c3 read.",
+    "The write of 1 reaches only n1, which is then cut off, and c1 is told that the write failed. Later c2 and c3 "
+    "read.",
     [
         _asks(10, "c1", "x=0", "n1"),
         _asks(200, "c1", "x=1", "n1"),
@@ -75,7 +76,7 @@ UNKNOWN_WRITE = Case(
 
 HOMES_CUT_OFF = Case(
     "homes-cut-off",
-    "n1, n2 and n3 keep b. While n1 and n2 are cut off, n3 writes b=1 and n4 stands in. Later c2 reads at n1.",
+    "n1, n2 and n3 store key b. While n1 and n2 are cut off, n3 writes b=1 and n4 stands in. Later c2 reads at n1.",
     [
         _asks(10, "c1", "b=0", "n1"),
         _at(200, "partition", groups=[["n1", "n2"], ["n3", "n4"]]),
@@ -90,12 +91,13 @@ HOMES_CUT_OFF = Case(
     clients=3,
     progress=False,
     catalogue="S8",
-    question="Who has stored b=1 when c1 is told so, and which of them does a read at n1 ask?",
+    question="Which servers have stored b=1 when c1's write is acknowledged, and which of them does a read at n1 "
+             "contact?",
 )
 
 BOUNCING = Case(
     "bouncing",
-    "x=3 is everywhere and x=5 at n1 only. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
+    "x=3 has reached every replica, but x=5 only n1. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
     [
         _asks(10, "c1", "x=3", "n1"),
         *_slow(150, "n1", "n2", "n3", ms=600),
@@ -108,7 +110,7 @@ BOUNCING = Case(
     until=1_500,
     clients=2,
     catalogue="S10",
-    question="c2 has read 5. How could n3 know that, before it answers with what it has?",
+    question="c2 has read 5. How could n3 find this out before replying with its own value?",
 )
 
 SLOW_CLOCK = Case(
@@ -145,19 +147,20 @@ SAME_DOOR = TWO_CARTS._replace(
     name="same-door",
     shows="At the same time, c1 puts milk into an empty cart and c2 puts bread into it. Both writes go through n1.",
     schedule=[{**act, "to": "n1"} if act["do"] == "request" else act for act in TWO_CARTS.schedule],
-    question="n1 counts its writes 1 and 2. Had the client of the second seen the first?",
+    question="n1 numbers the writes 1 and 2. Had the second writer seen the first write?",
 )
 
 FAST_CLOCK = TWO_CARTS._replace(
     name="fast-clock",
-    shows="n1's clock is half a second ahead. c1 adds milk there, then c2, who finds milk, adds bread at n3.",
+    shows="n1's clock is half a second ahead. c1 adds milk at n1. Then c2 sees the milk and adds bread at n3.",
     schedule=[
         _at(2, "skew", node="n1", offset=500),
         _asks(10, "c1", "cart+milk", "n1"),
         _asks(200, "c2", "cart+bread", "n3"),
         _asks(400, "c3", "cart", "n2"),
     ],
-    question="c2's cart was put later, and holds both items. What does n1's clock say about the two?",
+    question="c2's cart was written later and contains both items. What does n1's clock say about the order of the "
+             "writes?",
 )
 
 THREE_CARTS = TWO_CARTS._replace(
@@ -165,7 +168,7 @@ THREE_CARTS = TWO_CARTS._replace(
     shows="At the same time, three clients each put one item into an empty cart: milk, bread and eggs.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(11, "c2", "cart+bread", "n2"),
               _asks(12, "c3", "cart+eggs", "n3"), _asks(300, "c1", "cart", "n2")],
-    question="None of the three writes has seen another one. How many of them must a replica keep?",
+    question="None of the three writes has seen either of the others. How many of them must a replica keep?",
 )
 
 COMES_LATE = TWO_CARTS._replace(
@@ -173,12 +176,12 @@ COMES_LATE = TWO_CARTS._replace(
     shows="c1 puts milk into the cart. c2 sees it and adds bread. Only then does the first write reach n3.",
     schedule=[*_slow(25, "n1", "n3", ms=300), _asks(10, "c1", "cart+milk", "n1"), _asks(150, "c2", "cart+bread", "n2"),
               _asks(600, "c3", "cart", "n3")],
-    question="A replica receives a write that it already knows of. How can it tell this from the vectors?",
+    question="A replica receives a write that it already knows about. How can it tell this from the vectors?",
 )
 
 COMES_TWICE = TWO_CARTS._replace(
     name="comes-twice",
-    shows="c1 puts milk, and every message of n1 arrives twice.",
+    shows="c1 adds milk, and every message from n1 arrives twice.",
     schedule=[*[_at(1, "link", source="n1", target=other, duplicate=1.0) for other in ("n2", "n3")],
               _asks(10, "c1", "cart+milk", "n1"), _asks(300, "c2", "cart", "n2")],
     question="A write arrives again, with the same vector. Should the replica keep it twice?",
@@ -193,7 +196,7 @@ SAME_MILK = TWO_CARTS._replace(
 
 BOTH_AGAIN = TWO_CARTS._replace(
     name="both-again",
-    shows="c1 puts milk, then c2 adds bread. Later both add one more item at the same time.",
+    shows="c1 adds milk, then c2 adds bread. Later both add one more item at the same time.",
     schedule=[_asks(10, "c1", "cart+milk", "n1"), _asks(150, "c2", "cart+bread", "n3"),
               _asks(300, "c1", "cart+eggs", "n1"), _asks(302, "c2", "cart+tea", "n3"), _asks(600, "c3", "cart", "n2")],
     question="Two vectors name the same clients. What must hold for each entry if one write has seen the other?",
@@ -232,9 +235,9 @@ def _busy_cart(seed):
     schedule += [_asks(10 + 25 * i + random.randint(0, 20), f"c{random.randint(1, 4)}",
                        "cart" if random.random() < 0.3 else f"cart+i{i}", random.choice(servers)) for i in range(30)]
     schedule += [_asks(2_500 + 100 * i, f"c{i}", "cart", server) for i, server in enumerate(servers, 1)]
-    return Case(f"busy-{seed}", "Four clients fill one cart. Messages come late, and twice.",
+    return Case(f"busy-{seed}", "Four clients fill one cart. Messages are delayed and duplicated.",
                 sorted(schedule, key=lambda act: act["at"]), 5_000, clients=4, seed=seed, catalogue="S9",
-                question="Of the writes that met at this replica, which had seen which?")
+                question="Of the writes that reached this replica, which had seen which others?")
 
 
 SHOPPING = [

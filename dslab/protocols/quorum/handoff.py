@@ -19,7 +19,7 @@ HANDOFF = 500        # ms between two attempts to deliver hints
 
 @message
 class Hint:
-    """{source} leaves {key}={value}, version {version}, for {home} with {target} (operation {operation})."""
+    """{source} asks {target} to hold {key}={value}, version {version}, for {home} (operation {operation})."""
 
     operation: str
     home: str
@@ -32,7 +32,7 @@ class Hint:
 
 @message
 class Hinted:
-    """{source} tells {target} that it keeps the hint of operation {operation}."""
+    """{source} tells {target} that it has stored the hint for operation {operation}."""
 
     operation: str
     label = "keeps a hint"
@@ -40,7 +40,7 @@ class Hinted:
 
 @message
 class HandOff:
-    """{source} delivers to {target} the hint {key}={value}, version {version}."""
+    """{source} delivers the hint {key}={value}, version {version}, to {target}."""
 
     key: str
     version: object

@@ -29,7 +29,7 @@ def operations_finish(world: World) -> bool | str:
     for client in world.clients:
         stranded = "=" in str(client.command) and world.nodes[client.contact].status != "up"
         if client.status == "up" and client.command is not None and not stranded:
-            return f"{client.id} has no answer to `{client.command}`"
+            return f"{client.id} has not received a reply to `{client.command}`"
     return True
 
 

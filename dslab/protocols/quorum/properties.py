@@ -52,8 +52,9 @@ def _no_older_than(world, kind, fact):
     if version >= floor.get(kind, [0, ""]):
         return None
     found, known = _say(version), _say(floor[kind])
-    return violation(f"{world.changed.id} reads version {found} of {key}, but {fact.format(known)} before it asked",
-                     nodes=[world.changed.id], expected=f"version {known} or a newer one", found=f"version {found}")
+    return violation(f"{world.changed.id} reads version {found} of {key}, but {fact.format(known)} before this read "
+                     "began",
+                     nodes=[world.changed.id], expected=f"version {known} or newer", found=f"version {found}")
 
 
 @title("Writes are newer")
@@ -77,7 +78,8 @@ def _newer_than(world, kind, what):
     if version > known:
         return None
     return violation(f"{world.changed.id}'s write of {key} has version {_say(version)}, but version {_say(known)} was "
-                     f"{what} before it asked", nodes=[world.changed.id], expected=f"a version after {_say(known)}",
+                     f"{what} before this write began", nodes=[world.changed.id], expected="a version newer than "
+                         f"{_say(known)}",
                      found=f"version {_say(version)}")
 
 
@@ -95,7 +97,7 @@ def one_value_per_version(world):
             if first != value:
                 return violation(f"{key}={value} at {node.id} and {key}={first} at {where} both have version "
                                  f"{_say(version)}", nodes=dict.fromkeys([node.id, where]),
-                                 expected=f"one value of version {_say(version)}", found=f"{first} and {value}")
+                                 expected=f"one value for version {_say(version)}", found=f"{first} and {value}")
     return None
 
 

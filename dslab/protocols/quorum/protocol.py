@@ -91,7 +91,7 @@ def _warn_of_quorums(server, nodes, options):
     if type(nodes) is type(n) is type(r) is type(w) is int and 0 < min(n, nodes) < max(r, w):
         meant = max(r, w, nodes)
         remedy = f"N={meant}" if nodes == meant else f"nodes={meant}, N={max(n, meant)}"
-        warn_user(f"{'R' if r >= w else 'W'}={max(r, w)} is never reached, because each key is on only "
+        warn_user(f"{'R' if r >= w else 'W'}={max(r, w)} can never be reached, because each key is stored on only "
                   f"{min(n, nodes)} of {nodes} servers; did you mean {remedy}?")
 
 

@@ -102,8 +102,8 @@ def no_client_goes_back(world):
     if list(version) >= before:
         return None
     now = list(version)
-    return violation(f"{client.id}'s {kind} of {key} has version {now}, and it had seen version {before}",
-                     nodes=[client.id], expected=f"version {before} or a newer one", found=f"version {now}")
+    return violation(f"{client.id}'s {kind} of {key} has version {now}, but it had already seen version {before}",
+                     nodes=[client.id], expected=f"version {before} or newer", found=f"version {now}")
 
 
 @checks_arguments

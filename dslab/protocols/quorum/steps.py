@@ -45,8 +45,9 @@ class Skeleton(quorum.Coordinator):
         missing = [name for name in ("versions", "requests", "counter", "reads", "writes", "latest")
                    if getattr(self, name) is None]
         if missing:
-            raise TypeError(f"{type(self).__name__} has started and has no {', '.join(missing)}. self.forget() sets "
-                            "reads, writes and latest. Every other attribute must be durable or be set in on_start")
+            raise TypeError(f"{type(self).__name__} has started but is missing {', '.join(missing)}. self.forget() "
+                            "sets reads, writes and latest. Every other attribute must be durable or be set in "
+                            "on_start")
         super().on_client_request(sender, m)
 
     def held(self, key):
@@ -63,8 +64,8 @@ class Skeleton(quorum.Coordinator):
         more = list(operation["acks"])
         if len(more) > len(fewer) and operation["state"] == "done" and self.is_stored(fewer) \
                 and not self.is_stored(more):
-            raise TypeError(f"{type(self).__name__}.is_stored says that {', '.join(fewer)} are enough, and that "
-                            f"{', '.join(more)} are not")
+            raise TypeError(f"{type(self).__name__}.is_stored accepts the set ({', '.join(fewer)}) as enough, but not "
+                            f"the larger set ({', '.join(more)})")
 
     def heard(self, name, replica, version, value):
         operation = self.operation(name)

@@ -33,7 +33,7 @@ SAME_TIME = _case(
     [_asks(10, "c1", "x=1", "n1"), _asks(12, "c2", "x=2", "n2")],
     until=1_000,
     catalogue="F8",
-    question="Both servers hear of the same old versions. How do their new versions differ, and which one should every "
+    question="Both servers see the same old versions. How do their new versions differ, and which one should every "
              "replica keep?",
 )
 
@@ -47,7 +47,7 @@ ONE_DOOR = SAME_TIME._replace(
 
 BEHIND = _case(
     "behind",
-    "x=1 and x=2 are written at n1, and n3 hears nothing of them. Then c2 writes x=3 at n3.",
+    "x=1 and x=2 are written at n1, but neither reaches n3. Then c2 writes x=3 at n3.",
     [
         *_deaf(2, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -56,12 +56,12 @@ BEHIND = _case(
         *_deaf(255, "n1", "n3", loss=0),
     ],
     catalogue="F11",
-    question="n3 holds no version of x. How many replicas must it ask to be sure that it hears of the newest one?",
+    question="n3 holds no version of x. How many replicas must it ask to be sure of seeing the newest one?",
 )
 
 OVERTAKEN = _case(
     "overtaken",
-    "n3 stores x=2, then the old message with x=1 arrives. n1 has heard nothing of x=2.",
+    "n3 stores x=2, and then the old message with x=1 arrives. n1 has not received x=2.",
     [
         *_slow(25, "n1", "n3", ms=300),
         _asks(10, "c1", "x=1", "n1"),
@@ -85,13 +85,13 @@ STUCK = _case(
 
 FIVE_STUCK = _case(
     "five-stuck",
-    "There are five servers, with R=2 and W=4. n4 and n5 hear of the write late.",
+    "There are five servers, with R=2 and W=4. n4 and n5 receive the write late.",
     [_asks(10, "c1", "x=1", "n1"), *_slow(25, "n1", "n4", "n5", ms=150),
      *_fast(250, "n1", "n4", "n5")],
     nodes=5,
     clients=1,
     catalogue="C32",
-    question="Any two servers may answer a read. How many must store a write, so that one of those two has it?",
+    question="Any two servers may answer a read. How many must store a write so that one of those two has it?",
 )
 
 ONE_DOWN = _case(
@@ -105,7 +105,8 @@ ONE_DOWN = _case(
 
 SEVEN_BEHIND = _case(
     "seven-behind",
-    "There are seven servers, with R=5 and W=3. n4 to n7 are not reached by x=1 and x=2. Then c2 writes x=3 at n4.",
+    "There are seven servers, with R=5 and W=3. The writes x=1 and x=2 do not reach n4 to n7. Then c2 writes x=3 at "
+    "n4.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_deaf(25, "n1", *LAST_FOUR),
@@ -120,7 +121,7 @@ SEVEN_BEHIND = _case(
     ],
     nodes=7,
     catalogue="F11",
-    question="Three servers hold x=2. How many of seven must be asked, so that one of the three is among them?",
+    question="Three servers hold x=2. How many of the seven must be asked to be sure of reaching one of those three?",
 )
 
 LATE_TIE = SAME_TIME._replace(
@@ -128,7 +129,8 @@ LATE_TIE = SAME_TIME._replace(
     shows="x=1 and x=2 are written at the same time, with the versions [1, 'n1'] and [1, 'n2']. x=1 reaches the other "
           "replicas last.",
     schedule=[*SAME_TIME.schedule, *_slow(25, "n1", "n2", "n3", ms=100)],
-    question="Two versions have the same number. Does a replica keep the same one in whichever order they arrive?",
+    question="Two versions have the same number. Does a replica keep the same one regardless of the order in which "
+             "they arrive?",
 )
 
 SAME_VALUE = ONE_AFTER_THE_OTHER._replace(
@@ -147,13 +149,13 @@ CLOCK_AHEAD = ONE_AFTER_THE_OTHER._replace(
 
 ELEVENTH = _case(
     "eleventh",
-    "c1 writes x ten times at n3, and n1 does not hear of the last write in time. Then c2 writes x at n1.",
+    "c1 writes x ten times at n3, and n1 does not receive the last write in time. Then c2 writes x at n1.",
     [
         *[_asks(10 + 60 * i, "c1", f"x={i + 1}", "n3") for i in range(10)],
         *_slow(565, "n3", "n1"),
         _asks(650, "c2", "x=11", "n1"),
     ],
-    question="n1 hears of two different versions. Is the version that it chooses newer than both?",
+    question="n1 sees two different versions. Is the version that it chooses newer than both?",
 )
 
 TWO_DOWN = _case(
@@ -195,7 +197,7 @@ READ_BACK = _case(
 
 LATE_REPLICA = _case(
     "late-replica",
-    "x=1 is acknowledged by n1 and n2, and is still on its way to n3. c2 reads at n3.",
+    "x=1 is acknowledged by n1 and n2, but is still in transit to n3. c2 reads at n3.",
     [
         *_slow(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -245,7 +247,7 @@ SEVEN = _case(
 
 TWO_LEFT = _case(
     "two-left",
-    "x=1 is acknowledged by n1 and n2, and n3 never hears of it. n2 crashes. c2 reads at n3.",
+    "x=1 is acknowledged by n1 and n2, but never reaches n3. n2 crashes. c2 reads at n3.",
     [
         *_deaf(25, "n1", "n3"),
         _asks(10, "c1", "x=1", "n1"),
@@ -254,7 +256,7 @@ TWO_LEFT = _case(
         _asks(200, "c2", "x", "n3"),
     ],
     catalogue="S6",
-    question="The two answers differ, and no third one will come. Which of them may c2 be told?",
+    question="The two answers differ, and no third one will arrive. Which of them may be returned to c2?",
 )
 
 SAME_COUNT = _case(
@@ -275,7 +277,7 @@ SAME_COUNT = _case(
 
 TENTH = _case(
     "tenth",
-    "c1 writes x ten times at n1, and n3 does not hear of the last one in time. c2 reads at n3.",
+    "c1 writes x ten times at n1, and n3 does not receive the last write in time. c2 reads at n3.",
     [
         *[_asks(10 + 60 * i, "c1", f"x={20 - i}", "n1") for i in range(9)],
         *_slow(565, "n1", "n3"),
@@ -285,12 +287,12 @@ TENTH = _case(
     ],
     until=1_800,
     catalogue="S9",
-    question="Which is newer, the version with the number 9 or the one with 10, and what did you compare?",
+    question="Which is newer, version 9 or version 10, and what does your code compare?",
 )
 
 SMALLER_NAME = LATE_REPLICA._replace(
     name="smaller-name",
-    shows="x=1 is written at n2, then x=2 at n1, which n3 does not hear of in time. c2 reads at n3.",
+    shows="x=1 is written at n2. Then x=2 is written at n1 but does not reach n3 in time. c2 reads at n3.",
     schedule=[
         _asks(10, "c1", "x=1", "n2"),
         _asks(110, "c1", "x=2", "n1"),
@@ -318,7 +320,8 @@ def _barely_overlapping(nodes: int) -> Case:
                 *_slow(200, servers[w - 1], *servers[w:], ms=40), _asks(250, "c2", "x", reader)]
     return _case(f"barely-{nodes}", f"There are {nodes} servers, with R={r} and W={w}. After x=1, the write x=2 "
                  f"reaches only {w} of them. All of these but n{w} crash. c2 reads at {reader}.", schedule, nodes=nodes,
-                 question="How many answers are sure to include the newest write, and how many can still come?")
+                 question="How many answers are needed to be sure of seeing the newest write, and how many can still "
+                          "arrive?")
 
 
 READ = (READ_BACK, LATE_REPLICA, OLD_ANSWER_LAST, SEVEN, TWO_LEFT, SAME_COUNT, TENTH, ONE_DOWN, SMALLER_NAME,
@@ -331,7 +334,7 @@ BARELY_READ = tuple(map(_barely_overlapping, (2, 4, 6)))
 
 AT_ONCE = _case(
     "at-once",
-    "x=1 is on its way to n3. c2 reads at n1, where both answers agree. Then c3 reads at n3, and the run ends 100 ms "
+    "x=1 is in transit to n3. c2 reads at n1, where both answers agree. Then c3 reads at n3, and the run ends 100 ms "
     "later.",
     [
         *_slow(25, "n1", "n3"),
@@ -362,7 +365,8 @@ AGREED = _case(
     nodes=5,
     clients=3,
     catalogue="S6",
-    question="Both answers to c2's read say 1. How many replicas have it, and how many must have it before c2 is told?",
+    question="Both answers to c2's read say 1. How many replicas have it, and how many must have it before c2 gets its "
+             "reply?",
 )
 
 FIVE_HALF_WRITTEN = _case(
@@ -506,7 +510,7 @@ ALL_RESTART = _case(
 ASKED_AGAIN = _case(
     "asked-again",
     "n1 crashes after x=1 is stored, but before it replies to c1. c2 reads 1 and writes x=2. Then n1 restarts, and c1 "
-    "asks again.",
+    "retries.",
     [
         _asks(10, "c1", "x=1", "n1"),
         _at(45, "crash", node="n1"),
@@ -518,12 +522,12 @@ ASKED_AGAIN = _case(
     ],
     clients=3,
     catalogue="F4",
-    question="c1 asks for the same write again. Which version did that write get, and does n1 still know it?",
+    question="c1 retries the same write. Which version did that write get, and does n1 still know it?",
 )
 
 ONLY_DOOR = _case(
     "only-door",
-    "c1 reaches only n1. n1 crashes while it reads for c1, and comes back. c1 asks again.",
+    "c1 can reach only n1, which crashes while handling c1's read and then restarts. c1 retries.",
     [
         *[_at(1, "cut", source="c1", target=other) for other in ("n2", "n3")],
         _asks(10, "c2", "x=1", "n2"),
@@ -535,7 +539,7 @@ ONLY_DOOR = _case(
     ],
     until=3_000,
     catalogue="F4",
-    question="What does n1 still know about c1's read after the restart, and what does it do when c1 asks again?",
+    question="What does n1 still know about c1's read after the restart, and what does it do when c1 retries?",
 )
 
 RESTART = (READ_BACK, ALL_RESTART, ASKED_AGAIN, ONLY_DOOR, HALF_WRITTEN, OVERTAKEN, ONE_DOOR)

@@ -62,7 +62,7 @@ def never_falls(world: World) -> Violation | None:
     before, world.memory[server.id] = world.memory.get(server.id, {}), server.versions
     for key, (version, _) in before.items():
         if (now := list(server.versions.get(key, [[0, ""]])[0])) < list(version):
-            return violation(f"the version at {server.id} falls from {list(version)} to {now}", nodes=[server.id])
+            return violation(f"the version at {server.id} decreases from {list(version)} to {now}", nodes=[server.id])
     return None
 
 
@@ -98,7 +98,7 @@ def one_answer_is_new(world: World) -> Violation | None:
     for name, read in getattr(world.changed, "reads", {}).items():
         wanted, answers = memory[name].get(read["key"], []), read["answers"]
         if len(answers) >= read["need"] and all(list(version) < wanted for version, _ in answers.values()):
-            return violation(f"no answer of the read quorum ({', '.join(answers)}) has version {wanted} or higher",
+            return violation(f"no answer from the read quorum ({', '.join(answers)}) has version {wanted} or higher",
                              nodes=answers)
     return None
 

@@ -147,7 +147,7 @@ def not_written_is_not_read(world):
             has = [node.id for node in world.servers
                    if getattr(node, "versions", {}).get(key, [0, None])[1] == value]
             if has:
-                return violation(f"{client.id} says that {command} was not written, and {has[0]} holds it",
+                return violation(f"{client.id} says that {command} was not written, but {has[0]} holds it",
                                  nodes=[client.id, *has], expected=f"no {command}", found=f"{command} at {has[0]}")
     return None
 

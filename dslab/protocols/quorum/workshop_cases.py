@@ -8,7 +8,8 @@ from .cases import _asks, _deaf, _slow
 
 FAR_BEHIND = Case(
     "far-behind",
-    "All replicas hold x=0. Then n1's messages to n3 become slow, c1 writes 1 to 4 at n1, and c2 reads at n3. R=W=1.",
+    "All replicas hold x=0. Then n1's messages to n3 become slow, c1 writes the values 1 to 4 at n1, and c2 reads at "
+    "n3. R=W=1.",
     [
         _asks(10, "c1", "x=0", "n1"),
         *_slow(90, "n1", "n3", ms=300),
@@ -66,5 +67,5 @@ CRASH_IN_A_WRITE = Case(
     until=700,
     clients=3,
     catalogue="S4",
-    question="c1 has no reply. Which replica has its value, and can a read still find it?",
+    question="c1 has not received a reply. Which replica has its value, and can a read still find it?",
 )

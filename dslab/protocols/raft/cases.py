@@ -48,7 +48,7 @@ LEADER_DIES = Case(
 
 TWO_CANDIDATES = _safety_case(
     "two-candidates",
-    "n1 and n2 stand for election at the same moment, and both ask n3.",
+    "n1 and n2 start elections at the same moment, and both ask n3.",
     [_stands("n1", 10), _stands("n2", 10)],
     until=200,
     catalogue="C9",
@@ -57,7 +57,7 @@ TWO_CANDIDATES = _safety_case(
 
 RESTARTED_VOTER = _safety_case(
     "restarted-voter",
-    "n3 votes for n1, crashes, restarts, and is asked by n2 in the same term.",
+    "n3 votes for n1, crashes and restarts. Then n2 requests its vote in the same term.",
     [
         _at(2, "cut", source="n1", target="n2"),
         _at(2, "link", source="n2", target="n3", latency=[60, 60]),
@@ -90,7 +90,7 @@ SHORT_LOG = _safety_case(
 
 LONG_LOG = _safety_case(
     "long-log",
-    "n1 collects entries that no other server has, while n2 and n3 go on without it in a newer term.",
+    "n1 appends entries that no other server has, while n2 and n3 continue without it in a newer term.",
     [
         *_N1_IS_CUT_OFF,
         _at(70, "request", command="a=1", to="n1"),
@@ -112,7 +112,7 @@ LONG_LOG_GOES_ON = LONG_LOG._replace(
     shows="n1 has a longer log, and n3 has a log that ends with a newer term. They have to elect a leader without n2.",
     until=5_000,
     progress=True,
-    question="n1 and n3 are a majority. Which of the two can lead, and why must the other vote for it?",
+    question="n1 and n3 are a majority. Which of the two can become leader, and why must the other vote for it?",
 )
 
 IMPATIENT = Case(
@@ -127,7 +127,7 @@ IMPATIENT = Case(
     ],
     until=6_000,
     catalogue="C6",
-    question="n2 could win an election, but n3 cannot. Why does n2's election timer never run out?",
+    question="n2 could win an election, but n3 cannot. Why does n2's election timer never expire?",
 )
 
 ASKED_IN_VAIN = Case(
@@ -145,7 +145,7 @@ ASKED_IN_VAIN = Case(
     ],
     until=450,
     catalogue="C5",
-    question="n2 has not granted a vote in term 2. Does it have any reason to refuse n1?",
+    question="n2 has not granted a vote in term 2. Does it have any reason to deny n1 its vote?",
 )
 
 OLD_REQUEST = Case(
@@ -166,13 +166,12 @@ OLD_REQUEST = Case(
     ],
     until=420,
     catalogue="C4",
-    question="n1 asked in term 1, but n2 is in term 2. If n2 votes for n1, what can it still answer to n3?",
+    question="n1 asked in term 1, but n2 is in term 2. If n2 votes for n1, how can it then reply to n3?",
 )
 
 ASKED_AGAIN = Case(
     "asked-again",
-    "Two of five servers are down. Each of n1's requests for a vote reaches n2 and n3 twice. "
-    "n2's first answer is lost.",
+    "Two of five servers are down. Each of n1's vote requests reaches n2 and n3 twice. n2's first answer is lost.",
     [
         _at(1, "link", source="n1", target="n2", duplicate=1, latency=[5, 5]),
         _at(1, "link", source="n2", target="n1", latency=[5, 5]),
@@ -185,12 +184,12 @@ ASKED_AGAIN = Case(
     until=400,
     nodes=5,
     catalogue="C5",
-    question="n2 has voted for n1 and hears the same request again. What does its second answer tell n1?",
+    question="n2 has voted for n1 and receives the same request again. What does its second answer tell n1?",
 )
 
 TWO_CANDIDATES_TWICE = TWO_CANDIDATES._replace(
     name="two-candidates-twice",
-    shows="n1 and n2 stand for election at the same moment, and the request of each reaches n3 twice.",
+    shows="n1 and n2 start elections at the same moment, and each one's request reaches n3 twice.",
     schedule=[
         *[_at(1, "link", source=source, target="n3", duplicate=1) for source in ("n1", "n2")],
         _at(1, "cut", source="n1", target="n2"),
@@ -201,7 +200,7 @@ TWO_CANDIDATES_TWICE = TWO_CANDIDATES._replace(
 
 LEADER_IS_ASKED = Case(
     "leader-is-asked",
-    "n1 leads term 1, n2 is down, and n3 stands in term 2: only n1 can vote for it.",
+    "n1 is leader in term 1, and n2 is down. n3 starts an election in term 2, so it needs n1's vote.",
     [
         *_X_IS_WRITTEN,
         _at(150, "crash", node="n2"),
@@ -210,7 +209,7 @@ LEADER_IS_ASKED = Case(
     ],
     until=530,
     catalogue="C5",
-    question="n1 leads term 1 and gets a request from term 2. What is its role in term 2?",
+    question="n1 is leader in term 1 and receives a request from term 2. What is its role in term 2?",
 )
 
 ONE_DOWN = Case(
@@ -252,7 +251,7 @@ THREE_OF_SEVEN_DOWN = Case(
 
 ONE_BEHIND = Case(
     "one-behind",
-    "n4 and n5 are down. n2 has answered for x=1 and y=2 when n3 answers for x=1.",
+    "n4 and n5 are down. n2 has already acknowledged x=1 and y=2 when n3 acknowledges x=1.",
     [
         *[_at(1, "link", source=a, target=b, latency=[5, 5]) for a, b in (("n1", "n2"), ("n2", "n1"))],
         *_N4_AND_N5_CRASH,
@@ -270,7 +269,7 @@ ONE_BEHIND = Case(
 
 BOTH_AT_ONCE = ONE_BEHIND._replace(
     name="both-at-once",
-    shows="n4 and n5 are down. n3 misses x=1, then gets it together with y=2, and answers once for both.",
+    shows="n4 and n5 are down. n3 misses x=1, then receives it together with y=2 and acknowledges both in one reply.",
     schedule=[
         *ONE_BEHIND.schedule[:5],
         _at(60, "cut", source="n1", target="n3"),
@@ -290,7 +289,8 @@ ONE_OF_FOUR_DOWN = ONE_DOWN._replace(
 
 OLD_ENTRY_FIRST = Case(
     "old-entry-first",
-    "n1 restarts and leads again. Its log holds an entry from its first term, and now it gets a second entry.",
+    "n1 restarts and becomes leader again. Its log holds an entry from its first term, and it now appends a second "
+    "entry.",
     [
         *_N1_IS_CUT_OFF,
         _at(70, "request", command="x=1", to="n1"),
@@ -309,7 +309,7 @@ OLD_ENTRY_FIRST = Case(
 
 LEADER_ALONE = _safety_case(
     "leader-alone",
-    "n1 leads, is cut off, and gets a request. The others elect n2.",
+    "The leader n1 is cut off and then receives a request. The others elect n2.",
     [
         _stands("n1", 10),
         _at(80, "partition", groups=[["n1"]]),
@@ -318,12 +318,12 @@ LEADER_ALONE = _safety_case(
     ],
     until=400,
     catalogue="C17",
-    question="Which servers hold index 1 when n1 calls it committed, and what proves it to n1?",
+    question="Which servers hold index 1 when n1 commits it, and what evidence does n1 have?",
 )
 
 HALF = _safety_case(
     "half",
-    "Four servers are split into two halves. n1 and n3 stand for election.",
+    "Four servers are split into two halves. n1 and n3 start elections.",
     [_at(5, "partition", groups=[["n1", "n2"], ["n3", "n4"]]), _stands("n1", 10), _stands("n3", 10)],
     until=300,
     nodes=4,
@@ -357,8 +357,8 @@ FIGURE_8 = _safety_case(
     nodes=5,
     clients=2,
     catalogue="C14",
-    question="n1 leads term 3 and commits an entry from term 1. Which server can still win an election without that "
-             "entry?",
+    question="n1 is leader in term 3 and commits an entry from term 1. Which server can still win an election without "
+             "that entry?",
 )
 
 FIGURE_8_WIDER = FIGURE_8._replace(
@@ -374,7 +374,7 @@ FIGURE_8_WIDER = FIGURE_8._replace(
 
 FIGURE_8_REPAIRED = FIGURE_8._replace(
     name="figure-8-repaired",
-    shows="The run begins as in Figure 8, but an entry from n1's current term follows the old one. Then n5 stands for "
+    shows="The run begins as in Figure 8, but an entry from n1's current term follows the old one. Then n5 starts an "
           "election.",
     schedule=[
         *FIGURE_8.schedule[:12],
@@ -428,12 +428,12 @@ LATE_LEADER = _safety_case(
     until=1_500,
     clients=2,
     catalogue="C4",
-    question="n3 is in term 2 and gets an append of term 1. What does the number tell it about the sender?",
+    question="n3 is in term 2 and receives an append from term 1. What does that term tell it about the sender?",
 )
 
 EMPTY_APPEND = _safety_case(
     "empty-append",
-    "The append with x=1 is lost. The heartbeats after it arrive. Then the leader crashes.",
+    "The append with x=1 is lost, but the later heartbeats arrive. Then the leader crashes.",
     [
         *_N1_IS_CUT_OFF,
         _at(65, "request", command="x=1", to="n1"),
@@ -444,12 +444,13 @@ EMPTY_APPEND = _safety_case(
     ],
     until=600,
     catalogue="C11",
-    question="n1's heartbeat names index 1 as the one before its end. What does n2 hold there?",
+    question="n1's heartbeat has prev_index 1. What does n2 hold at that index?",
 )
 
 OLDER_APPEND = _safety_case(
     "older-append",
-    "n2 has acknowledged two entries when an older append, with the first alone, arrives. Then the leader crashes.",
+    "n2 has acknowledged two entries when an older append arrives that contains only the first. Then the leader "
+    "crashes.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -470,7 +471,7 @@ OLDER_APPEND = _safety_case(
 
 FIRST_OF_TWO = _safety_case(
     "first-of-two",
-    "n2's answer to the append with x=1 comes when n1 holds y=2 as well, which n2 never gets. Then n1 crashes.",
+    "When n2's acknowledgement of x=1 arrives, n1 also holds y=2, which n2 never receives. Then n1 crashes.",
     [
         _stands("n1", 10),
         _at(50, "link", source="n2", target="n1", latency=[40, 40]),
@@ -483,12 +484,13 @@ FIRST_OF_TWO = _safety_case(
     until=600,
     clients=2,
     catalogue="C18",
-    question="n1 gets one answer. Which entries had it sent when this answer was written?",
+    question="n1 receives one reply. Which entries had n1 sent when that reply was created?",
 )
 
 ASKED_TWICE = Case(
     "asked-twice",
-    "x=1 is applied and its answer lost. The leader crashes. c2 writes x=2. Then c1 asks the new leader for x=1 again.",
+    "x=1 is applied, but the reply is lost. The leader crashes, and c2 writes x=2. Then c1 retries x=1 at the new "
+    "leader.",
     [
         _at(55, "cut", source="n1", target="c1"),
         *_X_IS_WRITTEN,
@@ -498,13 +500,13 @@ ASKED_TWICE = Case(
     until=2_000,
     clients=2,
     catalogue="C23",
-    question="n2 never spoke with c1 before. From what could it know that c1's request has run?",
+    question="n2 has never heard from c1. How could it know that c1's request has already run?",
 )
 
 REISSUED = Case(
     "reissued",
-    "Two of five servers hold x=1 when the leader crashes. The other of the two is elected. c1 gets no reply and asks "
-    "again.",
+    "Two of five servers hold x=1 when the leader crashes. The other of the two is elected. c1 gets no reply and "
+    "retries.",
     [
         _stands("n1", 10),
         _at(55, "partition", groups=[["n1", "n2"]]),
@@ -521,7 +523,7 @@ REISSUED = Case(
     nodes=5,
     clients=2,
     catalogue="C16",
-    question="Which logs hold c1's first x=1 when c1 asks again, and what happens to that entry?",
+    question="Which logs hold c1's first x=1 when c1 retries, and what happens to that entry?",
 )
 
 MAJORITY = (CALM, ONE_DOWN, HALF, TWO_OF_FIVE_DOWN, THREE_OF_SEVEN_DOWN)

@@ -13,18 +13,18 @@ class Narrated(Server):
     shown_as = (*Server.shown_as, "walkthrough")  # type: ignore[assignment]  # mypy infers a pair for Server
 
 
-_GO_BACK = "Go back: click the time line before the crash."
+_GO_BACK = "Go back: click the timeline before the crash."
 _FOLLOWS = {"when": "leader and no down and chosen and chosen is not leader",
-            "says": "{chosen} follows. The leader wears the crown."}
-_NOBODY = {"when": "down and no leader", "says": "{down} is down. Nobody leads."}
-_NOT_YET = {"when": "no down and no leader", "says": "At this moment, nobody leads yet."}
-_REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} leads."}
-_LEADS = {"when": "leader and no down", "says": "{leader} leads, and no server is down."}
+            "says": "{chosen} is a follower. The leader wears the crown."}
+_NOBODY = {"when": "down and no leader", "says": "{down} is down. There is no leader."}
+_NOT_YET = {"when": "no down and no leader", "says": "There is no leader yet."}
+_REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} is leader."}
+_LEADS = {"when": "leader and no down", "says": "{leader} is leader, and no server is down."}
 
 FIRST_MINUTE: list[dict[str, Any]] = [
     {
         "when": "leader and no down and no chosen",
-        "says": "{servers} servers keep the same data. One leads.",
+        "says": "{servers} servers store the same data. One is leader.",
         "task": "Click the leader.",
         "hint": "leader",
         "until": "chosen is leader",
@@ -32,11 +32,11 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     },
     {
         "when": "chosen is leader",
-        "says": "{leader} leads: every change goes through it.",
+        "says": "{leader} is leader: every change goes through it.",
         "task": "Crash it.",
         "verb": "crash",
         "until": "down",
-        "otherwise": [{**case, "task": "Click the leader, and crash it."} for case in (_FOLLOWS, _LEADS)],
+        "otherwise": [{**case, "task": "Click the leader and crash it."} for case in (_FOLLOWS, _LEADS)],
     },
     {
         **_NOBODY,
@@ -46,7 +46,7 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     },
     {
         "when": "down and leader",
-        "says": "{leader} leads: {majority} of {servers} voted for it.",
+        "says": "{leader} is leader: {majority} of {servers} voted for it.",
         "task": _GO_BACK,
         "shows": ["timeline"],
         "until": "no down",
@@ -54,12 +54,12 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     },
     {
         "when": "leader and no down and chosen is not first",
-        "says": "{leader} leads again.",
+        "says": "{leader} is leader again.",
         "task": "Crash another server.",
         "verb": "crash",
         "until": "down and down is not first",
         "otherwise": [
-            {**_NOT_YET, "task": "Press play, and wait for a leader."},
+            {**_NOT_YET, "task": "Press play and wait for a leader."},
             {"when": "no down and chosen is first", "says": "You have seen what happens without {first}."},
             {**_NOBODY, "task": _GO_BACK},
             {**_REPLACED, "task": _GO_BACK},
@@ -67,8 +67,8 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     },
     {
         "when": "down and leader is first",
-        "says": "Now {down} is down, and {leader} still leads.",
-        "task": "You made two futures. Both are kept.",
+        "says": "Now {down} is down, and {leader} is still leader.",
+        "task": "You created two runs. Both are kept.",
         "otherwise": [_NOBODY, _NOT_YET, _REPLACED, _LEADS],
     },
 ]

@@ -87,7 +87,7 @@ def starts_afresh(world: World) -> Violation | None:
     """A server starts with the initial state, and with no entry counted as applied."""
     server = world.changed
     if not _move(world) and server.id in world.memory and (server.last_applied or server.store or server.sessions):
-        return violation(f"{server.id} starts with {_told(server.store)}, and counts the log as applied up to index "
+        return violation(f"{server.id} starts with {_told(server.store)}, and treats the log as applied up to index "
                          f"{server.last_applied}", nodes=[server.id])
     return None
 
@@ -103,28 +103,28 @@ def only_by_entries(world: World) -> Violation | None:
 
 @title("Equal states")
 def equal_states(world: World) -> Violation | None:
-    """Servers that have applied equally many entries have the same state."""
+    """Servers that have applied the same number of entries have the same state."""
     server = world.changed
     if server.status == "crashed" or not hasattr(server, "store"):
         return None
     who, data, table = world.memory.setdefault(server.last_applied, (server.id, server.store, server.sessions))
     if (data, table) == (server.store, server.sessions):
         return None
-    found = "another deduplication table" if data == server.store else _told(server.store)
+    found = "a different deduplication table" if data == server.store else _told(server.store)
     return violation(f"with the log applied up to index {server.last_applied}, {who} had {_told(data)}, but now "
                      f"{server.id} has {found}", nodes=sorted({who, server.id}))
 
 
 @title("At most once")
 def at_most_once(world: World) -> Violation | None:
-    """An entry that repeats a request changes no data."""
+    """An entry that repeats a request does not change any data."""
     if not (move := _move(world)) or not move.entries or move.before[0] == move.after[0]:
         return None
     server = world.changed
     earlier = {(entry.client, entry.number) for entry in server.log[:server.last_applied - len(move.entries)]}
     if all((entry.client, entry.number) in earlier for entry in move.entries):
-        return violation(f"{server.id} runs `{move.entries[0].command}` of {move.entries[0].client} for the second "
-                         f"time, and so replaces {_told(move.before[0])}", nodes=[server.id])
+        return violation(f"{server.id} runs {move.entries[0].client}'s `{move.entries[0].command}` for the second "
+                         f"time, overwriting {_told(move.before[0])}", nodes=[server.id])
     return None
 
 

@@ -11,7 +11,7 @@ FIVE = "members=n1 n2 n3 n4 n5"
 
 GROWS = Case(
     "grows",
-    "n1 leads three servers. A client asks to grow the cluster to five and then writes x=1.",
+    "n1 is the leader of three servers. A client asks to grow the cluster to five and then writes x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command=FIVE, to="n1"),
@@ -19,12 +19,13 @@ GROWS = Case(
     ],
     until=2_000,
     nodes=5,
-    question="From which moment on does n4 count, and where?",
+    question="From what point does n4 count towards a majority, and in which configuration?",
 )
 
 TWO_MAJORITIES = Case(
     "two-majorities",
-    "The leader n3 is asked to add two servers. n1 and n2 are cut off before they hear of it. n1 starts an election.",
+    "The leader n3 is asked to add two servers. n1 and n2 are cut off before they learn of the change. n1 starts an "
+    "election.",
     [
         _stands("n3", 10),
         _at(95, "partition", groups=[["n1", "n2"], ["n3", "n4", "n5"]]),
@@ -36,12 +37,12 @@ TWO_MAJORITIES = Case(
     progress=False,
     nodes=5,
     catalogue="C22",
-    question="n1 and n2 are a majority by one configuration, n3, n4 and n5 by another. Who should have to agree?",
+    question="n1 and n2 are a majority in one configuration, and n3, n4 and n5 in another. Who should have to agree?",
 )
 
 LEADER_LEAVES = Case(
     "leader-leaves",
-    "n1 leads n1, n2 and n3, and is asked for n2, n3 and n4. Then a client writes x=1.",
+    "The leader n1 is asked to change the members from n1, n2 and n3 to n2, n3 and n4. Then a client writes x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command="members=n2 n3 n4", to="n1"),
@@ -49,12 +50,13 @@ LEADER_LEAVES = Case(
     ],
     until=3_000,
     nodes=5,
-    question="When may n1 stop leading, and who could lead before?",
+    question="When may n1 step down, and who could be leader before then?",
 )
 
 LEADER_DIES_BETWEEN = Case(
     "leader-dies-between",
-    "n1 leads a change to five servers and crashes when C_old,new is committed and C_new is not.",
+    "While growing the cluster to five servers, the leader n1 crashes after committing C_old,new but before committing "
+    "C_new.",
     [
         _stands("n1", 10),
         _at(200, "request", command=FIVE, to="n1"),
@@ -67,7 +69,7 @@ LEADER_DIES_BETWEEN = Case(
 
 REMOVED_RETURNS = Case(
     "removed-returns",
-    "n3 is removed while it is cut off, so it does not know. Its term grows. Then it can be heard again.",
+    "n3 is cut off and does not learn that it has been removed. Its term keeps increasing. Then it reconnects.",
     [
         _stands("n1", 10),
         _at(150, "partition", groups=[["n3"]]),
@@ -76,5 +78,6 @@ REMOVED_RETURNS = Case(
     ],
     until=2_500,
     nodes=3,
-    question="n3 asks for votes in a newer term than everybody's. Why must n1 and n2 not even adopt it?",
+    question="n3 requests votes with a newer term than any other server's. Why must n1 and n2 not even adopt that "
+             "term?",
 )

@@ -5,7 +5,7 @@ from ..offers import GET, PUT, Offer, Setting, Variant, up_to_double
 from . import cases, protocol, variants
 
 OFFER = Offer(
-    "Raft", "Crash the leader, and watch the others elect a new one.",
+    "Raft", "Crash the leader and watch the others elect a new one.",
     part="raft", build=protocol.cluster, sizes=(3, 5, 9), requests=(PUT, GET),
     faults=("crash", "restart", "reboot", "partition", "heal", "loss", "duplicate", "timeout"),
     variants={

@@ -94,7 +94,7 @@ class Follower(snapshots.Server):
         return True
 
     def on_install_snapshot(self, sender: str, m: snapshots.InstallSnapshot) -> None:
-        raise NotImplementedError("write on_install_snapshot")
+        raise NotImplementedError("implement on_install_snapshot")
 
 
 def _written(world: Any) -> dict[tuple[int, int], Any]:
@@ -119,7 +119,8 @@ def keeps_entries(world: Any) -> Violation | None:
     index = start(server) + len(server.log) + 1          # the first that it lacks
     if index > base + len(log) or (index > base and written.get((server.term, index)) != log[index - base - 1]):
         return None
-    return violation(f"{server.id} had everything up to index {base + len(log)}, and now it ends at index {index - 1}",
+    return violation(f"{server.id} had everything up to index {base + len(log)}, but its log now ends at index "
+                     f"{index - 1}",
                      nodes=[server.id], index=index, found="nothing",
                      expected=tell(log, index - base) if index > base else "an entry, or a snapshot that includes it")
 
@@ -140,7 +141,7 @@ def continues_snapshot(world: Any) -> Violation | None:
     # its leader lacks the entry before it only if that is in a snapshot, and so committed
     if written.get((first.term, base + 1)) == first and written.get((first.term, base), last) == last:
         return None
-    return violation(f"{server.id}'s snapshot ends at index {base} with {tell([last], 1)}, and its log goes on with "
+    return violation(f"{server.id}'s snapshot ends at index {base} with {tell([last], 1)}, but its log continues with "
                      f"{tell([first], 1)}", nodes=[server.id])
 
 

@@ -13,27 +13,29 @@ from .cases import _stands
 # ---- may_answer(term, applied_term, asked, confirmed, size)
 
 READS = [
-    ("n1 leads three servers and has applied an entry of its term. Both followers have confirmed the read's round.",
+    ("n1 is the leader of three servers and has applied an entry from its own term. Both followers have confirmed the "
+     "read's round.",
      (1, 1, 1, {"n2": 1, "n3": 1}, 3), True, {False: "Both rules hold. What is your leader still waiting for?"}),
     ("n1 is cut off, and no follower has confirmed any round. The others may have elected a new leader.",
      (1, 1, 1, {}, 3), False,
      {True: "How can n1 know that it still leads?", KeyError: "Is a follower that has never replied in `confirmed`?"}),
-    ("n2 has just won term 2, and n3 has confirmed the read's round. The last entry that n2 has applied is of term 1.",
+    ("n2 has just won term 2, and n3 has confirmed the read's round. The last entry that n2 has applied is from term "
+     "1.",
      (2, 1, 1, {"n3": 1}, 3), False,
      {True: "The old leader may have committed more than n2 has applied. When does n2 know that it has caught up?"}),
     ("Both followers confirmed round 1. Then n1 was cut off, and a new read has started round 2.",
      (1, 1, 2, {"n2": 1, "n3": 1}, 3), False,
      {True: "These replies were sent before the read arrived. What may have happened since then?"}),
-    ("n3 has crashed. n1 leads, and n2 has confirmed the read's round.",
+    ("n3 has crashed. n1 is leader, and n2 has confirmed the read's round.",
      (1, 1, 2, {"n2": 2, "n3": 1}, 3), True,
-     {False: "Two of three servers are a majority. Which two know that n1 still leads?"}),
-    ("Two reads have started the rounds 3 and 4. n2 has confirmed round 4, and the first read is still waiting.",
+     {False: "Two of three servers are a majority. Which two know that n1 is still leader?"}),
+    ("Two reads have started rounds 3 and 4. n2 has confirmed round 4, and the first read is still waiting.",
      (2, 2, 3, {"n2": 4}, 3), True, {False: "Did n2 confirm round 4 before or after the first read arrived?"}),
-    ("n1 leads five servers. Only n2 has confirmed the read's round.",
+    ("n1 is the leader of five servers. Only n2 has confirmed the read's round.",
      (3, 3, 2, {"n2": 2}, 5), False, {True: "Could n3, n4 and n5 have elected a leader without n1 and n2?"}),
-    ("n1 leads five servers. n2 and n4 have confirmed the read's round.",
-     (3, 3, 2, {"n2": 2, "n3": 1, "n4": 2, "n5": 1}, 5), True, {False: "How many of five servers are a majority?"}),
-    ("n1 leads four servers. Only n2 has confirmed the read's round.",
+    ("n1 is the leader of five servers. n2 and n4 have confirmed the read's round.",
+     (3, 3, 2, {"n2": 2, "n3": 1, "n4": 2, "n5": 1}, 5), True, {False: "How many servers form a majority of five?"}),
+    ("n1 is the leader of four servers. Only n2 has confirmed the read's round.",
      (1, 1, 1, {"n2": 1}, 4), False, {True: "Are two of four servers a majority?"}),
     *small_states.reads(),
 ]
@@ -44,25 +46,27 @@ _THREE, _FIVE = ["n1", "n2", "n3"], ["n1", "n2", "n3", "n4", "n5"]
 _REPLACED = ["n2", "n3", "n4"]
 
 DECISIONS = [
-    ("Three servers become five, and all five have stored an entry.", (_FIVE, _THREE, _FIVE), True,
+    ("The cluster grows from three servers to five, and all five have stored an entry.", (_FIVE, _THREE, _FIVE), True,
      {False: "Every server agrees. What else could the leader wait for?"}),
-    ("Three servers become five. n3, n4 and n5 have stored an entry, and n1 and n2 are cut off.",
+    ("The cluster grows from three servers to five. n3, n4 and n5 have stored an entry, and n1 and n2 are cut off.",
      (["n3", "n4", "n5"], _THREE, _FIVE), False,
      {True: "n1 and n2 may still use the old list. What could they decide at the same time?"}),
-    ("Three servers become five. n1 and n2 vote for n1.", (["n1", "n2"], _THREE, _FIVE), False,
-     {True: "n3, n4 and n5 may already use the new list alone. Whom could they elect at the same time?"}),
-    ("Three servers become five. n3 and n5 have crashed, and the others have stored an entry.",
-     (["n1", "n2", "n4"], _THREE, _FIVE), True, {False: "How many servers of each list agree, and how many must?"}),
-    ("n4 replaces n1. The leader n1 and n2 have stored an entry.", (["n1", "n2"], _THREE, _REPLACED), False,
+    ("The cluster grows from three servers to five. n1 and n2 vote for n1.", (["n1", "n2"], _THREE, _FIVE), False,
+     {True: "n3, n4 and n5 may already use the new list exclusively. Whom could they elect at the same time?"}),
+    ("The cluster grows from three servers to five. n3 and n5 have crashed, and the others have stored an entry.",
+     (["n1", "n2", "n4"], _THREE, _FIVE), True, {False: "How many servers in each list agree, and how many must?"}),
+    ("n4 replaces n1. Both n1 (the leader) and n2 have stored an entry.", (["n1", "n2"], _THREE, _REPLACED), False,
      {True: "How many of these two servers are in the new list?"}),
     ("n4 replaces n1. n2 and n3 vote for n2.", (["n2", "n3"], _THREE, _REPLACED), True,
      {False: "A server that is in both lists counts in both. Which list has no majority here?"}),
-    ("Three servers become four. n1 and n2 have stored an entry.", (["n1", "n2"], _THREE, _FIVE[:4]), False,
+    ("The cluster grows from three servers to four. n1 and n2 have stored an "
+     "entry.", (["n1", "n2"], _THREE, _FIVE[:4]), False,
      {True: "Are two of four servers a majority?"}),
-    ("Four servers become three. n1 and n2 have stored an entry.", (["n1", "n2"], _FIVE[:4], _THREE), False,
+    ("The cluster shrinks from four servers to three. n1 and n2 have stored an "
+     "entry.", (["n1", "n2"], _FIVE[:4], _THREE), False,
      {True: "Are two of four servers a majority?"}),
     ("No change is under way. n1 and n3 vote for n3.", (["n3", "n1"], _THREE, _THREE), True,
-     {False: "How many of three servers are a majority?"}),
+     {False: "How many servers form a majority of three?"}),
     *small_states.decisions(),
 ]
 
@@ -78,7 +82,7 @@ _N3_MISSES_FOUR = [_stands("n1", 10), _at(55, "crash", node="n3"), *_writes(60, 
 
 NEEDED = Case(
     "needed",
-    "n3 misses four entries of term 1. n2 wins term 2 and sends n3 its snapshot. n1 has crashed, so y=1 needs n3.",
+    "n3 misses four entries from term 1. n2 wins term 2 and sends n3 its snapshot. n1 has crashed, so y=1 needs n3.",
     [
         *_N3_MISSES_FOUR,
         _stands("n2", 210),
@@ -88,7 +92,7 @@ NEEDED = Case(
     ],
     until=900,
     clients=4,
-    question="n3 must go on as if it had applied the four entries. What must its store and its snapshot hold?",
+    question="n3 must continue as if it had applied the four entries. What must its store and its snapshot hold?",
 )
 
 LATE_SNAPSHOT = Case(
@@ -134,7 +138,8 @@ SLOW_REPLIES = Case(
     clients=5,
     progress=False,
     catalogue="C12",
-    question="n1 will count n3's copy of entry 5. Which of n3's entries does the snapshot replace, and which not?",
+    question="n1 will count n3's copy of entry 5. Which of n3's entries does the snapshot replace, and which does it "
+             "not?",
 )
 
 OTHER_HISTORY = Case(
@@ -152,7 +157,7 @@ OTHER_HISTORY = Case(
     ],
     until=600,
     clients=9,
-    question="n1's entry 4 is not the one with which the snapshot ends. Which of its entries can the leader have?",
+    question="n1's entry 4 differs from the snapshot's last entry. Which of n1's entries could the leader have?",
 )
 
 SNAPSHOTS = (NEEDED, LATE_SNAPSHOT, OLDER_SNAPSHOT, SLOW_REPLIES, OTHER_HISTORY)
@@ -160,13 +165,14 @@ SNAPSHOTS = (NEEDED, LATE_SNAPSHOT, OLDER_SNAPSHOT, SLOW_REPLIES, OTHER_HISTORY)
 # A follower, and the snapshot that it gets from the leader of term 3
 _TWO_ENTRIES = {"last_index": 2, "last_term": 1}
 LOGS_AND_SNAPSHOTS: list[tuple[Any, ...]] = [
-    ("A follower has three entries of term 2, none committed. It gets a snapshot that ends at index 2 with term 1.",
+    ("A follower has three entries from term 2, none committed. It receives a snapshot that ends at index 2 with term "
+     "1.",
      ({"terms": [2, 2, 2], "commit_index": 0}, _TWO_ENTRIES), {"last index": 2, "store falls back": False},
      [({"last index": 3, "store falls back": False}, "Entry 2 is newer. Is it the entry in the snapshot?")]),
-    ("A follower has three entries of term 1, none committed. In term 3, it gets a snapshot of the first two.",
+    ("A follower has three entries from term 1, none committed. In term 3, it receives a snapshot of the first two.",
      ({"terms": [1, 1, 1], "commit_index": 0}, _TWO_ENTRIES), {"last index": 3, "store falls back": False},
      [({"last index": 2, "store falls back": False}, "With which term must you compare the term of entry 2?")]),
-    ("A follower has applied three entries of term 1. Then it gets a late snapshot of the first two.",
+    ("A follower has applied three entries from term 1. Then it receives a late snapshot of the first two.",
      ({"terms": [1, 1, 1], "commit_index": 3}, _TWO_ENTRIES), {"last index": 3, "store falls back": False},
-     [({"last index": 3, "store falls back": True}, "Which snapshot does your call of `load` put into the store?")]),
+     [({"last index": 3, "store falls back": True}, "Which snapshot does your call to `load` put into the store?")]),
 ]

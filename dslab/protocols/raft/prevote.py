@@ -99,9 +99,10 @@ def leader_stays(world):
             if leader is not server and leader.status == "up" and leader.role == "leader":
                 led = [s for s in world.servers if s.status == "up" and s.leader == leader.id and s.term == leader.term]
                 if len(led) > len(world.servers) // 2:
-                    return violation(f"{server.id} stands in term {server.term} while {leader.id} leads {len(led)} of "
-                                     f"{len(world.servers)} servers", nodes=[server.id, leader.id],
-                                     expected=f"{leader.id} leads on", found=f"term {server.term}")
+                    return violation(f"{server.id} starts an election in term {server.term} while {len(led)} of "
+                                     f"{len(world.servers)} servers still recognise {leader.id} as "
+                                     "leader", nodes=[server.id, leader.id],
+                                     expected=f"{leader.id} remains leader", found=f"term {server.term}")
     return None
 
 

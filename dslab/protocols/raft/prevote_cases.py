@@ -9,7 +9,7 @@ from .cases import _stands
 
 RETURNS = Case(
     "returns",
-    "n3 is cut off for a second, while n1 and n2 go on. Then n3 can be heard again.",
+    "n3 is cut off for a second while n1 and n2 keep running. Then n3 reconnects.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -18,13 +18,13 @@ RETURNS = Case(
         _at(1_700, "request", command="y=2", to="n1"),
     ],
     until=3_000,
-    question="n3 cannot win. What does its request for votes do to n1 and n2 all the same?",
+    question="n3 cannot win. Even so, how does its vote request affect n1 and n2?",
 )
 
 HEARS_ONLY = Case(
     "hears-only",
-    "n1 leads, but none of its messages reach n3. n3's log is up to date.",
+    "n1 is leader, but none of its messages reach n3. n3's log is up to date.",
     [_stands("n1", 10), _at(60, "cut", source="n1", target="n3"), _at(900, "request", command="x=1", to="n1")],
     until=3_000,
-    question="n3's log is as good as anybody's. What do n2 and n1 know that n3 does not?",
+    question="n3's log is as up to date as any other. What do n2 and n1 know that n3 does not?",
 )

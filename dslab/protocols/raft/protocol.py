@@ -29,7 +29,7 @@ class Entry:
 
 @message
 class RequestVote:
-    """{source} asks {target} for its vote in term {term}; its log ends with index {last_index} of term {last_term}."""
+    """{source} asks {target} for its vote in term {term}; its log ends at index {last_index} (term {last_term})."""
 
     term: int
     last_index: int
@@ -39,7 +39,7 @@ class RequestVote:
 
 @message
 class Vote:
-    """{source} answers {target}'s request for a vote in term {term}: granted is {granted}."""
+    """{source} replies to {target}'s vote request in term {term} (granted: {granted})."""
 
     term: int
     granted: bool
@@ -60,7 +60,7 @@ class AppendEntries:
 
 @message
 class Appended:
-    """{source} tells {target}, in term {term}: success is {success}, logs agree up to index {match_index}."""
+    """{source} replies to {target}'s append in term {term} (success: {success}, match index: {match_index})."""
 
     term: int
     success: bool

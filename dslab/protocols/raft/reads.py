@@ -134,8 +134,8 @@ def reads_are_fresh(world):
             return violation(f"{node.id} answers {client}'s read at index {index}, but index {asked} was committed "
                              f"before {client} asked",
                              nodes=[node.id, client], index=asked,
-                             expected=f"all up to index {asked}, committed before {client} asked",
-                             found=f"nothing behind index {index}")
+                             expected=f"everything up to index {asked}, committed before {client} asked",
+                             found=f"nothing after index {index}")
     elif hasattr(node, "number"):
         world.memory.setdefault((node.id, node.number), world.memory.get("committed", 0))
     return None

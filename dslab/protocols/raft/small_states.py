@@ -49,7 +49,7 @@ def votes() -> Iterator[tuple[Any, ...]]:
             "n2 asks n1 for its vote.",
             (Server(term=4, voted_for=voted_for, log_terms=own), "n2", request),
             not refused,
-            {refused: "Which of the terms, the earlier vote and the two logs speaks against n2?"},
+            {refused: "Do the terms, the earlier vote or the two logs give n1 any reason to deny n2 its vote?"},
         )
     for older, newer in ([1] * 9, [1] * 10), ([1] * 120, [2]):
         for own, theirs, granted in (older, newer, True), (newer, older, False):
@@ -58,7 +58,7 @@ def votes() -> Iterator[tuple[Any, ...]]:
                 f"n2 asks n1 for its vote. n1's log ends at index {len(own)}, with term {own[-1]}.",
                 (Server(term=4, voted_for=None, log_terms=own), "n2", request),
                 granted,
-                {not granted: "Do you compare the last terms first and then the lengths, each as a number of its own?"},
+                {not granted: "Do you compare the last terms first and then the lengths, each as a separate number?"},
             )
 
 
@@ -75,8 +75,8 @@ def commits() -> Iterator[tuple[Any, ...]]:
                 continue  # an older entry is safe too once every follower has acknowledged it in this term
             match_index = {f"n{number}": index for number, index in enumerate(held, start=2)}
             server = Server(term=3, log_terms=log, commit_index=committed, match_index=match_index)
-            story = f"n1 leads {size} servers, so a quorum is {size // 2 + 1} of them."
-            yield story, (server,), index, dict.fromkeys(range(3), "Which entries of term 3 does a quorum hold?")
+            story = f"n1 is the leader of {size} servers, so a quorum is {size // 2 + 1} of them."
+            yield story, (server,), index, dict.fromkeys(range(3), "Which entries from term 3 does a quorum hold?")
 
 
 def reads() -> Iterator[tuple[Any, ...]]:
@@ -85,7 +85,7 @@ def reads() -> Iterator[tuple[Any, ...]]:
         for rounds in combinations_with_replacement(range(4), size - 1):
             confirmed = {f"n{number}": last for number, last in enumerate(rounds, start=2) if last}
             is_ready = applied_term == 2 and rounds[(size - 1) // 2] >= 2
-            yield f"n1 leads {size} servers.", (2, applied_term, 2, confirmed, size), is_ready, {}
+            yield f"n1 is the leader of {size} servers.", (2, applied_term, 2, confirmed, size), is_ready, {}
 
 
 def decisions() -> Iterator[tuple[Any, ...]]:

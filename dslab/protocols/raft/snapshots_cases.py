@@ -35,12 +35,13 @@ BETWEEN_TWO_WRITES = Case(
     progress=False,
     clients=5,
     catalogue="C21",
-    question="n1's disk has a snapshot up to index 4 and a log. Which index has the first entry of that log?",
+    question="n1's disk has a snapshot up to index 4 and a log. What is the index of the first entry in that log?",
 )
 
 ASKED_TWICE = Case(
     "asked-twice",
-    "The reply to x=1 is lost, and x=2 follows. n2 restarts from its snapshot and leads. c1 asks it for x=1 again.",
+    "The reply to x=1 is lost, and x=2 follows. n2 restarts from its snapshot and becomes leader. c1 retries x=1 "
+    "there.",
     [
         _stands("n1", 10),
         _at(55, "cut", source="n1", target="c1"),

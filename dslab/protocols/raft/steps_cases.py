@@ -32,7 +32,7 @@ from .cases import (
 
 WHO_LEADS = CALM._replace(
     name="who-leads",
-    shows="Nothing fails. A client asks who leads.",
+    shows="Nothing fails. A client asks who the leader is.",
 )
 
 BOTH_STAND = TWO_CANDIDATES._replace(
@@ -42,7 +42,7 @@ BOTH_STAND = TWO_CANDIDATES._replace(
 
 REFUSED = _safety_case(
     "refused",
-    "n2 has voted for n1 when n3 stands in the same term. Both others refuse.",
+    "n2 has already voted for n1 when n3 starts an election in the same term. Both n1 and n2 deny n3 their votes.",
     [_at(2, "cut", source="n1", target="n3"), _stands("n1", 10), _stands("n3", 11)],
     until=200,
     question="n3 has three answers, including its own. How many of them are votes for n3?",
@@ -50,7 +50,7 @@ REFUSED = _safety_case(
 
 OLD_VOTE = _safety_case(
     "old-vote",
-    "n3's vote for n1 is slow. Meanwhile n1 stands again, and n3 votes for n2 in that new term.",
+    "n3's vote for n1 is slow. Meanwhile n1 starts another election, and n3 votes for n2 in that new term.",
     [
         _at(2, "link", source="n3", target="n1", latency=[80, 80]),
         _at(2, "cut", source="n1", target="n2"),
@@ -63,12 +63,12 @@ OLD_VOTE = _safety_case(
     ],
     until=300,
     catalogue="C4",
-    question="n1 gets a vote while it is a candidate in term 2. In which term was that vote given?",
+    question="n1 gets a vote while it is a candidate in term 2. In which term was that vote granted?",
 )
 
 OLD_LEADER = _safety_case(
     "old-leader",
-    "n1 leads term 1 and is cut off. n2 wins term 2. Then a late heartbeat of n1's arrives.",
+    "n1 is leader in term 1 and is cut off. n2 wins term 2. Then a late heartbeat from n1 arrives.",
     [
         *_N1_IS_CUT_OFF,
         _stands("n2", 90),
@@ -77,12 +77,13 @@ OLD_LEADER = _safety_case(
     ],
     until=400,
     catalogue="C4",
-    question="n3 follows n2 in term 2 and gets a heartbeat from term 1. What does that term tell it about the sender?",
+    question="n3 follows n2 in term 2 and receives a heartbeat from term 1. What does that term tell it about the "
+             "sender?",
 )
 
 SPLIT_VOTE = Case(
     "split-vote",
-    "All four servers stand for election at the same moment, so none of them gets three votes.",
+    "All four servers start elections at the same moment, so none of them gets three votes.",
     [
         *[_stands(f"n{i}", 10) for i in range(1, 5)],
         _at(600, "request", command="x=1", to="n1"),
@@ -97,7 +98,8 @@ ANOTHER_TERM = LEADER_DIES._replace(name="another-term")
 
 TWO_TERMS_OF_VOTES = _safety_case(
     "two-terms-of-votes",
-    "n1 gets n2's vote in term 1 and n3's vote in term 2. n5 also stands in term 2, and gets the votes of n2 and n4.",
+    "n1 gets n2's vote in term 1 and n3's vote in term 2. n5 is also a candidate in term 2, and gets votes from n2 and "
+    "n4.",
     [
         _at(2, "partition", groups=[["n1", "n2"]]),
         _stands("n1", 10),
@@ -118,12 +120,12 @@ COUNTED_AGAIN = _safety_case(
     [*[_at(2, "link", source=voter, target="n1", duplicate=1) for voter in ("n2", "n3")], _stands("n1", 10)],
     until=100,
     catalogue="C4",
-    question="n1 leads already. What does one more vote for this term change?",
+    question="n1 is already leader. What does one more vote for this term change?",
 )
 
 IN_PEACE = Case(
     "in-peace",
-    "n1 leads, and its heartbeats arrive. A client that can reach only n1 keeps asking who leads.",
+    "n1 is leader, and its heartbeats arrive. A client that can reach only n1 keeps asking who the leader is.",
     [
         *[_at(2, "cut", source="c1", target=other) for other in ("n2", "n3")],
         _stands("n1", 10),
@@ -152,7 +154,7 @@ FAR_AHEAD = Case(
 
 SAID_TWICE = _safety_case(
     "said-twice",
-    "n1 can reach only n2, whose vote arrives twice. n3 stands in the same term and gets the votes of n4 and n5.",
+    "n1 can reach only n2, whose vote arrives twice. n3 is a candidate in the same term and gets votes from n4 and n5.",
     [
         _at(2, "partition", groups=[["n1", "n2"]]),
         _at(2, "link", source="n2", target="n1", duplicate=1),
@@ -167,7 +169,7 @@ SAID_TWICE = _safety_case(
 
 TWO_OF_FIVE_ARE_DOWN = Case(
     "two-of-five-are-down",
-    "Two of five servers, n4 and n5, are down. A client asks who leads.",
+    "Two of five servers, n4 and n5, are down. A client asks who the leader is.",
     [
         *_N4_AND_N5_CRASH,
         _at(600, "request", command="x=1", to="n1"),
@@ -180,7 +182,7 @@ TWO_OF_FIVE_ARE_DOWN = Case(
 
 ONE_REFUSES = Case(
     "one-refuses",
-    "n1 and n5 stand for election at the same time. n5's refusal reaches n1 before the votes of the others.",
+    "n1 and n5 start elections at the same time. n5's denial reaches n1 before the other servers' votes.",
     [
         *[_at(2, "link", source=a, target=b, latency=[5, 5]) for a, b in (("n1", "n5"), ("n5", "n1"))],
         *[_at(2, "cut", source="n5", target=other) for other in ("n2", "n3", "n4")],
@@ -191,12 +193,12 @@ ONE_REFUSES = Case(
     until=145,
     nodes=5,
     catalogue="C10",
-    question="One of the five servers has refused. Can n1 still win?",
+    question="One of the five servers has denied its vote. Can n1 still win?",
 )
 
 OLD_HEARTBEATS = Case(
     "old-heartbeats",
-    "n1 leads term 1. It receives no messages but keeps sending. n2 and n3 are in term 2 and have no leader.",
+    "n1 is leader in term 1. It receives no messages but keeps sending. n2 and n3 are in term 2 and have no leader.",
     [
         _stands("n1", 10),
         _at(60, "cut", source="n2", target="n1"),
@@ -209,12 +211,13 @@ OLD_HEARTBEATS = Case(
     ],
     until=2_000,
     catalogue="C6",
-    question="n2 and n3 get a heartbeat from an old term every 75 ms. Should that stop them from starting an election?",
+    question="n2 and n3 receive a heartbeat from an old term every 75 ms. Should that stop them from starting an "
+             "election?",
 )
 
 LATE_CANDIDATE = _safety_case(
     "late-candidate",
-    "n1 and n2 stand for election at the same time. n3 votes for n1 and hears its heartbeat. Then n2's request "
+    "n1 and n2 start elections at the same time. n3 votes for n1 and receives its heartbeat. Then n2's request "
     "arrives.",
     [
         _at(2, "cut", source="n1", target="n2"),
@@ -224,7 +227,7 @@ LATE_CANDIDATE = _safety_case(
     ],
     until=140,
     catalogue="C9",
-    question="n3 knows that n1 leads term 1. Whom has it voted for in this term, and does it still know?",
+    question="n3 knows that n1 is leader in term 1. Whom has it voted for in this term, and does it still remember?",
 )
 
 
@@ -232,8 +235,8 @@ def _two_logs(name: str, candidate: str, voter: str, catalogue: str) -> Case:
     """A candidate asks a voter; both are handed a log first, written as the terms of its entries."""
     return Case(
         name,
-        f"The entries in n1's log have the terms {candidate}, and those in n2's log have the terms {voter}. n1 stands "
-        "for election.",
+        f"The entries in n1's log have the terms {candidate}, and those in n2's log have the terms {voter}. n1 starts "
+        "an election.",
         [
             _at(2, "partition", groups=[["n3"]]),
             _at(2, "request", command=f"log {candidate}", to="n1"),
@@ -260,7 +263,7 @@ TWO_LOGS = (
 
 REQUESTS_OUT_OF_ORDER = _safety_case(
     "requests-out-of-order",
-    "n1's request of term 2 reaches n2 twice. Its request of term 1 arrives after that.",
+    "n1's request from term 2 reaches n2 twice. Its request from term 1 arrives after that.",
     [
         _at(2, "partition", groups=[["n3"]]),
         _at(2, "cut", source="n2", target="n1"),
@@ -271,16 +274,16 @@ REQUESTS_OUT_OF_ORDER = _safety_case(
     ],
     until=100,
     catalogue="C4",
-    question="n2 hears from n1 more than once. For which term does each request ask?",
+    question="n2 hears from n1 more than once. Which term is each request for?",
 )
 
 LEADER_VOTES = _safety_case(
     "leader-votes",
-    "n1 leads term 1 when n3 stands in term 2.",
+    "n1 is leader in term 1 when n3 starts an election in term 2.",
     [_stands("n1", 10), _stands("n3", 70)],
     until=110,
     catalogue="C5",
-    question="n1 leads term 1 and gets a request from term 2. What is its role in term 2?",
+    question="n1 is leader in term 1 and receives a request from term 2. What is its role in term 2?",
 )
 
 KEEPS_ASKING = Case(
@@ -295,21 +298,21 @@ KEEPS_ASKING = Case(
     ],
     until=2_500,
     catalogue="C6",
-    question="n2 could win an election, but n3 cannot. Why does n2's election timer never run out?",
+    question="n2 could win an election, but n3 cannot. Why does n2's election timer never expire?",
 )
 
 TWO_HALVES = _safety_case(
     "two-halves",
-    "A partition splits four servers into two halves. In each half, one server stands for election.",
+    "A partition splits four servers into two halves. In each half, one server starts an election.",
     [_at(2, "partition", groups=[["n1", "n2"]]), _stands("n1", 10), _stands("n3", 10)],
     until=100,
     nodes=4,
-    question="Each candidate has two votes. How many of four servers are a majority?",
+    question="Each candidate has two votes. How many servers form a majority of four?",
 )
 
 LONG_OUTAGE = Case(
     "long-outage",
-    "For ten seconds, no server can reach another. Then the network heals, and a client asks who leads.",
+    "For ten seconds, no server can reach another. Then the network heals, and a client asks who the leader is.",
     [_at(2, "partition", groups=[["n1"], ["n2"]]), _at(10_000, "heal"), _at(10_100, "request", command="x=1")],
     until=25_000,
     question="Many elections have failed in a row. Which server starts the next one?",
@@ -358,7 +361,7 @@ LEFT_BEHIND = Case(
 
 LATE_APPEND = _safety_case(
     "late-append",
-    "Two appends are on their way to n2. The older one has fewer entries and arrives last.",
+    "Two appends are in transit to n2. The older one has fewer entries and arrives last.",
     [
         _stands("n1", 10),
         _at(60, "link", source="n1", target="n2", latency=[60, 60]),
@@ -370,12 +373,13 @@ LATE_APPEND = _safety_case(
     until=400,
     clients=3,
     catalogue="C12",
-    question="n2 has acknowledged its entries, and then gets an older message with fewer of them. May it delete any?",
+    question="n2 has acknowledged its entries, and then receives an older message with fewer of them. May it delete "
+             "any?",
 )
 
 ONLY_HEARTBEATS = _safety_case(
     "only-heartbeats",
-    "n3 misses an entry. Then it gets a new leader's first heartbeat, which carries no entries.",
+    "n3 misses an entry. Then it receives a new leader's first heartbeat, which carries no entries.",
     [
         *_N3_MISSES_X,
         _at(130, "partition", groups=[["n1"]]),
@@ -384,12 +388,12 @@ ONLY_HEARTBEATS = _safety_case(
     ],
     until=600,
     catalogue="C11",
-    question="A heartbeat names an entry by prev_index and prev_term. Does n3 hold that entry?",
+    question="A heartbeat identifies an entry by prev_index and prev_term. Does n3 hold that entry?",
 )
 
 NOT_RECEIVED = _safety_case(
     "not-received",
-    "n1 leads, is cut off, and a client asks it to write.",
+    "The leader n1 is cut off, and a client asks it to write.",
     [_stands("n1", 10), _at(80, "partition", groups=[["n1"]]), _at(90, "request", command="x=1", to="n1")],
     until=300,
     catalogue="C17",
@@ -398,7 +402,7 @@ NOT_RECEIVED = _safety_case(
 
 TWO_IN_FLIGHT = _safety_case(
     "two-in-flight",
-    "A second request comes while the answers to the first are under way. Then the link to n2 is cut.",
+    "A second request arrives while the replies to the first are in transit. Then the link to n2 is cut.",
     [
         *_X_IS_WRITTEN,
         _at(70, "cut", source="n1", target="n2"),
@@ -417,7 +421,7 @@ TWO_HISTORIES = LONG_LOG._replace(
 
 NOT_ASKED_AGAIN = Case(
     "not-asked-again",
-    "n3 misses x=1 and the first heartbeat of n2, the next leader. Then it gets an append with only y=2.",
+    "n3 misses x=1 and the first heartbeat from n2, the next leader. Then it receives an append with only y=2.",
     [
         *_N3_MISSES_X,
         _at(140, "crash", node="n1"),
@@ -431,12 +435,13 @@ NOT_ASKED_AGAIN = Case(
     ],
     until=480,
     catalogue="C17",
-    question="n3 refuses y=2, and no further request arrives. What makes n2 send again?",
+    question="n3 rejects y=2, and no further request arrives. What makes n2 send again?",
 )
 
 ANSWER_OF_TERM_1 = _safety_case(
     "answer-of-term-1",
-    "n2's reply to an append from term 1 is slow. In term 2, y=2 replaces n2's entries. Then n1 leads term 3.",
+    "n2's reply to an append from term 1 is slow. In term 2, y=2 replaces n2's entries. Then n1 becomes leader in term "
+    "3.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2"]]),
@@ -471,12 +476,12 @@ SAME_WISH = _safety_case(
     until=330,
     clients=2,
     catalogue="C7",
-    question="n1's entry and n2's say x=1, both at index 1. Are they the same entry?",
+    question="n1 and n2 both have an entry x=1 at index 1. Are they the same entry?",
 )
 
 IN_THE_WAY = Case(
     "in-the-way",
-    "Only n1 holds x=1 from term 1. n2 leads term 2. Then n3 crashes, and n2 needs n1 for a majority.",
+    "Only n1 holds x=1 from term 1. n2 is leader in term 2. Then n3 crashes, and n2 needs n1 for a majority.",
     [
         *_N1_IS_CUT_OFF,
         _at(70, "request", command="x=1", to="n1"),
@@ -493,8 +498,8 @@ IN_THE_WAY = Case(
 
 BETWEEN_HEARTBEATS = Case(
     "between-heartbeats",
-    "n1 leads and sends a heartbeat every 75 ms. Two clients write just after a heartbeat, and the run ends before the "
-    "next one.",
+    "n1 is leader and sends a heartbeat every 75 ms. Two clients write just after a heartbeat, and the run ends before "
+    "the next one.",
     [
         *[_at(2, "link", source=a, target=b, latency=[5, 5])
           for other in ("n2", "n3", "c1", "c2") for a, b in (("n1", other), (other, "n1"))],
@@ -510,7 +515,8 @@ BETWEEN_HEARTBEATS = Case(
 
 LOST_ONCE = Case(
     "lost-once",
-    "n1 leads. The appends with x=1 are lost. Heartbeats go on. The client does not ask again before the end.",
+    "n1 is leader. The appends with x=1 are lost, but heartbeats continue. The client does not retry before the run "
+    "ends.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "c1"]]),
@@ -519,12 +525,12 @@ LOST_ONCE = Case(
     ],
     until=355,
     catalogue="C17",
-    question="A heartbeat carries the entries from next_index on. Does x=1 reach n2 and n3, and does n1 count it?",
+    question="A heartbeat carries the entries from next_index onwards. Does x=1 reach n2 and n3, and does n1 count it?",
 )
 
 TERM_20 = Case(
     "term-20",
-    "n1 leads term 1, and n2 is down. n1 needs n3, which is many terms ahead and has a slow clock.",
+    "n1 is leader in term 1, and n2 is down. n1 needs n3, which is many terms ahead and has a slow clock.",
     [
         _at(2, "partition", groups=[["n3"]]),
         _at(3, "skew", node="n3", rate=0.05),
@@ -536,12 +542,13 @@ TERM_20 = Case(
     ],
     until=2_500,
     catalogue="C4",
-    question="n3 refuses n1's appends and names a newer term. What is n1's role in that term?",
+    question="n3 rejects n1's appends and reports a newer term. What is n1's role in that term?",
 )
 
 TWO_WRONG_ENTRIES = _safety_case(
     "two-wrong-entries",
-    "n1 alone holds a=1 and b=2 of term 1. n2 commits c=3 and d=4 in term 2. n3, with both, leads term 3.",
+    "Only n1 holds a=1 and b=2 from term 1. n2 commits c=3 and d=4 in term 2. n3, which has both, becomes leader in "
+    "term 3.",
     [
         *_N1_IS_CUT_OFF,
         _at(70, "request", command="a=1", to="n1"),
@@ -556,12 +563,12 @@ TWO_WRONG_ENTRIES = _safety_case(
     until=450,
     clients=4,
     catalogue="C11",
-    question="n1 refuses an append. Does that prove anything about the entries that it holds?",
+    question="n1 rejects an append. Does that prove anything about the entries that it holds?",
 )
 
 FIVE_SERVERS = _safety_case(
     "five-servers",
-    "n1 leads five servers and can reach only n2. A client asks it to write.",
+    "n1 is the leader of five servers and can reach only n2. A client asks it to write.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n1", "n2", "c1"]]),
@@ -575,7 +582,7 @@ FIVE_SERVERS = _safety_case(
 
 REFUSED_TWICE = _safety_case(
     "refused-twice",
-    "n3 lacks an entry of n2, the new leader, and its refusal arrives twice.",
+    "n3 is missing an entry that the new leader n2 has, and its rejection reaches n2 twice.",
     [
         *_N3_MISSES_X,
         _stands("n2", 150),
@@ -584,12 +591,12 @@ REFUSED_TWICE = _safety_case(
     ],
     until=330,
     catalogue="C17",
-    question="n3 refused one message, and n2 hears of it twice. What does the second copy tell n2?",
+    question="n3 rejected one message, but n2 receives the rejection twice. What does the second copy tell n2?",
 )
 
 LATE_REFUSAL = REFUSED_TWICE._replace(
     name="late-refusal",
-    shows="n3 lacks an entry of n2, the new leader. Its first refusal arrives after it has caught up.",
+    shows="n3 is missing an entry that the new leader n2 has. Its first rejection arrives after it has caught up.",
     schedule=[
         *_N3_MISSES_X,
         _at(145, "cut", source="n1", target="n3"),
@@ -599,7 +606,7 @@ LATE_REFUSAL = REFUSED_TWICE._replace(
         _at(215, "link", source="n3", target="n2", latency=[5, 5]),
     ],
     until=380,
-    question="n3 has acknowledged index 1, and then its older refusal arrives. What does n3 hold now?",
+    question="n3 has acknowledged index 1, and then its older rejection arrives. What does n3 hold now?",
 )
 
 OVERTAKEN_REPLY = _safety_case(
@@ -620,7 +627,7 @@ OVERTAKEN_REPLY = _safety_case(
 
 NEWER_AND_WRONG = _safety_case(
     "newer-and-wrong",
-    "n1 alone holds x=1 of term 1, and n2 alone holds y=2 of term 2. n1 wins a later term and reaches n2 again.",
+    "Only n1 holds x=1 from term 1, and only n2 holds y=2 from term 2. n1 wins a later term and reaches n2 again.",
     [
         *_N1_IS_CUT_OFF,
         _at(62, "request", command="x=1", to="n1"),
@@ -634,7 +641,7 @@ NEWER_AND_WRONG = _safety_case(
     until=350,
     clients=2,
     catalogue="C11",
-    question="n2's entry at index 1 has a newer term than the leader's entry there. Whose log decides?",
+    question="n2's entry at index 1 has a newer term than the leader's entry there. Whose log takes precedence?",
 )
 
 _MANY_WRITES = [_at(150, "request", command=f"x={value}") for value in range(2, 22)]
@@ -716,7 +723,7 @@ OTHER_COMMAND = _safety_case(
 
 TOLD_TOO_EARLY = _safety_case(
     "told-too-early",
-    "n1 leads, is cut off, and a client asks it to write.",
+    "The leader n1 is cut off, and a client asks it to write.",
     NOT_RECEIVED.schedule,
     until=350,
     catalogue="C15",
@@ -725,7 +732,7 @@ TOLD_TOO_EARLY = _safety_case(
 
 HEIR = Case(
     "heir",
-    "n1 commits x=1 and crashes before the others hear of the commit. n2 is elected and gets another request.",
+    "n1 commits x=1 and crashes before the others learn of the commit. n2 is elected and receives another request.",
     [
         _stands("n1", 10),
         _at(50, "request", command="x=1", to="n1"),
@@ -741,7 +748,8 @@ HEIR = Case(
 
 HEIR_ANSWERS = HEIR._replace(
     name="heir-answers",
-    shows="n1 commits x=1 and crashes before it answers. n2 wins and commits y=2. c1 does not ask again by the end.",
+    shows="n1 commits x=1 and crashes before replying. n2 is elected and commits y=2. c1 does not retry before the run "
+          "ends.",
     schedule=[HEIR.schedule[0], _at(45, "cut", source="n1", target="c1"), *HEIR.schedule[1:]],
     until=340,
     question="c1 sent x=1 to n1, which has crashed. Which server can still reply to c1?",
@@ -749,7 +757,7 @@ HEIR_ANSWERS = HEIR._replace(
 
 FIGURE_8_CUT = _safety_case(
     "figure-8-cut",
-    "The run follows Figure 8 of the paper, but links fail instead of servers. At the end, n5 stands for election.",
+    "The run follows Figure 8 of the paper, but links fail instead of servers. At the end, n5 starts an election.",
     [
         *FIGURE_8.schedule[:3],
         _at(110, "partition", groups=[["n1"], ["n2"]]),
@@ -765,13 +773,13 @@ FIGURE_8_CUT = _safety_case(
     nodes=5,
     clients=2,
     catalogue="C14",
-    question="n1 leads term 3 and commits an entry from term 1. Which server can still win an election without that "
-             "entry?",
+    question="n1 is leader in term 3 and commits an entry from term 1. Which server can still win an election without "
+             "that entry?",
 )
 
 FIGURE_8_CUT_WIDER = FIGURE_8_CUT._replace(
     name="figure-8-cut-wider",
-    shows="An entry from an old term reaches four of five servers, one more than in Figure 8. Then n5 stands for "
+    shows="An entry from an old term reaches four of five servers, one more than in Figure 8. Then n5 starts an "
           "election.",
     schedule=[*FIGURE_8_CUT.schedule[:5], _at(170, "partition", groups=[["n5"]]), *FIGURE_8_CUT.schedule[6:]],
     question="Four of five servers hold an entry from term 1. Which log ends with a newer term, and which servers may "
@@ -781,7 +789,7 @@ FIGURE_8_CUT_WIDER = FIGURE_8_CUT._replace(
 FIGURE_8_CUT_OWN_ENTRY = _safety_case(
     "figure-8-cut-own-entry",
     "The run begins as in Figure 8. n1 also has an entry from its current term, which reaches no other server. Then n5 "
-    "stands for election.",
+    "starts an election.",
     [
         *FIGURE_8_CUT.schedule[:5],
         _at(170, "heal"),
@@ -806,7 +814,7 @@ FIGURE_8_CUT_OWN_ENTRY = _safety_case(
 
 READ = Case(
     "read",
-    "c1 writes x=1, then asks for x.",
+    "c1 writes x=1 and then reads x.",
     [*_X_IS_WRITTEN, _at(200, "request", command="x", to="n1")],
     until=1_000,
     question="What did the state machine return for each of the two commands?",
@@ -814,7 +822,7 @@ READ = Case(
 
 ONE_IS_HEARD = Case(
     "one-is-heard",
-    "n1 leads four servers. Nothing that n2, n3 and n4 send reaches the client.",
+    "n1 is the leader of four servers. Nothing that n2, n3 and n4 send reaches the client.",
     [
         *[_at(2, "cut", source=f"n{i}", target="c1") for i in (2, 3, 4)],
         *_X_IS_WRITTEN,
@@ -827,14 +835,14 @@ ONE_IS_HEARD = Case(
 
 TWO_OF_FOUR = FIVE_SERVERS._replace(
     name="two-of-four",
-    shows="n1 leads four servers and can reach only n2. A client asks it to write.",
+    shows="n1 is the leader of four servers and can reach only n2. A client asks it to write.",
     nodes=4,
     question="The task asks for `self.quorum` copies. How many is that with four servers?",
 )
 
 NO_VALUE = READ._replace(
     name="no-value",
-    shows="c1 writes x=1, then asks for y, which has no value.",
+    shows="c1 writes x=1 and then reads y, which has no value.",
     schedule=[*_X_IS_WRITTEN, _at(200, "request", command="y", to="n1")],
     question="The result of the read is None. Does your leader send that result, too?",
 )
@@ -875,12 +883,12 @@ REPLAY = _safety_case(
     ],
     until=600,
     catalogue="C21",
-    question="Up to which index had n2 applied its log, and which of its attributes still say so?",
+    question="Up to which index had n2 applied its log, and which of its attributes still record this?",
 )
 
 LOST_ANSWER = Case(
     "lost-answer",
-    "x=1 is applied, the leader crashes before the client hears of it, and the client asks the next one again.",
+    "x=1 is applied, but the leader crashes before the client gets a reply. The client retries at the next leader.",
     [
         _stands("n1", 10),
         _at(60, "cut", source="n1", target="c1"),
@@ -895,7 +903,7 @@ LOST_ANSWER = Case(
 
 SAME_NUMBER = Case(
     "same-number",
-    "c1 writes x=1, and c2 writes y=2. Each is the first request of its client.",
+    "c1 writes x=1, and c2 writes y=2. Each is that client's first request.",
     [
         *_X_IS_WRITTEN,
         _at(120, "request", command="y=2", to="n1", client="c2"),
@@ -918,17 +926,17 @@ SAME_COMMAND = Case(
     until=500,
     clients=2,
     catalogue="C16",
-    question="c1 sends x=1 twice, with different request numbers. How often should it run?",
+    question="c1 sends x=1 twice, with different request numbers. How many times should it run?",
 )
 
 TOLD_THE_SAME = ASKED_TWICE._replace(
     name="told-the-same",
-    question="c1's x=1 returned 1, but the reply was lost. When c1 asks again, x is 2. Which result should c1 get?",
+    question="c1's x=1 returned 1, but the reply was lost. When c1 retries, x is 2. Which result should c1 get?",
 )
 
 LATE_REQUEST = Case(
     "late-request",
-    "c1's x=1 is slow. c1 asks again, is answered and writes x=2. Then the slow one arrives.",
+    "c1's request x=1 is slow. c1 retries, gets a reply and writes x=2. Then the slow one arrives.",
     [
         _stands("n1", 10),
         _at(60, "link", source="c1", target="n1", latency=[500, 500]),
@@ -970,12 +978,13 @@ BACK_AT_ONCE = Case(
     ],
     until=3_000,
     catalogue="C3",
-    question="n1 led before it crashed. Can it know that it still leads?",
+    question="n1 was leader before it crashed. Can it know that it still leads?",
 )
 
 VERY_LATE_REQUEST = Case(
     "very-late-request",
-    "c1's x=1 is slow. c1 asks again, writes 20 more times, and reads a key without a value. Then x=1 arrives.",
+    "c1's request x=1 is slow. c1 retries, writes 20 more times and reads a key that has no value. Then the slow "
+    "request arrives.",
     [_stands("n1", 10), _at(60, "link", source="c1", target="n1", latency=[2_000, 2_000]), *LATE_REQUEST.schedule[2:4],
      *_MANY_WRITES, _at(160, "request", command="y")],
     until=4_000,

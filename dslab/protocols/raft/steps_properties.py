@@ -20,7 +20,7 @@ def who_votes_waits(world):
         return None
     candidate, term = server.hasty_vote
     return violation(f"{server.id} votes for {candidate} in term {term}, but its old election timer keeps running",
-                     nodes=[server.id], expected="a whole time-out from now on", found="what was left of the old one")
+                     nodes=[server.id], expected="a full timeout, starting now", found="what was left of the old one")
 
 
 @title("What is safe is committed")
@@ -34,8 +34,8 @@ def commits_what_is_safe(world):
     if index <= server.commit_index or server.log[index - 1].term != server.term:
         return None
     holders = [server.id, *[peer for peer, match in server.match_index.items() if match >= index]]
-    return violation(f"{server.id} leads term {server.term} and knows that {listed(holders)} hold index {index} "
-                     f"from this term. But its commit index is only {server.commit_index}",
+    return violation(f"{server.id} is leader in term {server.term} and knows that {listed(holders)} hold index {index} "
+                     f"from this term, but its commit index is only {server.commit_index}",
                      nodes=holders,
                      expected=f"commit index {index}", found=f"commit index {server.commit_index}")
 
@@ -56,7 +56,7 @@ def nobody_follows_the_past(world):
     if server.role == "leader":
         world.memory[server.term] = server.id
     elif server.leader is not None and world.memory.get(server.term, server.leader) != server.leader:
-        return violation(f"{server.id} follows {server.leader} in term {server.term}, but the leader of that term is "
+        return violation(f"{server.id} follows {server.leader} in term {server.term}, but the leader in that term is "
                          f"{world.memory[server.term]}", nodes=[server.id, server.leader],
                          expected=f"{server.id} follows {world.memory[server.term]}", found=server.leader)
     return None
@@ -86,9 +86,9 @@ def elected_once(world):
     world.memory[server.id, server.term] = server.votes
     if not before or server.votes:
         return None
-    return violation(f"late votes elect {server.id} again, although it already leads term "
+    return violation(f"late votes elect {server.id} again, although it is already leader in term "
                      f"{server.term}", nodes=[server.id],
-                     expected="late votes change nothing", found=f"votes of {', '.join(before)}, counted anew")
+                     expected="late votes change nothing", found=f"votes from {', '.join(before)}, counted again")
 
 
 @title("What a leader counts is there")
@@ -105,14 +105,14 @@ def counted_is_there(world):
             if getattr(peer, "term", None) == leader.term and peer.log[:match] != leader.log[:match]:
                 return violation(f"{leader.id} believes that {peer.id} holds its log up to index {match}",
                                  nodes=[leader.id, peer.id], index=match,
-                                 expected=f"{leader.id}'s log up to there",
+                                 expected=f"{leader.id}'s log up to that index",
                                  found=f"{peer.id}'s different log, of length {len(peer.log)}")
     return None
 
 
 @title("Match index never goes back")
 def match_index_grows(world: Any) -> Violation | None:
-    """While a server leads a term, its match_index for a follower never decreases (Figure 2)."""
+    """Within a term, a leader's match_index for a follower never decreases (Figure 2)."""
     server = world.changed
     if getattr(server, "role", None) != "leader":
         return None
@@ -120,7 +120,7 @@ def match_index_grows(world: Any) -> Violation | None:
     world.memory[server.id, server.term] = server.match_index
     for peer, match in server.match_index.items():
         if match < before.get(peer, 0):
-            return violation(f"{server.id} had proof that {peer} holds its log up to index {before[peer]}, and lowers "
+            return violation(f"{server.id} had proof that {peer} holds its log up to index {before[peer]}, but lowers "
                              f"its match_index to {match}", nodes=[server.id, peer],
                              expected=f"at least {before[peer]}", found=f"{match}")
     return None
@@ -128,7 +128,7 @@ def match_index_grows(world: Any) -> Violation | None:
 
 @title("Next index is in the log")
 def next_index_in_log(world: Any) -> Violation | None:
-    """A leader's next_index is at most the place after the last entry of its log."""
+    """A leader's next_index is at most one past the last index in its log."""
     server = world.changed
     if getattr(server, "role", None) != "leader":
         return None
@@ -164,7 +164,8 @@ def only_leaders_reply(world: Any) -> Violation | None:
     for kind, client, number, _ in world.recorded:
         sender = world.nodes[client].contact             # unless the client has already turned to its next request
         if kind == "complete" and world.nodes[client].command is None and sender not in world.memory:
-            return violation(f"{client} gets the result of its request {number} from {sender}, which has never led",
+            return violation(f"{client} gets the result of its request {number} from {sender}, which has never been "
+                             "leader",
                              nodes=[client, sender])
     return None
 
@@ -182,9 +183,9 @@ def committed_is_stored(world):
     if server.role != "leader":
         if index <= world.memory.get("leaders", 0):
             return None
-        return violation(f"{server.id} commits index {index}, but it does not lead, and no leader has committed that "
+        return violation(f"{server.id} commits index {index}, but it is not leader and no leader has committed that "
                          "index",
-                         nodes=[server.id], index=index, expected="a leader that called it committed", found="none")
+                         nodes=[server.id], index=index, expected="a leader that has committed it", found="none")
     world.memory["leaders"] = max(world.memory.get("leaders", 0), index)
     holders = [s.id for s in world.servers if hasattr(s, "log") and (
         s.term > server.term or s.log[:index] == server.log[:index])]     # a newer leader may have replaced it since
@@ -202,8 +203,8 @@ def hears_what_is_committed(world):
     heard = getattr(server, "heard", None)
     if heard is None or server.commit_index >= heard[3]:
         return None
-    return violation(f"{server.id} holds index {heard[3]} and has heard that it is committed. But its commit index is "
-                     f"only {server.commit_index}", nodes=[server.id], index=heard[3],
+    return violation(f"{server.id} holds index {heard[3]} and has learned that it is committed, but its commit index "
+                     f"is only {server.commit_index}", nodes=[server.id], index=heard[3],
                      expected=f"commit index {heard[3]}", found=f"commit index {server.commit_index}")
 
 
@@ -216,7 +217,7 @@ def applied_once(world):
         return None
     client, number = ran[-1]
     return violation(f"{server.id} has applied its log up to index {server.last_applied}, but has run more commands "
-                     f"than that. The last was request {number} of "
+                     f"than that. The last was request {number} from "
                      f"{client}", nodes=[server.id], expected=f"{server.last_applied}",
                      found=f"{len(ran)}")
 
@@ -260,20 +261,20 @@ def told_what_it_returned(world):
         number, result = node.told
         right = results.get((node.id, number), [result])
         if result not in right:
-            return violation(f"{node.id} was told {result!r} for its request {number}, which returned {right[0]!r}",
+            return violation(f"{node.id} received {result!r} for its request {number}, which returned {right[0]!r}",
                              nodes=[node.id, node.contact], expected=repr(right[0]), found=repr(result))
     return None
 
 
 @title("A request runs once")
 def runs_once(world):
-    """No state machine runs a request of a client twice."""
+    """No state machine runs the same client request twice."""
     server = world.changed
     ran = getattr(server, "ran", None)
     if not ran or ran[-1] not in ran[:-1]:
         return None
     client, number = ran[-1]
-    return violation(f"{server.id} has run request {number} of {client} twice", nodes=[server.id])
+    return violation(f"{server.id} has run {client}'s request {number} twice", nodes=[server.id])
 
 
 @title("Stores follow the log")
@@ -294,7 +295,7 @@ def stores_follow_the_log(world):
 
 @title("Answers are results")
 def answers_are_results(world):
-    """A client gets the result of the first run of its request, however often it has to ask."""
+    """A client gets the result of its request's first execution, however often it retries."""
     node = world.changed
     if node is None:
         return None
@@ -304,8 +305,8 @@ def answers_are_results(world):
         number, result = node.told
         right = world.memory.get("applied", ([], {}))[1].get((node.id, number), result)
         if result != right:
-            return violation(f"{node.id} was told by {node.contact} that its request {number} returned {result!r}. "
-                             f"It first returned {right!r}",
+            return violation(f"{node.id} was told by {node.contact} that its request {number} returned {result!r}, but "
+                             f"it originally returned {right!r}",
                              nodes=[node.id, node.contact], expected=right, found=result)
     return None
 

@@ -59,7 +59,7 @@ def votes_for_the_up_to_date(world: Any) -> Violation | None:
     candidate, term, own, _, granted = server.last_vote
     if not granted or term >= own and theirs >= _end(server):
         return None
-    text = (f"{server.id} is in term {own} and grants {candidate}'s request of term {term}" if term < own else
+    text = (f"{server.id} is in term {own} but grants {candidate}'s request from term {term}" if term < own else
             f"{server.id}, whose log {_tell(_end(server))}, votes for {candidate}, whose log {_tell(theirs)}")
     return violation(text, nodes=[server.id, candidate], expected="a refusal", found="a vote")
 
@@ -75,7 +75,7 @@ def withholds_no_vote(world: Any) -> Violation | None:
     if granted or not could or theirs < _end(server):
         return None
     return violation(f"{server.id}, whose log {_tell(_end(server))}, does not vote for {candidate}, whose log "
-                     f"{_tell(theirs)}. It has voted for no other server in term {term}",
+                     f"{_tell(theirs)}. It has not voted for any other server in term {term}",
                      nodes=[server.id, candidate], expected="a vote", found="no vote")
 
 
@@ -88,7 +88,7 @@ def notes_what_it_gives(world: Any) -> Violation | None:
     candidate, term, _, could, granted = server.last_vote
     if not could or server.term != term or server.voted_for in (None, candidate if granted else None):
         return None
-    return violation(f"{server.id} {'grants' if granted else 'refuses'} {candidate}'s request in term {term}, and its "
+    return violation(f"{server.id} {'grants' if granted else 'denies'} {candidate}'s request in term {term}, but its "
                      f"voted_for is {server.voted_for}", nodes=[server.id, candidate],
                      expected=candidate if granted else "None", found=f"{server.voted_for}")
 
@@ -111,4 +111,4 @@ def _end(server: Any) -> tuple[int, int]:
 
 def _tell(end: tuple[int, int]) -> str:
     term, index = end
-    return f"ends with index {index} of term {term}" if index else "is empty"
+    return f"ends at index {index} with term {term}" if index else "is empty"

@@ -380,8 +380,8 @@ def committing(answer, nodes=5, **options):
             lowest, highest = self.commit_index, self.last_index
             if not is_whole(index, lowest, highest):
                 raise TypeError(
-                    f"{answer.__name__} returned {index!r}, but it must return an index from {lowest} to {highest}. Up "
-                    f"to index {lowest} the log is committed already, and it ends at index {highest}"
+                    f"{answer.__name__} returned {index!r}, but it must return an index from {lowest} to {highest}: "
+                    f"the log is committed already up to index {lowest}, and it ends at index {highest}"
                 )
             return int(index)
 

@@ -19,8 +19,8 @@ USERS = 15          # a second
 IN_TIME = 20_000    # ms from a user's first try to the reply
 MINUTE = 60_000
 LIKE_SECONDS = 40   # waits up to this were probably not meant as ms
-RIGHT = ("Your clients got their replies after a restart and in a crowd. They let a slow server recover, and they gave "
-         "up when the server did not come back.")
+RIGHT = ("Your clients got their replies after a restart and during a burst of requests. They let a slow server "
+         "recover, and they gave up when the server did not come back.")
 
 
 class Trial(NamedTuple):
@@ -52,9 +52,9 @@ def _restart(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
     facts, user = _unserved(hit, trial, waits)
     if user is None:
         return []
-    question = _too_early_or_late(user) or "The server was still down at the last try. How can that try come later?"
-    return feedback_lines(f"The server restarts, which takes {_time(trial.restart)}. In this time, {len(hit)} users "
-                          "come.", *facts, question=question)
+    question = _too_early_or_late(user) or "The server was still down at the last try. How can you delay that try?"
+    return feedback_lines(f"The server restarts, which takes {_time(trial.restart)}. Meanwhile, {len(hit)} users "
+                          "arrive.", *facts, question=question)
 
 
 def _slow_disk(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
@@ -65,11 +65,11 @@ def _slow_disk(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
     queue = sum(one.queued[1] > ran.until for one in ran.requests)
     tries = max(len(user.tries) for user in ran.users)
     return feedback_lines(
-        f"The disk is slow for {_time(trial.slow)}. Every second, {USERS} new users come.",
+        f"The disk is slow for {_time(trial.slow)}. Every second, {USERS} new users arrive.",
         ("Expected", "a minute later, the service has recovered"),
-        ("Your clients", f"keep it down with {sent:,} requests a second, and up to {tries} tries for one user"),
-        ("The server", f"can do {CAPACITY} requests a second, and has {queue:,} in its queue"),
-        question="How many tries for each user leave the server time to shorten its queue?")
+        ("Your clients", f"keep it down with {sent:,} requests per second and up to {tries} tries per user"),
+        ("The server", f"can handle {CAPACITY} requests per second and has {queue:,} in its queue"),
+        question="How many tries per user leave the server time to shorten its queue?")
 
 
 def _gone(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
@@ -80,9 +80,9 @@ def _gone(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
     return feedback_lines(
         f"The server has crashed and does not come back. {trial.crowd} users send a request.",
         ("Expected", "every client gives up within a minute"),
-        ("Your clients", f"{len(waiting)} of {trial.crowd} did not give up in this time"),
+        ("Your clients", f"{len(waiting)} of {trial.crowd} did not give up within that time"),
         _example(ran.users, waiting[0], waits),
-        question="How long can all waits and timeouts take together, before your function returns None?")
+        question="How long can all the waits and timeouts last in total before your function returns None?")
 
 
 def _crowd(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
@@ -91,20 +91,21 @@ def _crowd(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
     if user is None:
         return []
     if not any(map(any, waits)):
-        question = "Your clients retry at once. How much room can the server make in that time?"
+        question = "Your clients retry at once. How much of its queue can the server clear in that time?"
     elif len(set(waits)) == 1:
-        question = "All your clients wait equally long, so they come back together. How can their waits differ?"
+        question = "All your clients wait for the same time, so they come back together. How can their waits differ?"
     else:
-        question = _too_early_or_late(user) or (f"The server needs {_time(trial.crowd * 1_000 / CAPACITY)} for all "
-                                                "these users. Over how much time do your clients spread their retries?")
-    return feedback_lines(f"{trial.crowd} users come at the same moment. The server has room for {ROOM} requests, and "
-                          "refuses the others at once.", *facts, ("The server", _busiest(ran)), question=question)
+        question = _too_early_or_late(user) or (f"The server needs {_time(trial.crowd * 1_000 / CAPACITY)} to serve "
+                                                "all these users. Over what period do your clients spread their "
+                                                "retries?")
+    return feedback_lines(f"{trial.crowd} users arrive at the same moment. The server has room for {ROOM} requests and "
+                          "rejects the others at once.", *facts, ("The server", _busiest(ran)), question=question)
 
 
 def _busiest(ran: Run) -> str:
     times = sorted(one.sent for user in ran.users for one in user.tries[1:])
     most = max((bisect_left(times, time + 100) - number for number, time in enumerate(times)), default=0)
-    return f"got {most:,} retries within 100 ms, and can do {CAPACITY // 10} requests in that time"
+    return f"received {most:,} retries within 100 ms, and can handle {CAPACITY // 10} requests in that time"
 
 
 def _unserved(users: list[User], trial: Trial, waits: tuple[Waits, ...]) -> tuple[list[Fact], User | None]:
@@ -123,9 +124,9 @@ def _unserved(users: list[User], trial: Trial, waits: tuple[Waits, ...]) -> tupl
 
 def _too_early_or_late(user: User) -> str:
     if user.waited > IN_TIME:
-        return "The server was ready long before. How long do your clients wait, in milliseconds?"
+        return "The server was ready much earlier. How long do your clients wait, in milliseconds?"
     if len(user.tries) == 1:
-        return "Your function returned None after the first try. What would a later try have got?"
+        return "Your function returned None after the first try. What would have happened on a later try?"
     return ""
 
 
@@ -133,7 +134,7 @@ def _example(users: list[User], number: int, waits: tuple[Waits, ...]) -> Fact:
     user, planned = users[number], waits[number % len(waits)]
     tries = len(user.tries)
     used = ["an hour or more" if wait == FOR_EVER else f"{wait:,} ms" for wait in planned[:tries - user.served]]
-    said = "made 1 try" if tries == 1 else f"made {tries} tries"
+    said = "tried once" if tries == 1 else f"tried {tries} times"
     if used:
         shown = used if len(used) <= 5 else [*used[:4], count(len(used) - 4, "other")]
         said += f", with {'a wait' if len(used) == 1 else 'waits'} of {listed(shown)}"

@@ -32,13 +32,13 @@ HIGHEST_STARTS = Case(
 
 LOWEST_STARTS = Case(
     "lowest-starts",
-    "There are five servers. A client asks n1, which has the lowest number. The others have not begun.",
+    "There are five servers. A client asks n1, which has the lowest number. The others have not started an election.",
     [_asks(10, "n1")],
     until=280,
     nodes=5,
     clients=2,
     catalogue="C2",
-    question="n2 hears 1, which is lower than its own. Who will ever hear of n5?",
+    question="n2 receives the number 1, which is lower than its own. How will any server learn of n5?",
 )
 
 TWO_STARTERS = Case(
@@ -49,7 +49,7 @@ TWO_STARTERS = Case(
     nodes=6,
     clients=2,
     catalogue="C2",
-    question="Which numbers travel, and how far must each go?",
+    question="Which numbers travel round the ring, and how far must each go?",
 )
 
 CASES = (HIGHEST_STARTS, LOWEST_STARTS, TWO_STARTERS)

@@ -11,12 +11,12 @@ from . import protocol, variants
 @assumes(NO_CRASH, RELIABLE)
 @title("The election ends")
 def election_ends(world: World) -> bool | str:
-    """All servers follow the highest, and every client that asked has been told."""
+    """All servers follow the one with the highest number, and every client that asked has received a reply."""
     if not all_agree(world):
         return "not all servers follow the one with the highest number"
     for client in world.clients:
         if client.status == "up" and client.command is not None:
-            return f"{client.id} has no answer to `{client.command}`"
+            return f"{client.id} has not received a reply to `{client.command}`"
     return True
 
 

@@ -31,7 +31,7 @@ class Election:
 
 @message
 class Elected:
-    """{source} tells {target} that {leader}, number {number}, leads."""
+    """{source} tells {target} that {leader} (number {number}) is leader."""
 
     number: int
     leader: str

@@ -30,7 +30,8 @@ def right(nodes, **options):
 
 def _small_numbers() -> Iterator[tuple[Any, ...]]:
     for (low, high), marked in product(combinations((1, 2, 3, 4, 10), 2), (False, True)):
-        questions = dict.fromkeys((low, high, None), "Which of the two numbers can still win, and has it been sent on?")
+        questions = dict.fromkeys((low, high, None), "Which of the two numbers can still win, and has it been "
+                                                     "forwarded?")
         yield "A higher number arrives.", (low, high, marked), high, questions
         yield "A lower number arrives.", (high, low, marked), None if marked else high, questions
 
@@ -73,28 +74,29 @@ def passing(answer, nodes, **options):
 
 @title("Nothing twice")
 def nothing_twice(world):
-    """A server does not send its own number once that number, or a higher one, is already on its way."""
+    """A server does not send its own number once that number, or a higher one, is already in transit."""
     server = world.changed
     if server is None or getattr(server, "sent_again", None) is None:
         return None
-    return violation(f"{server.id} sends its number {server.sent_again} again, though it or a higher one is on its way",
+    return violation(f"{server.id} sends its number {server.sent_again} again, although that number or a higher one is "
+                     "already in transit",
                      nodes=[server.id], expected="nothing", found=f"{server.sent_again}")
 
 
 ALL_START = Case(
     "all-start",
-    "All servers start at once, and a client asks who leads.",
+    "All servers start at once, and a client asks who the leader is.",
     [_at(200, "request", command="?", to="n2")],
     until=2_000,
     nodes=5,
     catalogue="C2",
-    question="A server leads when its own number comes back to it. Which numbers need to travel on, and which can "
-             "stop?",
+    question="A server becomes leader when its own number comes back. Which numbers must be forwarded, and which can "
+             "be dropped?",
 )
 
 ASKED_LATER = Case(
     "asked-later",
-    "All three servers start an election, and a client asks n1 who leads.",
+    "All three servers start an election, and a client asks n1 who the leader is.",
     [_at(5, "request", command="?", to="n1")],
     until=2_000,
     question="Which number should come all the way round, and which should not?",
@@ -102,7 +104,7 @@ ASKED_LATER = Case(
 
 ONE_STARTS = Case(
     "one-starts",
-    "n2, whose number is not the highest, is the only one that starts. Then a client asks it who leads.",
+    "Only n2, whose number is not the highest, starts an election. Then a client asks it who the leader is.",
     [_at(20, "request", command="?", to="n2")],
     until=310,
     nodes=6,

@@ -214,7 +214,7 @@ class Printer(Node):
 
 @title("At most once")
 def at_most_once(world: World) -> Violation | None:
-    """No page is printed more often than the caller has called for it."""
+    """No page is printed more often than the caller has requested it."""
     asked = [page_of(call_of(call["command"]).command) for call in world.history]
     pages = getattr(world.nodes[PRINTER], "pages", [])
     for page in pages:

@@ -88,7 +88,8 @@ def random_case(seed: int) -> Case:
         actions += [call(start, f"{random.choice(['print'] * 4 + ['paint'])} {random.choice('ABC')} "
                                 f"within {random.choice([250, 450, 700, 950])}") for _ in range(3)]
         actions += restart(start + random.randrange(2_000), SERVER)
-    story = "c1 made six calls. The network lost, copied and delayed messages, and the server and the stub restarted."
+    story = ("c1 made six calls. The network lost, duplicated and delayed messages, and the server and the stub "
+             "restarted.")
     return _case(f"seed-{seed}", story, *actions, *restart(2_950, STUB), until=6_500)._replace(seed=seed)
 
 
@@ -131,7 +132,7 @@ class _Watcher:
                          "Which status code is the only one after which the stub keeps trying?")
         if one.reply is None and one.next_copy + SLACK < min(now, one.deadline):
             raise _Wrong(f"sends {'a retry' if one.copies else 'the request'} at {_ms(one.next_copy)}",
-                         "sends nothing then", self.why_send(one))
+                         "does not send anything at that time", self.why_send(one))
         if one.deadline + SLACK < now:
             raise _Wrong(f"ends the call with {DEADLINE_EXCEEDED} at {_ms(one.deadline)}", "keeps waiting",
                          "The deadline is `m.timeout` ms after the call began, whatever happens in between. "
@@ -157,7 +158,7 @@ class _Watcher:
             self.finish(m.fields["status"], m.fields["result"], now, heard)
         else:
             raise _Wrong("sends only a Request, and only to n1", f"sends a {m.type} to {m.target}",
-                         "How does the task send a request, and how does it end a call?")
+                         "According to the task, how do you send a request, and how do you end a call?")
 
     def request(self, m: MessageRecord, now: float, heard: MessageRecord | None) -> None:
         number, command = m.fields["number"], m.fields["command"]
@@ -166,18 +167,19 @@ class _Watcher:
                          "Which timer is still running when a call has ended?")
         if command != one.command:
             raise _Wrong(f"sends the command {one.command!r}", f"sends the command {command!r:.60}",
-                         "A `Request` takes the id first, and then `m.command` of the call. What does yours get?")
+                         "A `Request` takes the id first, followed by the call's `m.command`. What does your stub "
+                         "pass?")
         if one.copies and number != (first := one.copies[0].fields["number"]):
             raise _Wrong(f"sends the retry with the id {first!r:.30}", f"sends it with the id {number!r:.30}",
                          "How can the server recognise this request as a retry?")
         if number in self.used:
-            raise _Wrong("gives the new call a new id", f"uses the id {number!r:.30} again",
+            raise _Wrong("gives the new call a new id", f"reuses the id {number!r:.30}",
                          "The server still has this id. What does your stub remember after a restart?" if self.restarted
                          else "How can the server tell this call from a retry of the earlier one?")
         if now < one.next_copy - SLACK:
-            raise _Wrong(f"sends no retry before {_ms(one.next_copy)}", f"sends one at {_ms(now)}",
+            raise _Wrong(f"does not retry before {_ms(one.next_copy)}", f"sends one at {_ms(now)}",
                          "Should a reply ever make your stub send a request?" if heard else
-                         f"A retry comes {TIMEOUT} ms after the last copy. Which line has sent this one?")
+                         f"A retry is due {TIMEOUT} ms after the previous attempt. Which line sent this one?")
         one.copies.append(m)
         one.disturbed = False
 
@@ -202,16 +204,17 @@ class _Watcher:
         if not one.copies:
             return "Which line of `on_call` sends the request to n1?"
         if one.disturbed:
-            return "A reply has come that must not end this call. What has it done to your timers?"
+            return "A reply has arrived that must not end this call. What has it done to your timers?"
         if len(one.copies) == 1:
             return f"Which timer makes your stub send the request again after {TIMEOUT} ms?"
-        return "A timer runs out only once. Where does your stub set it again?"
+        return "A timer expires only once. Where does your stub set it again?"
 
     def why_wait(self, one: _Open, heard: MessageRecord | None) -> str:
         if heard is None:
             return f"No reply has ended this call, and its deadline is at {_ms(one.deadline)}. Why does it end now?"
         if self.is_for(one, heard):
-            return "UNAVAILABLE says that the server can't work just now. What could a later retry achieve?"
+            return ("UNAVAILABLE means that the server cannot handle requests right now. What could a later retry "
+                    "achieve?")
         return f"This reply has the id {heard.fields['number']!r:.30}. Which call does it belong to?"
 
 
@@ -243,9 +246,9 @@ class Check:
         run = partial(simulate, system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget)
         trace = run()
         if case.name == "restart" and _ids(trace) != _ids(run()):
-            raise DeterminismError("uses other ids when this run is repeated. So they depend on something outside "
-                                   "`self`, such as a class attribute or a global counter. A real restart would erase "
-                                   "that, and keep only what is in `durable`.")
+            raise DeterminismError("uses different ids when this run is repeated, so they depend on something outside "
+                                   "`self`, such as a class attribute or a global counter. A real restart would keep "
+                                   "only what is in `durable`.")
         return trace
 
     def judge(self, case: Case, trace: Trace) -> list[str]:
@@ -271,7 +274,7 @@ class Check:
             watcher.wait_until(until)
         except _Wrong as wrong:
             expected, did, question = wrong.args
-            return feedback_lines(("A right stub", expected), ("Your stub", did), question=question)
+            return feedback_lines(("Expected", expected), ("Your stub", did), question=question)
         return []
 
     def judge_exception(self, trace: Trace, told: str) -> list[str]:
@@ -279,6 +282,6 @@ class Check:
         return feedback_lines(("Your stub", told), question="What did your stub expect here?")
 
 
-REPLIES = Check(_REPLIES, "Each call got its own id, and ended once, with the server's status code.")
-RETRIES = Check(_RETRIES, "Your stub retried with the same id, and gave up at the deadline.")
-LATE = Check(_LATE, "No call was disturbed by an earlier one.")
+REPLIES = Check(_REPLIES, "Each call got its own id and ended once, with the server's status code.")
+RETRIES = Check(_RETRIES, "Your stub retried with the same id and gave up at the deadline.")
+LATE = Check(_LATE, "No call was affected by an earlier one.")

@@ -83,22 +83,22 @@ def ends_in_time(world: World) -> Violation | None:
     for one in world.history:
         timeout = call_of(one["command"]).timeout
         if one["completed_us"] is None and world.time_us > one["invoked_us"] + timeout * 1000:
-            return violation(f"the call is still open, although its {timeout} ms are over", nodes=[STUB])
+            return violation(f"the call is still open, although its {timeout} ms have elapsed", nodes=[STUB])
     return None
 
 
 @title("Step 2")
 def saved_before(world: World) -> Violation | None:
-    """The id of a call whose page is printed is on the server's disk."""
+    """If a call's page is printed, its id is on the server's disk."""
     for page, entry in _entries(world).items():
         if entry is None and page in world.nodes[PRINTER].pages:
-            return violation(f"page {page} is printed, but its id is not on the disk", nodes=[SERVER, PRINTER])
+            return violation(f"page {page} is printed, but its id is not on disk", nodes=[SERVER, PRINTER])
     return None
 
 
 @title("Step 4")
 def done_is_printed(world: World) -> Violation | None:
-    """If the id of a call is saved as done, the page of this call is printed."""
+    """If a call's id is saved as done, its page is printed."""
     for page, entry in _entries(world).items():
         if entry == DONE and page not in world.nodes[PRINTER].pages:
             return violation(f'the id of "print {page}" is saved as done, but the page is not printed', nodes=[SERVER])
@@ -119,7 +119,8 @@ def once_if_ok(world: World) -> Violation | None:
     """The page of a call that ends with OK is printed exactly once."""
     for page in _succeeded(world):
         if (count := world.nodes[PRINTER].pages.count(page)) != 1:
-            return violation(f'"print {page}" has ended with OK, but there are {count} such pages', nodes=[PRINTER])
+            return violation(f'"print {page}" has ended with OK, but the page was printed {count} '
+                             "times", nodes=[PRINTER])
     return None
 
 

@@ -49,7 +49,7 @@ def critical(memory):
 
 @title("Only reads and writes")
 def only_reads_and_writes(world: World) -> str | None:
-    """The lock is made without a ready lock, and no step both reads and writes."""
+    """The lock does not use a built-in lock, and no step both reads and writes."""
     for name, thread in world.servers[0].threads.items():
         if thread["next"] and (verb := thread["next"][0]) not in ("read", "write"):
             return (f"{name} uses `memory.{'lock' if verb == 'acquire' else verb}`, "
@@ -113,7 +113,7 @@ def table(philosopher: Function, seats: int = 3, hungry: Sequence[int] = ()) -> 
         hungry: the seats that are taken; all if not given.
     """
     if not isinstance(seats, int) or seats < 2:
-        raise NodeError(f"a table needs 2 seats or more, not {seats!r}")
+        raise NodeError(f"a table needs at least 2 seats, not {seats!r}")
     taken = hungry or range(seats)
     threads: dict[str, Any] = {f"p{me}": (philosopher, me, me, (me + 1) % seats) for me in taken}
     system = Threads({("fed", me): False for me in range(seats)}, ends={("fed", me): True for me in taken}, **threads)

@@ -17,16 +17,18 @@ Trials = Iterator[tuple[str, System, dict[str, str]]]
 
 LOCK = {
     "only_reads_and_writes": "How can a thread use `wants` and `turn` to find out whether it has to wait?",
-    "one_at_a_time": "A thread goes in as soon as `enter` returns. What should have kept the second one waiting?",
+    "one_at_a_time": "A thread enters the critical section as soon as `enter` returns. What should have kept the "
+                     "second one waiting?",
     "right_result": "Only `critical` should change x. Which of your lines changes it too?",
     "all_wait": "Both threads want the lock. Which cell can decide that exactly one of them goes first?",
     "one_waits": "The other thread no longer wants the lock. How can the waiting thread see that?",
-    "livelock": "Both threads keep trying again. Which cell can decide that exactly one of them goes first?",
+    "livelock": "Both threads keep retrying. Which cell can decide that exactly one of them goes first?",
 }
 LOCK_ALONE = {**LOCK, "one_waits": "Why should a thread wait if the other one does not want the lock?"}
 TABLE = {
-    "no_deadlock": "Each one holds a lock that another needs. What if two neighbours reached for the same fork first?",
-    "eats_with_both_forks": 'Does `memory["fed", me] = True` stand inside the `with` blocks of both forks?',
+    "no_deadlock": "Each philosopher holds a lock that another needs. What if two neighbours reached for the same fork "
+                   "first?",
+    "eats_with_both_forks": 'Is `memory["fed", me] = True` inside the `with` blocks of both forks?',
     "right_result": 'Every philosopher has to eat. Does each one reach `memory["fed", me] = True`?',
     "two_eat_together": "p0 and p2 share no fork. What makes one of them wait for the other?",
 }

@@ -67,9 +67,9 @@ def _seen(world: World) -> _Seen:
 
 @title("Step 1")
 def holds_the_lock(world: World) -> str | None:
-    """From its read of x to its write, a thread holds the lock of x."""
+    """From its read of x to its write, a thread holds the lock on x."""
     seen = _seen(world)
-    return next((f"{name} is between its read and its write without the lock of x" for name in seen.adding
+    return next((f"{name} is between its read and its write without holding the lock on x" for name in seen.adding
                  if name not in seen.holders), None)
 
 
@@ -82,7 +82,7 @@ def one_addition_at_a_time(world: World) -> str | None:
 
 @title("Step 3")
 def still_the_value(world: World) -> str | None:
-    """From the read of a thread to its write, x does not change."""
+    """Between a thread's read and its write, x does not change."""
     x = world.servers[0].cells["x"]
     return next((f"{name} has read {value}, but x is now {x}" for name, value in _seen(world).adding.items()
                  if value != x), None)
@@ -90,7 +90,7 @@ def still_the_value(world: World) -> str | None:
 
 @title("No lost update")
 def counts_every_addition(world: World) -> str | None:
-    """The value of x is the number of additions that have written."""
+    """The value of x is the number of additions that have written their result."""
     x, additions = world.servers[0].cells["x"], _seen(world).additions
     return f"x is {x} after {additions} additions" if x != additions else None
 

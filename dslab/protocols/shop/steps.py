@@ -34,7 +34,7 @@ def calls() -> Iterator[tuple[str, tuple[Any, ...], str]]:
         story = f'{client} sends "{command}".'
         yield story, (client, action, seat, owners, False), f'{replies[action]}, "ask" or "refuse"'
         if not owners.get(seat or ""):      # otherwise a right answer need not expect a second call
-            yield (f"{story} No majority has answered, and the server can't ask again.",
+            yield (f"{story} No majority has answered, and the server cannot ask again.",
                    (client, action, seat, owners, True), f'{replies[action]} or "refuse"')
 
 
@@ -175,7 +175,7 @@ def judge(case: Case, trace: Trace) -> list[str]:
                     "waited": "after no majority had answered"}[one.how]
             copy = ", ".join(f"{owner} has {seat}" for seat, owner in sorted(one.last.items())) or "all seats are free"
             return feedback_lines(f'  {one.client} sent "{one.command}" and got {_written(one.result)} {when}.',
-                                  f"  In the replica of {server}, {copy}.", f"  {fault[0]}", question=fault[1])
+                                  f"  In {server}'s replica, {copy}.", f"  {fault[0]}", question=fault[1])
     return []
 
 
@@ -184,10 +184,10 @@ def _refused(one: Served, requests: list[Served]) -> tuple[str, str] | None:
     if one.how == "at once":
         return (f"{server} refused without asking a majority.",
                 "Which reply does the client expect for a seat that is sold?" if seat in one.first else
-                "How can a server find out whether it reaches a majority?")
+                "How can a server find out whether it can reach a majority?")
     if seat is None:
         answered = sum(other.result != REFUSE for other in requests)
-        return (f"Every server was running, and your shop answered {answered} of {len(requests)} requests. But it was "
+        return (f"Every server was running, and your shop answered {answered} of {len(requests)} requests, but it was "
                 f"not available to {one.client}.", f"What can {server} show without the other servers?")
     return None
 
@@ -205,14 +205,14 @@ def _untrue(one: Served) -> tuple[str, str] | None:
     if not one.fits_copy:
         return truth, f"Who has sent this request, and what does the replica say about {seat}?"
     if one.how == "at once":
-        return truth, f"The replica of {server} was stale. What could {server} have tried first?"
+        return truth, f"{server}'s replica was stale. What could {server} have tried first?"
     return truth, f"{seat} was sold on the other side of the partition. Which requests may get a stale reply?"
 
 
 def _needless_wait(one: Served) -> tuple[str, str] | None:
     seat = parsed(one.command)[1]
     if seat in one.first and one.how != "at once":
-        return (f"{one.client} had to wait, although the replica was enough for the right reply.",
+        return (f"{one.client} had to wait, although the replica alone could have given the correct reply.",
                 f"The replica may be stale, but what could a newer one say about {seat}?")
     return None
 

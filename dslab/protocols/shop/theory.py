@@ -58,7 +58,7 @@ def _answered(world: World, command: str) -> dict[str, Any] | None:
 def write_comes_first(world: World) -> Violation | None:
     """When the read begins, the write has been answered."""
     if any(one["command"] == READ for one in world.history) and not _answered(world, WRITE):
-        return violation("the read begins, and the write still has no answer", nodes=["c1"])
+        return violation("the read begins before the write has been answered", nodes=["c1"])
     return None
 
 

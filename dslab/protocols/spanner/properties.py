@@ -21,7 +21,7 @@ def _keep_bound(epsilon: float, trace: Trace, skews: list[Event]) -> bool:
 
 def error_bound(epsilon: float) -> Assumption:
     """Returns what TrueTime assumes about every clock."""
-    return Assumption(f"no clock is wrong by more than {epsilon} ms", ("skew",), partial(_keep_bound, epsilon))
+    return Assumption(f"no clock is off by more than {epsilon} ms", ("skew",), partial(_keep_bound, epsilon))
 
 
 def value_at(versions: list[list[Any]], timestamp: float) -> Any:

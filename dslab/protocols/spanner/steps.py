@@ -46,7 +46,7 @@ def _random_case(seed: int) -> Case:
     commands = ["album={}", "bio={}", "city={}", "photo={}", "album={0} photo={0}", "album photo", "photo"]
     asks = [_asks(random.randrange(20, 120), 1 + number % 3, random.choice(commands).format(number))
             for number in range(6)]
-    return _case(f"seed-{seed}", "Three clients wrote and read at random. All clocks kept the error bound.",
+    return _case(f"seed-{seed}", "Three clients wrote and read at random. All clocks stayed within the error bound.",
                  *_skews(**offsets), *asks, until=1_200)._replace(seed=seed)
 
 
@@ -93,7 +93,8 @@ class _Watch:
             if name not in self.finished and now > due + SLACK + 0.001:
                 return _lines(f"it finishes the transaction with timestamp {timestamp:g} when `earliest` is about "
                               f"{due - self.epsilon:g}", f"{SLACK} ms later, that transaction still holds its locks",
-                              "Several transactions were waiting. Does each one finish when its own timestamp is past?"
+                              "Several transactions were waiting. Does each one finish when its own timestamp has "
+                              "passed?"
                               if any(other != name and abs(when - due) < 2 * self.epsilon + SLACK
                                      for other, (_, when) in self.due.items()) else
                               "The timestamp is surely past. How long did your server have to wait, and what wakes it?")
@@ -103,7 +104,8 @@ class _Watch:
         """A question for a server that sets a timer of 0 ms again and again."""
         waiting = [timestamp for name, (timestamp, _) in self.due.items() if name not in self.finished]
         if not waiting:
-            return "No transaction is waiting. Does your server forget those that it has finished, and stop its timer?"
+            return ("No transaction is waiting. Does your server forget the transactions that it has finished, and "
+                    "stop its timer?")
         if min(waiting) == (earliest := round(now - self.epsilon, 3)):
             return "How long does your server wait when `earliest` is equal to the timestamp?"
         return f"`earliest` stays at {earliest:g}, and the timestamp is {min(waiting):g}. How long must the timer be?"
@@ -113,8 +115,8 @@ def _wrong_timestamp(chosen: float, latest: float, highest: float, vote: float |
     found = f"it chooses {chosen:g}"
     if chosen < latest - 1e-6:
         return _lines(f"a timestamp of at least {latest:g}", found,
-                      f"The true time may already be {latest:g}. Is your timestamp above that of every write that "
-                      "has ended?")
+                      f"The true time may already be {latest:g}. Is your timestamp above that of every write that has "
+                      "completed?")
     if bounds and chosen <= highest:
         return _lines(f"a timestamp above {highest:g}", found,
                       f"This group has already used {highest:g}. What if it has answered a read at that timestamp?")
@@ -124,7 +126,8 @@ def _wrong_timestamp(chosen: float, latest: float, highest: float, vote: float |
                       "Would they miss this write?")
     if chosen > (enough := max(latest, highest, vote or 0)) + SLACK:
         return _lines(f"a timestamp of at most {enough + SLACK:g}", found,
-                      "A higher timestamp makes the client wait longer. Which is the lowest one that keeps the rules?")
+                      "A higher timestamp makes the client wait longer. Which is the lowest one that satisfies the "
+                      "rules?")
     return []
 
 
@@ -139,7 +142,7 @@ class Runs(NamedTuple):
     RIGHT: str
     waits: bool = True
     bounds: bool = True
-    SENDING: str = "`self.finish` sends all that is needed. What does your server send?"
+    SENDING: str = "`self.finish` already sends every required message. What does your server send?"
 
     def system(self, server: type[Node], case: Case) -> System:
         """Two groups of the student's servers."""
@@ -179,7 +182,7 @@ class Runs(NamedTuple):
                 return wrong
         if len(trace) > 500 and trace.events[-500].time_us == trace.events[-1].time_us:
             node = next(event.node for event in reversed(trace.events) if event.node in watches) or ""
-            return _lines("time passes between its timers", "it sets a timer of 0 ms again and again",
+            return _lines("time passes between its timers", "it keeps setting a timer of 0 ms",
                           watches[node].why_it_spins(trace.events[-1].time_us / 1000 + ahead.get(node, 0)))
         if not self.waits and any(one.due for one in watches.values()):
             return []
@@ -191,7 +194,7 @@ class Runs(NamedTuple):
             return _lines("a timestamp", told, "No other group takes part, so `prepared` is empty. Which rules remain?")
         if "after=-" not in told:
             return []
-        return _lines("a timer of 0 ms or more", told, "What should happen if the timestamp is already past?")
+        return _lines("a timer of 0 ms or more", told, "What should happen if the timestamp has already passed?")
 
 
 def _unanswered(case: Case, trace: Trace) -> list[str]:
@@ -199,7 +202,7 @@ def _unanswered(case: Case, trace: Trace) -> list[str]:
     if not open_ or trace.until_us < case.until * 1000:
         return []
     return _lines("every client gets its result", f"it never answers {open_[0]['client']}",
-                  "Does your class replace a method or an attribute of `Shard` that the task does not name?")
+                  "Does your class override a method or an attribute of `Shard` that the task does not mention?")
 
 
 def _lines(expected: str, found: str, question: str) -> list[str]:
@@ -218,41 +221,44 @@ _WRITES = (
 _BOUNDS = (
     _case("equal-bounds", "c2 read the album. Then c1 wrote it, when `latest` was equal to the read's timestamp.",
           *_skews(c2=15), _asks(20, 2, "album"), _asks(25, 1, "album=private"), until=60),
-    *(_case(name, "c2, whose clock is ahead, read the album. Then c1 wrote it. More groups took part, which the lab "
-            f"does not show, so `prepared` was {list(votes)}.",
+    *(_case(name, "c2, whose clock is ahead, read the album. Then c1 wrote it. Other groups, not shown in the lab, "
+                  f"also took part, so `prepared` was {list(votes)}.",
             *_skews(c2=35), _asks(20, 2, "album"), _asks(25, 1, "album=private"), until=60)
       for name, votes in FURTHER_VOTES.items()),
 )
 _LONG_OUTAGE = _case(
-    "down-for-hours", "eu1 decided a transaction. Then both servers were down for two hours.",
+    "down-for-hours", "eu1 decided to commit a transaction. Then both servers were down for two hours.",
     _asks(20, 1, "album=private"), at(40, "pause", node="c1"), at(HOURS, "resume", node="c1"),
     at(40, "crash", node="eu1"), at(HOURS, "restart", node="eu1"),
     at(40, "crash", node="us1"), at(HOURS, "restart", node="us1"), until=HOURS + 450)
 _LONG_RUN = _case(
-    "twelve-wait", "Twelve clients wrote different keys of one group, in pairs at the same moment.",
+    "twelve-wait", "Twelve clients wrote different keys in one group, in pairs that started at the same moment.",
     *(_asks(20 + 8 * (number // 2), number + 1, f"album{number}=private") for number in range(12)))._replace(clients=12)
 
-TIMESTAMPS = Runs((*_WRITES, *_BOUNDS), "Every timestamp kept the three rules, and none was needlessly high.",
+TIMESTAMPS = Runs((*_WRITES, *_BOUNDS), "Every timestamp satisfied the three rules, and none was needlessly high.",
                   waits=False)
 
 ONE_WAITS = Runs((
     *_WRITES,
-    _case("restart", "eu1 decided a transaction, crashed, and restarted 20 ms later.",
+    _case("restart", "eu1 decided to commit a transaction, crashed, and restarted 20 ms later.",
           _asks(20, 1, "album=private"), at(40, "crash", node="eu1"), at(60, "restart", node="eu1")),
-    _case("write-after-restart", "eu1 decided a transaction, crashed and restarted. Much later, c2 wrote another key.",
+    _case("write-after-restart", "eu1 decided to commit a transaction, crashed and restarted. Much later, c2 wrote "
+                                 "another key.",
           _asks(20, 1, "album=private"), at(40, "crash", node="eu1"), at(60, "restart", node="eu1"),
           _asks(250, 2, "bio=student")),
-    _case("new-leader", "The leader eu1 decided a transaction and crashed. Much later, another replica took over.",
+    _case("new-leader", "The leader eu1 decided to commit a transaction and crashed. Much later, another replica took "
+                        "over.",
           _asks(30, 1, "album=private"), at(95, "crash", node="eu1"), replicas=3, until=600),
     _LONG_OUTAGE,
-), "The transaction finished as soon as its timestamp was surely past, also after a crash.", bounds=False)
+), "The transaction finished as soon as its timestamp was surely past, even after a crash.", bounds=False)
 
 SEVERAL_WAIT = Runs((
-    _case("three-wait", "Three clients wrote different keys of one group, shortly after each other.",
+    _case("three-wait", "Three clients wrote different keys in one group, in quick succession.",
           _asks(20, 1, "album=private"), _asks(45, 2, "bio=student"), _asks(70, 3, "city=Oslo")),
     *map(_random_case, range(3)),
     _LONG_RUN,
 ), "Each transaction finished as soon as its own timestamp was surely past.", bounds=False)
 
 ALL_RULES = Runs((*ONE_WAITS.CASES, *SEVERAL_WAIT.CASES),
-                 "Every timestamp was high enough. Every transaction finished as soon as that was surely past.")
+                 "Every timestamp was high enough. Every transaction finished as soon as its timestamp was surely "
+                 "past.")

@@ -74,7 +74,7 @@ def past_at_its_end(world: World) -> Violation | None:
     """When a write ends, the true time is above its timestamp."""
     for one in ended(world):
         if "wrote" in one["result"] and (timestamp := one["result"]["timestamp"]) >= one["completed_us"] / 1000:
-            return violation(f'"{one["command"]}" has ended, but its timestamp {timestamp:g} is not yet past',
+            return violation(f'"{one["command"]}" has ended, but its timestamp {timestamp:g} has not yet passed',
                              nodes=[one["client"]])
     return None
 
@@ -85,13 +85,13 @@ def never_falls(world: World) -> Violation | None:
     if server := _shard(world):
         before, world.memory[server.id] = world.memory.get(server.id, 0), server.highest
         if server.highest < before:
-            return violation(f"h falls from {before:g} to {server.highest:g} at {server.id}", nodes=[server.id])
+            return violation(f"h decreases from {before:g} to {server.highest:g} at {server.id}", nodes=[server.id])
     return None
 
 
 @title("Step 5")
 def above_highest(world: World) -> Violation | None:
-    """A write commits above the highest timestamp that each of its groups had before it gave the write one."""
+    """A write commits above the highest timestamp that each of its groups had used before timestamping it."""
     if server := _shard(world):
         before, world.memory[server.id] = world.memory.get(server.id, 0), server.highest
         for name, entry in server.ledger.items():

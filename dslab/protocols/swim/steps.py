@@ -18,7 +18,8 @@ from .cases import cut
 from .protocol import PERIOD
 
 RIGHT = "Your servers noticed every crash, and they did not suspect a server that a helper could reach."
-SENDING = "A message is sent as in `self.send(name, Ping())`. Which name and which message does your line give?"
+SENDING = ("Send a message with a call such as `self.send(name, Ping())`. Which name and which message does your code "
+           "pass?")
 PERIODS = 3
 _DEAF = "n1 pings n2, but every message from n2 to n1 is lost."
 _WATCHES = {"two-ask": {"n1": "n2", "n3": "n2"}, "two-targets": {"n1": "n2", "n3": "n1"},
@@ -35,8 +36,8 @@ CASES = (
     _case("one-link", _DEAF, "21"),
     _case("crash", "n1 pings n2, which has crashed.", "", at(1, "crash", node="n2")),
     _case("later-crash", f"{_DEAF} After the first period, n2 crashes.", "21", at(PERIOD + 1, "crash", node="n2")),
-    _case("only-n3", f"{_DEAF} n4 can't hear n2 either.", "21 24"),
-    _case("only-n4", f"{_DEAF} n3 can't hear n2 either.", "21 23"),
+    _case("only-n3", f"{_DEAF} n4 cannot hear n2 either.", "21 24"),
+    _case("only-n4", f"{_DEAF} n3 cannot hear n2 either.", "21 23"),
     _case("two-ask", "n1 and n3 both ping n2, but each of them can hear only n4.", "21 23 13 31"),
     _case("two-targets", "n1 pings n2, and n3 pings n1. Both need n4 as their helper.", "21 13"),
     _case("busy-helper", "n1 and n4 both ping n2, but only n4 can hear n2.", "21 23"),
@@ -92,7 +93,7 @@ def _unasked_ack(trace: Trace) -> Fault | None:
         elif owed[key := (m.source, m.target, about)] > 0:
             owed[key] -= 1
         elif key in owed and about != m.source:
-            return ("a helper sends at most one ack for each request",
+            return ("a helper sends at most one ack per request",
                     f'{m.source} sent Ack("{about}") to {m.target} again, without a new request',
                     "When can a helper forget that a server has asked?")
         else:
@@ -129,11 +130,11 @@ class _Probe:
         asked = [m.target for m in self.about_target(self.sent, "PingRequest") if m.source == asker]
         heard = [m.source for m in self.about_target(self.arrived, "Ack") if m.target == asker]
         if self.linked(asker, target) and asked and not self.suspected:
-            return ("no helpers, because the ack comes in time", f"{asker} asked {', '.join(asked)} {self.when}",
+            return ("no helpers, because the ack arrives in time", f"{asker} asked {', '.join(asked)} {self.when}",
                     "When does a server need help?")
         if len(asked) > 2 or (not heard and len(set(asked) - {asker, target}) != 2):
             return (f'{asker} sends PingRequest("{target}") to two helpers',
-                    f"{asker} sent it to {', '.join(asked[:8]) or 'nobody'} {self.when}",
+                    f"{asker} sent it to {', '.join(asked[:8]) or 'no server'} {self.when}",
                     "What does `on_ping_timeout` send to each server in `self.choose_helpers()`?")
         if target in self.crashed:
             if heard:
@@ -144,7 +145,7 @@ class _Probe:
             if able:
                 return self.no_help(able[0])
         if self.suspected == bool(heard):
-            return (f"{asker} suspects {target} exactly when no ack has arrived",
+            return (f"{asker} suspects {target} if and only if no ack has arrived",
                     f"{asker} got an ack but suspects {target}" if heard else f"{asker} does not suspect {target}",
                     "Does `on_ack` call `super().on_ack`, and does your code leave `self.waits_for` unchanged?")
         return None
@@ -153,10 +154,10 @@ class _Probe:
         asker, target = self.asker, self.target
         expected = f'{asker} gets Ack("{target}") through {helper} {self.when}'
         if not any(m.type == "Ping" and (m.source, m.target) == (helper, target) for m in self.sent):
-            return (expected, f"{helper} got the request, but did not ping {target}",
+            return (expected, f"{helper} received the request but did not ping {target}",
                     f"How can {helper} find out whether {target} is running?")
         if served := [m.target for m in self.sent if m.type == "Ack" and m.source == helper != m.fields.get("server")]:
             return (expected, f"{helper} passed an ack on to {served[0]}, but not to {asker}",
                     "What happens to the first request when a second one reaches the same helper?")
-        return (expected, f"{helper} got the ack of {target}, but did not pass it on",
+        return (expected, f"{helper} received {target}'s ack but did not forward it",
                 f"When the ack arrives, how does {helper} know who is waiting for it?")

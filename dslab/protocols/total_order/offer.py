@@ -23,7 +23,7 @@ def all_delivered(world: World) -> bool | str:
 
 
 OFFER = Offer(
-    "Total order by timestamps", "Crash one server, and broadcast an update: it stays in every queue.",
+    "Total order by timestamps", "Crash one server and broadcast an update: it stays in every queue.",
     part="total-order", build=partial(protocol.cluster, clients=1), sizes=(3, 3, 6), faults=("slow", "pause"),
     requests=(Request("Broadcast an update", lambda number: f"+{number}"),),
     variants={

@@ -22,13 +22,13 @@ def _small_queues() -> Iterator[tuple[Any, ...]]:
             # Links keep their order, and the clock of n3 is ahead of all that it has received.
             if all(early[0] < late[0] for early, late in combinations(queue, 2) if late[1] in (early[1], "n3")):
                 stable = [update for update in expected.get((first, second), []) if update in queue]
-                yield "This queue waits at n3.", (list(queue), heard), stable, []
+                yield "This is n3's queue.", (list(queue), heard), stable, []
 
 
 ADD, DOUBLE, TAKE, OWN = [2, "n1", "+50"], [2, "n2", "×2"], [5, "n1", "-30"], [11, "n3", "+20"]
-WHOLE = "Do you return each update as the whole list that the queue holds?"
+WHOLE = "Do you return each update as a complete list, exactly as it appears in the queue?"
 SITUATIONS = [
-    ("n3 has heard higher timestamps from both others.", ([ADD], {"n1": 4, "n2": 3}), [ADD],
+    ("n3 has received higher timestamps from both other servers.", ([ADD], {"n1": 4, "n2": 3}), [ADD],
      [([], "Can an earlier update still arrive?"), (["+50"], WHOLE), ([tuple(ADD)], WHOLE)]),
     ("n4 has heard nothing from n3.", ([ADD], {"n1": 4, "n2": 3, "n3": 0}), [],
      [([ADD], "Which timestamp could an update from n3 still have?")]),
@@ -46,9 +46,9 @@ SITUATIONS = [
      [([DOUBLE], "Could n1 still send timestamp 2? Which update would then come first?")]),
     ("n3 has broadcast an update itself.", ([OWN], {"n1": 12, "n2": 6}), [],
      [([OWN], "Could an update from n2 still belong before n3's own?"), (KeyError, "Does `heard` include n3 itself?")]),
-    ("Both others have acknowledged n3's update.", ([TAKE, OWN], {"n1": 12, "n2": 12}), [TAKE, OWN],
+    ("Both other servers have acknowledged n3's update.", ([TAKE, OWN], {"n1": 12, "n2": 12}), [TAKE, OWN],
      [([OWN, TAKE], "Do you compare the timestamps as numbers?"), ([TAKE], "When does n3 deliver its own update?")]),
-    ("No update waits.", ([], {"n1": 3, "n2": 3}), [], [(IndexError, "Does an empty queue have a first update?")]),
+    ("The queue is empty.", ([], {"n1": 3, "n2": 3}), [], [(IndexError, "Does an empty queue have a first update?")]),
     *_small_queues(),
 ]
 

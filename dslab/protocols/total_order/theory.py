@@ -15,11 +15,12 @@ def _known(*servers: Any) -> list[Entry]:
 
 @title("Step 2")
 def no_gaps(world: World) -> str | None:
-    """A server has all of a sender's updates up to the timestamp that it has heard from it."""
+    """A server has all of a sender's updates up to the latest timestamp received from that sender."""
     for server in running(world):
         for stamp, sender, text in _known(*running(world)):
             if stamp <= server.heard.get(sender, 0) and [stamp, sender, text] not in _known(server):
-                return f"{server.id} has heard {server.heard[sender]} from {sender}, but lacks its update {text}"
+                return (f"{server.id} has received timestamp {server.heard[sender]} from {sender}, but lacks its "
+                        f"update {text}")
     return None
 
 
@@ -52,7 +53,7 @@ def all_receive(world: World) -> bool:
 
 @title("Step 8")
 def all_hear(world: World) -> bool:
-    """Every server hears at least the updates' timestamp 1 from every other server."""
+    """Every server receives a timestamp of at least 1 (that of the updates) from every other server."""
     return sum(min(server.heard.values()) >= 1 for server in running(world)) == len(world.servers)
 
 

@@ -154,7 +154,7 @@ class Patient(Participant):
 
 @title("All or nothing")
 def all_or_nothing(world: World) -> Violation | None:
-    """It never happens that one server commits the transfer and another aborts it."""
+    """If one server commits the transfer, no other server aborts it."""
     ends = {getattr(server, "state", None): server.id for server in world.servers}
     if "committed" in ends and "aborted" in ends:
         return violation(f"{ends['committed']} has committed the transfer, but {ends['aborted']} has aborted it",

@@ -16,8 +16,8 @@ from dslab.sim.schedule import Action
 
 from .protocol import AMOUNT, BALANCE, COORDINATOR, PAYEE, PAYER, bank
 
-RIGHT = "Both accounts changed or neither did, even with restarts and with lost, late and copied messages."
-SENDING = "`self.vote` and `self.ask` send all that is needed. What does your account send?"
+RIGHT = "Both accounts changed or neither did, even with restarts and with lost, late and duplicated messages."
+SENDING = "`self.vote` and `self.ask` already send every required message. What does your account send?"
 RESTARTED = "A restart keeps only what `durable` lists, and then runs `on_start`. What does your account still know?"
 FINAL = "Your account had already finished this transfer. Should a later message or timer change anything?"
 AMOUNTS = {"too-much": 130, "everything": BALANCE, "one-too-much": BALANCE + 1, "nothing": 0}
@@ -47,7 +47,7 @@ def random_case(seed: int) -> Case:
     for node in random.sample((COORDINATOR, PAYER, PAYEE), 2):
         down = random.randrange(40, 250)
         schedule += _restart(node, down, down + random.randrange(10, 300))
-    return _case(f"seed-{seed}", "Messages were lost, delayed and copied, and two servers restarted.",
+    return _case(f"seed-{seed}", "Messages were lost, delayed and duplicated, and two servers restarted.",
                  *schedule)._replace(seed=seed)
 
 
@@ -65,7 +65,7 @@ CASES = (
           *_restart(PAYER, 35, 200)),
     _case("restart-after", "n2 committed the transfer. Then it crashed and restarted.", *_restart(PAYER, 80, 200)),
     _case("twice", "Each message from n1 to n2 arrived twice.", _link(0, PAYER, duplicate=1)),
-    _case("prepare-late", "The request to vote took so long that the decision to abort reached n3 first.",
+    _case("prepare-late", "The vote request took so long that the decision to abort reached n3 first.",
           at(1, "delay_next", source=COORDINATOR, target=PAYEE, latency=300)),
     *map(random_case, range(12)),
     _case("one-too-much", "n1 asked to move 101 from n2 to n3, but n2 has only 100."),
@@ -124,7 +124,7 @@ def judge(case: Case, trace: Trace) -> list[str]:
     for name, right in expected.items():
         if right.state == "prepared":
             restarted = any(event.kind == "restart" and event.node == name for event in trace.events)
-            return _lines(f"{name} learns the decision in the end", f"{name} is still prepared",
+            return _lines(f"{name} eventually learns the decision", f"{name} is still prepared",
                           "A crash stops all timers. How does your account learn the decision after a restart?"
                           if restarted else "n1 announces its decision only once. How can your account still learn it?")
     return []
@@ -139,7 +139,7 @@ def judge_exception(trace: Trace, told: str) -> list[str]:
     """An account that raises after a restart may have forgotten something. `told` names the line and the exception."""
     last = trace.events[-1]
     if last.kind == "deliver" and any(one.kind == "restart" and one.node == last.node for one in trace.events):
-        return _lines(f"{last.node} goes on after its restart", told, RESTARTED)
+        return _lines(f"{last.node} continues after its restart", told, RESTARTED)
     return []
 
 
@@ -180,7 +180,7 @@ def _wrong_vote(name: str, step: str, before: str, right: _Expected, votes: list
                       f"The balance would be {right.balance + right.change} after the change. Is that allowed?"
                       if votes else "n1 waits for a vote from each account. Where do you call `self.vote`?")
     if before == "prepared" and yes and False in votes:
-        return _lines(f"{name} keeps to its yes", f"{name} now votes no", "May an account take back its vote?")
+        return _lines(f"{name} stands by its yes vote", f"{name} now votes no", "May an account take back its vote?")
     if before == "aborted" and True in votes:
         return _lines(f"{name} does not vote yes after it has aborted", f"{name} votes yes", FINAL)
     return []
@@ -188,7 +188,7 @@ def _wrong_vote(name: str, step: str, before: str, right: _Expected, votes: list
 
 def _question(step: str, before: str, right: _Expected, forgot: bool) -> str:
     if before == "prepared" and step in ("timer", "restart"):
-        return ("Your account has voted yes and knows no decision. What may n1 have decided meanwhile?" +
+        return ("Your account has voted yes but does not know the decision. What may n1 have decided meanwhile?" +
                 (" And is `state` still in `durable`?" if step == "restart" else ""))
     if step == "restart" or forgot and before == "prepared":
         return RESTARTED
@@ -196,10 +196,11 @@ def _question(step: str, before: str, right: _Expected, forgot: bool) -> str:
         return FINAL
     if step == "Prepare":
         return ("The other account may still vote no. What may change before the decision, and what must wait?"
-                if right.state == "prepared" else "After a no, only one decision is possible. Which one?")
+                if right.state == "prepared" else "After a no vote, only one decision is possible. Which one?")
     if step == "Decision":
         return f"n1 has decided to {'commit' if right.state == 'committed' else 'abort'}. What must change now?"
-    return "`on_start` also runs at the very first start. Should an account do anything before it is asked to vote?"
+    return ("`on_start` also runs when the server first starts. Should an account do anything before it is asked to "
+            "vote?")
 
 
 def _lines(expected: str, found: str, question: str) -> list[str]:

@@ -67,17 +67,17 @@ def decisions_are_final(world: World) -> Violation | None:
     before, after = _states(world)
     for name in before:
         if before[name] in DECIDED and after[name] != before[name]:
-            return violation(f"{name} had {before[name]}, and is now {after[name]}", nodes=[name])
+            return violation(f"{name} had {before[name]}, but is now {after[name]}", nodes=[name])
     return None
 
 
 @title("Step 2")
 def commit_needs_every_yes(world: World) -> Violation | None:
-    """If the coordinator commits, every participant has become prepared before."""
+    """If the coordinator commits, every participant has previously become prepared."""
     states, prepared = _states(world)[1], world.memory.setdefault("prepared", [])
     prepared += [name for name in (PAYER, PAYEE) if states[name] == "prepared" and name not in prepared]
     if states[COORDINATOR] == "committed" and (missing := [name for name in (PAYER, PAYEE) if name not in prepared]):
-        return violation(f"{COORDINATOR} commits without a yes from {missing[0]}", nodes=[COORDINATOR, missing[0]])
+        return violation(f"{COORDINATOR} commits without a yes vote from {missing[0]}", nodes=[COORDINATOR, missing[0]])
     return None
 
 

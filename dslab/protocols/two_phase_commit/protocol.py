@@ -22,7 +22,7 @@ BOUNDS = {"timeouts": None, "network": "any number"}      # of an exploration: t
 
 @message
 class Prepared:
-    """{source} can commit, and will not abort of its own accord any more."""
+    """{source} can commit, and will no longer abort on its own."""
 
 
 @message
@@ -117,12 +117,12 @@ class TransactionManager(Node):
 
 @title("All or nothing")
 def consistent(world):
-    """It never happens that one resource manager commits and another aborts (TCConsistent)."""
+    """If one resource manager commits, no other aborts (TCConsistent)."""
     ends = {getattr(s, "state", None): s for s in world.servers if s.id != "tm"}
     if "committed" in ends and "aborted" in ends:
         committed, aborted = ends["committed"].id, ends["aborted"].id
-        return violation(f"{committed} has committed and {aborted} has aborted", nodes=[committed, aborted],
-                         expected="both the same", found="one each")
+        return violation(f"{committed} has committed, but {aborted} has aborted", nodes=[committed, aborted],
+                         expected="the same decision", found="different decisions")
     return None
 
 

@@ -59,7 +59,7 @@ def stamps_tell_order(before: Comparison) -> Callable[[World], Violation | None]
 
     @title("Order of stamps")
     def stamps_tell_the_order(world: World) -> Violation | None:
-        """One stamp counts as earlier than another exactly if its message happened before the other message."""
+        """One stamp counts as earlier than another if and only if its message happened before the other's."""
         past: dict[chat.Line, set[chat.Line]] = {}
         for peer in world.servers:
             window = getattr(peer, "window", [])

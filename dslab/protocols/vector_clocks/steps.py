@@ -128,15 +128,15 @@ def _wrong_ticks(event: _Event, clock: Vector, me: int) -> list[tuple[Any, str]]
     peer, stamp = event.peer, event.stamp
     forgotten = f"{peer} has forgotten an event. How can each entry keep what {peer} knew?"
     return [
-        (plus(event.clock, -1), f"This is a new event of {peer}. Which entry counts it?"),
-        (plus(event.clock), f"This is one event of {peer}. How often does your function count it?"),
+        (plus(event.clock, -1), f"This is a new event at {peer}. Which entry counts it?"),
+        (plus(event.clock), f"This is a single event at {peer}. How many times does your function count it?"),
         ([count + 1 for count in plus(event.clock, -1)], f"Only {peer} has a new event. Which entries may count it?"),
         (plus(clock), f"The stamp tells of events that are new to {peer}. Where does your result count them?"),
         (plus(stamp), forgotten),
         ([*stamp[:me], event.clock[me], *stamp[me + 1:]], forgotten),
         (plus([mine + theirs for mine, theirs in zip(clock, stamp)]),
-         "The clock and the stamp both know of the same event. How often does your result count it?"),
-        (TypeError, "`clock` and `stamp` are lists, and `me` is a position in them. How does your function use them?"),
+         "The clock and the stamp both know of the same event. How many times does your result count it?"),
+        (TypeError, "`clock` and `stamp` are lists, and `me` is an index into them. How does your function use them?"),
     ]
 
 
@@ -153,9 +153,9 @@ def _pairs(graph_of: GraphOf, seeds: tuple[int, ...]) -> Iterator[tuple[Any, ...
                 story, question = f"a and b are the same event: {one.told}.", "Can an event happen before itself?"
             elif i in other.past:
                 story += "a path from a to b."
-                question = "b knows of every event that a knows of. Which entry makes your function say no?"
+                question = "b knows of every event that a knows of. Which entry makes your function return False?"
             else:
                 story += "a path only from b to a." if j in one.past else "no path between them."
                 peer = next(p for p, mine, theirs in zip(chat.PEERS, one.clock, other.clock) if mine > theirs)
-                question = f"a knows of more of {peer}'s events than b does. Could that be, if a happened before b?"
+                question = f"a knows of more of {peer}'s events than b does. Is that possible if a happened before b?"
             yield story, (one.clock, other.clock), i in other.past, {i not in other.past: question}

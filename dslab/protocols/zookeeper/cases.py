@@ -14,7 +14,7 @@ def queue(clients: int = 2, holder_at: str = "z1") -> list[Action]:
 
 CRASHED_HOLDER = Case(
     "crashed-holder",
-    "c1 crashes while it holds the lock. Its session expires, and c2 gets the lock.",
+    "c1 crashes while it holds the lock. Its session expires, and c2 acquires the lock.",
     [*queue(), at(320, "crash", node="c1")],
     until=1_200,
     clients=2,
@@ -28,14 +28,15 @@ PAUSED_HOLDER = Case(
 )
 CUT_OFF_FOLLOWER = Case(
     "cut-off-follower",
-    "A follower is cut off with c1. It still answers c1's pings when the leader ends c1's session.",
+    "A follower and c1 are cut off together. The follower is still answering c1's pings when the leader expires c1's "
+    "session.",
     [*queue(), at(320, "partition", groups=[["z1", "c1"], ["z2", "z3", "c2"]])],
     until=1_500,
     clients=2,
 )
 CUT_OFF_LEADER = Case(
     "cut-off-leader",
-    "The leader is cut off with c1. It drops c1 before the next leader ends c1's session.",
+    "The leader and c1 are cut off together. The leader disconnects c1 before the next leader expires c1's session.",
     [*queue(holder_at="z3"), at(320, "partition", groups=[["z3", "c1"], ["z1", "z2", "c2"]])],
     until=1_500,
     clients=2,

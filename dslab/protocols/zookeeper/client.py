@@ -16,7 +16,7 @@ BACK_OFF = 30  # ms after a server has refused a connection
 
 @message
 class Request:
-    """{source} sends the request {op} to its server {target}."""
+    """{source} sends its {op} request to its server {target}."""
 
     session: Session
     xid: int
@@ -30,7 +30,7 @@ class Request:
 
 @message
 class Reply:
-    """{source} answers the request {op} of {target}."""
+    """{source} replies to {target}'s {op} request."""
 
     xid: int
     op: str
@@ -42,7 +42,7 @@ class Reply:
 
 @message
 class Closed:
-    """{source} closes or refuses the connection of {target}."""
+    """{source} closes or refuses {target}'s connection."""
 
     xid: int
     label = "closed"

@@ -25,7 +25,7 @@ class LeaderInfo:
 
 @message
 class AckEpoch:
-    """{source} accepts epoch {epoch}. Its log is that of epoch {current_epoch}, and ends at {zxid}."""
+    """{source} accepts epoch {epoch}. Its log is from epoch {current_epoch} and ends at {zxid}."""
 
     epoch: int
     current_epoch: int
@@ -46,7 +46,7 @@ class NewLeader:
 
 @message
 class AckNewLeader:
-    """{source} has taken over the log of {target}, up to {zxid}."""
+    """{source} has adopted {target}'s log up to {zxid}."""
 
     epoch: int
     zxid: Zxid
@@ -92,7 +92,7 @@ class Commit:
 
 @message
 class Ping:
-    """{source} tells {target} that it still leads epoch {epoch}."""
+    """{source} tells {target} that it is still leader in epoch {epoch}."""
 
     epoch: int
     proposed: Zxid
@@ -102,7 +102,7 @@ class Ping:
 
 @message
 class Pong:
-    """{source} answers a ping, and tells {target} from which clients it has heard."""
+    """{source} replies to a ping and tells {target} which clients it has heard from."""
 
     epoch: int
     zxid: Zxid

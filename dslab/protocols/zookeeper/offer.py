@@ -7,7 +7,7 @@ from . import cases, properties, protocol
 
 OFFER = Offer(
     "ZooKeeper",
-    "Pause the client that holds the lock, and watch its session run out.",
+    "Pause the client that holds the lock, and watch its session expire.",
     part="the-lock-service-loses-its-leader",
     build=partial(protocol.cluster, fencing=True),
     sizes=(3, 3, 5),

@@ -22,7 +22,9 @@ def one_leader_per_epoch(world: World) -> Violation | None:
     if serves(server) and server.role == "leader":
         first = world.memory.setdefault(server.epoch, server.id)
         if first != server.id:
-            return violation(f"{first} and {server.id} have both led epoch {server.epoch}", nodes=[first, server.id])
+            return violation(
+                f"{first} and {server.id} have both been leader in epoch {server.epoch}", nodes=[first, server.id]
+            )
     return None
 
 
@@ -35,20 +37,20 @@ def total_order(world: World) -> Violation | None:
     for index, txn in enumerate(server.log[: server.commit_index], start=1):
         first, committed = world.memory.setdefault(index, (server.id, txn))
         if committed is not txn and committed != txn:
-            text = f"{server.id} has committed another transaction at index {index} than {first} did"
+            text = f"{server.id} and {first} have committed different transactions at index {index}"
             return violation(text, nodes=[first, server.id], index=index, expected=committed.command, found=txn.command)
     return None
 
 
 @title("Jobs are not mixed")
 def jobs_are_not_mixed(world: World) -> Violation | None:
-    """In the file, no line of another job stands between two lines of one job."""
+    """In the file, the lines of different jobs are never interleaved."""
     if world.changed is None or world.changed.id != FILE:
         return None
     jobs = [(line.client, line.job) for line in world.changed.lines if line.stored]
     if len(jobs) > 2 and jobs[-1] != jobs[-2] and jobs[-1] in jobs[:-2]:
         (between, _), (late, _) = jobs[-2:]
-        return violation(f"{late} still writes after {between} has begun", nodes=[late, between])
+        return violation(f"{late} is still writing after {between} has started", nodes=[late, between])
     return None
 
 
@@ -67,15 +69,15 @@ def ensemble_serves(world: World) -> bool | str:
     running = [server for server in world.servers if server.id != FILE and server.status == "up"]
     for server in running:
         if not serves(server) or not serves(world.nodes[server.leader]):
-            return f"{server.id} has no leader that serves"
+            return f"{server.id} has no active leader"
         if (server.leader, server.zxid) != (running[0].leader, running[0].zxid):
-            return f"{server.id} and {running[0].id} differ"
+            return f"{server.id} and {running[0].id} disagree on the leader or the latest transaction"
     return True
 
 
 @title("Every job ends")
 def every_job_ends(world: World) -> bool | str:
-    """Each client gets its turn and frees the lock, unless the holder's job is endless or the file is down."""
+    """Each client gets its turn and releases the lock, unless the holder's job never ends or the file is down."""
     busy = [client for client in world.clients if client.status == "up" and client.job != "idle"]
     has_file = FILE in world.nodes and world.nodes[FILE].status == "up"
     if not busy or any(client.holding and (client.lines is None or not has_file) for client in busy):

@@ -48,7 +48,7 @@ def start_balancer(configuration: str, network: Network, ports: Mapping[str, int
     """
     text = prepared(configuration)
     if not any(line.words[0] == "bind" for line in lines_of(text)):
-        raise ConfigurationError('No client can connect, because the line `bind "$SHOP"` is missing in `frontend`.')
+        raise ConfigurationError('No client can connect, because the line `bind "$SHOP"` is missing from `frontend`.')
     shop = stack.enter_context(network.listen())
     port = shop.getsockname()[1]
     if not uses_haproxy():

@@ -63,9 +63,9 @@ def lines_of(text: str) -> Iterator[Line]:
         unread = Line(number, line.strip().encode(errors="replace").decode(), [], section)
         written = [word for word in _WORD.findall(line) if not word.startswith("#")]
         if "'" in written or '"' in written:
-            raise ConfigurationError(unread.says("A quotation mark is not closed."))
+            raise ConfigurationError(unread.says("A closing quotation mark is missing."))
         if not "".join(written).replace("\t", "").isprintable():
-            raise ConfigurationError(unread.says("It has an invisible character. Type the line again."))
+            raise ConfigurationError(unread.says("This line contains an invisible character. Retype it."))
         if words := [_PIECE.sub(_meant, word) for word in written]:
             section = words[0] if words[0] in SECTIONS else section
             yield unread._replace(words=words, section=section)
@@ -94,7 +94,7 @@ def prepared(text: str) -> str:
         ConfigurationError: a line needs a file, a program or an address that the exercise does not give.
     """
     if len(text) > LONGEST:
-        raise ConfigurationError(f"The configuration is too long. It may have {LONGEST:,} characters.")
+        raise ConfigurationError(f"The configuration is too long. The limit is {LONGEST:,} characters.")
     kept = text.encode(errors="replace").decode().rstrip().split("\n")
     bound = False
     for line in lines_of(text):
@@ -102,12 +102,12 @@ def prepared(text: str) -> str:
         if _WITHOUT_EFFECT.match(joined) or (line.section == "global" and _ABOUT_THE_PROCESS.match(joined)):
             kept[line.number - 1] = ""
         elif _NEEDS_MORE.match(joined):
-            raise ConfigurationError(line.says("Here, the load balancer can't use files, other programs or other "
-                                               "addresses. Write the configuration without them."))
+            raise ConfigurationError(line.says("In this lab, the load balancer cannot use files, other programs or "
+                                               "other addresses. Remove them from the configuration."))
         elif words[0] == "bind":
             if bound or [variable(word) for word in words[1:2]] != ["SHOP"]:
-                raise ConfigurationError(line.says('Here, the load balancer has one address. Write `bind "$SHOP"` '
-                                                   "once, and no other `bind` line."))
+                raise ConfigurationError(line.says("In this lab, the load balancer has only one address. Write `bind "
+                                                   '"$SHOP"` once, and no other `bind` line.'))
             if line.section == "backend":  # HAProxy would only warn, and nothing would listen
                 raise ConfigurationError(line.says("This line belongs in a `frontend` section."))
             bound = True

@@ -62,7 +62,7 @@ class Plain:
     def __init__(self, flag: str, texts: Sequence[str], environment: Mapping[str, str], inherited: Sequence[int],
                  stack: ExitStack) -> None:
         if confined.required() or not (path := confined.find("haproxy")):
-            raise confined.MachineError("HAProxy can't be started outside the sandbox here.")
+            raise confined.MachineError("HAProxy cannot be started outside the sandbox here.")
         self._output, *files = (stack.enter_context(_file_with(text)) for text in ["", *texts])
         command = [path, flag, *(word for file in files for word in ("-f", f"/dev/fd/{file}"))]
         self._guard = stack.enter_context(subprocess.Popen(
@@ -108,7 +108,7 @@ def start_haproxy(flag: str, text: str, network: Network, listeners: Sequence[so
 def first_alert(output: str, text: str) -> str:
     """HAProxy's first complaint about the configuration `text`, with the line that it means."""
     if not (alert := _ALERT.search(output)):
-        return "HAProxy stops when it gets this configuration, and gives no reason."
+        return "HAProxy exited with this configuration without giving a reason."
     said = re.sub(r"(?:balancer\.cfg|/dev/fd/\d+):", "line ", _PLACE.sub("", alert[1]))[:300].strip()
     numbers = _PLACE.findall(alert[1])
     return next((line.says(said) for line in lines_of(text) if str(line.number) in numbers), said)

@@ -23,7 +23,7 @@ class Network:
         try:
             return self.site.new_socket() if self.site else socket.socket()
         except OSError as error:
-            raise confined.MachineError(f"This computer gives no more sockets ({error.strerror}).") from None
+            raise confined.MachineError(f"This computer cannot open any more sockets ({error.strerror}).") from None
 
     def listen(self) -> socket.socket:
         """A socket that listens at a free port."""

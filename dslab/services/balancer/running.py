@@ -54,7 +54,7 @@ def _run(records: list[Record], interrupted: threading.Event) -> None:
                 trial.start_balancer(checked=texts[number] in texts[:number])
             asyncio.run(_side_by_side(trials, interrupted))
     except OSError as error:
-        raise MachineError(f"This computer can't start the servers ({error}). Close some programs.") from None
+        raise MachineError(f"This computer cannot start the servers ({error}). Close some programs.") from None
     except ExceptionGroup as group:
         raise _first(group) from None
 

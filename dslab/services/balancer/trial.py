@@ -123,7 +123,7 @@ class Trial:
             await asyncio.sleep(_MOMENT)
         if said := self._balancer.complaint():
             raise ConfigurationError(said)
-        raise StalledError("The load balancer has stopped answering. Close some programs and try again.")
+        raise StalledError("The load balancer has stopped responding. Close some programs and try again.")
 
     async def _sample(self) -> None:
         at = self._now()

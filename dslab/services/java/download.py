@@ -21,29 +21,30 @@ CENTRAL = "https://repo.maven.apache.org/maven2"
 PATIENCE = 20.0  # seconds in which the file, or LEAST more bytes of it, must arrive
 LEAST = 200_000
 _HOST = re.compile(r"https?://(?:[^/?#\\]*@)?([\w.-]+(?::\d+)?)(?:/[^@]*)?")  # fits only if that is surely no password
-_PROXY = "check the variables https_proxy and http_proxy, and try again"
-_MIRROR = "name another mirror in DSLAB_MAVEN and try again"
+_PROXY = "check the https_proxy and http_proxy variables and try again"
+_MIRROR = "set DSLAB_MAVEN to another mirror and try again"
 _STATUS = {
-    401: "it wants a name and a password, or other ones (HTTP 401); correct them in DSLAB_MAVEN and try again",
+    401: "the user name and password are missing or incorrect (HTTP 401); correct them in DSLAB_MAVEN and try again",
     403: f"access is forbidden (HTTP 403); use another network or {_MIRROR}",
     404: f"it does not have this file (HTTP 404); {_MIRROR}",
-    407: f"the proxy wants a name and a password, or other ones (HTTP 407); {_PROXY}",
+    407: f"the proxy requires a valid user name and password (HTTP 407); {_PROXY}",
 }
 # The first row that fits an exception, or one that led to it, gives the reason.
 _FAILURES: tuple[tuple[type[BaseException] | tuple[type[BaseException], ...], str], ...] = (
-    (requests.exceptions.ProxyError, f"the proxy can't be reached; {_PROXY}"),
+    (requests.exceptions.ProxyError, f"the proxy cannot be reached; {_PROXY}"),
     (ssl.SSLCertVerificationError, "its certificate is not trusted; check this computer's date, log in to the network, "
-                                   "or name your organisation's certificates in REQUESTS_CA_BUNDLE, and try again"),
-    (requests.exceptions.SSLError, "no secure connection came about; try again in another network"),
-    (socket.gaierror, "its name was not found; connect to the internet, or correct DSLAB_MAVEN, and try again"),
-    (ConnectionRefusedError, f"it refuses the connection; use another network or {_MIRROR}"),
-    ((requests.Timeout, TimeoutError), "it is silent or too slow; try again later or in another network"),
-    (requests.TooManyRedirects, f"it redirects without end; log in to the network or {_MIRROR}"),
+                                   "or point REQUESTS_CA_BUNDLE to your organisation's certificates, then try again"),
+    (requests.exceptions.SSLError, "a secure connection could not be established; try again on another network"),
+    (socket.gaierror, "its host name could not be resolved; connect to the internet or correct DSLAB_MAVEN, then try "
+                      "again"),
+    (ConnectionRefusedError, f"the connection was refused; use another network or {_MIRROR}"),
+    ((requests.Timeout, TimeoutError), "the connection timed out; try again later or on another network"),
+    (requests.TooManyRedirects, f"there were too many redirects; log in to the network or {_MIRROR}"),
     (requests.exceptions.ContentDecodingError, f"its reply is garbled; {_MIRROR}"),
-    ((requests.exceptions.ChunkedEncodingError, ConnectionError), "the connection broke off; try again"),
-    (requests.ConnectionError, "there is no connection to it that speaks HTTP; check the network and try again"),
-    (ValueError, "its address, the proxy's, or one to which it redirects can't be used; in DSLAB_MAVEN and https_proxy "
-                 "write https://HOST/PATH, with signs in a password escaped as in %2F, and try again"),
+    ((requests.exceptions.ChunkedEncodingError, ConnectionError), "the connection was interrupted; try again"),
+    (requests.ConnectionError, "an HTTP connection could not be established; check the network and try again"),
+    (ValueError, "its URL, the proxy URL or a redirect URL is invalid; use https://HOST/PATH in DSLAB_MAVEN and "
+                 "https_proxy, escape special characters in passwords (as in %2F), and try again"),
 )
 
 
@@ -55,7 +56,7 @@ def source() -> str:
     """Where files come from, in words that may be shown."""
     if not (mirror := _mirror()):
         return "Maven Central"
-    return f"the mirror {found[1]}" if (found := _HOST.fullmatch(mirror)) else "the mirror that DSLAB_MAVEN names"
+    return f"the mirror {found[1]}" if (found := _HOST.fullmatch(mirror)) else "the mirror set in DSLAB_MAVEN"
 
 
 def download(path: str, most: int, advance: Callable[[int], object]) -> bytes:
@@ -80,8 +81,8 @@ def download(path: str, most: int, advance: Callable[[int], object]) -> bytes:
             if len(data) >= counted + LEAST:
                 counted, end = len(data), time.monotonic() + PATIENCE
     except queue.Empty:
-        raise DownloadError(f"it is silent or too slow, with less than {LEAST // 1000} kB in {PATIENCE:g} seconds; "
-                            "try again later or in another network") from None
+        raise DownloadError(f"the download stalled (less than {LEAST // 1000} kB in {PATIENCE:g} seconds); try again "
+                            "later or on another network") from None
     finally:
         given_up.set()
     return bytes(data)
@@ -117,21 +118,22 @@ def _refusal(status: int, retry_after: str) -> str:
     minutes = math.ceil(int(retry_after) / 60) if re.fullmatch(r"[0-9]{1,5}", retry_after) else 0
     when = f"in {minutes} minutes" if minutes > 1 else "later"
     if status == 429:
-        return ("it has had too many requests from this network (HTTP 429); copy the folder of jars from somebody who "
-                f"has it, or try again {when}")
+        return ("it has received too many requests from this network (HTTP 429); copy the folder of jars from somebody "
+                f"who has it, or try again {when}")
     if status >= 500:
-        return f"it is out of order (HTTP {status}); try again {when}"
-    return _STATUS.get(status, f"it answers with HTTP {status} and not with the file; {_MIRROR}")
+        return f"it reported a server error (HTTP {status}); try again {when}"
+    return _STATUS.get(status, f"it returned HTTP {status} instead of the file; {_MIRROR}")
 
 
 def _failure(error: Exception) -> str:
     if tunnel := re.search(r"Tunnel connection failed: (\d{3})", str(error)):
-        return _STATUS[407] if tunnel[1] == "407" else f"the proxy refuses to connect (HTTP {tunnel[1]}); {_PROXY}"
+        return _STATUS[407] if tunnel[1] == "407" else f"the proxy refused to connect (HTTP {tunnel[1]}); {_PROXY}"
     if "CA certificate bundle" in str(error):
-        return "the certificates that REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE names are missing; correct it and try again"
+        return ("the certificate bundle set in REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE is missing; correct the path and "
+                "try again")
     causes = list(_causes(error))
     return next((reason for kind, reason in _FAILURES if any(isinstance(cause, kind) for cause in causes)),
-                f"the request ended in {type(error).__name__}; try again in another network")
+                f"the request failed with {type(error).__name__}; try again on another network")
 
 
 def _causes(error: BaseException | None) -> Iterator[BaseException]:

@@ -18,7 +18,7 @@ from . import jars
 from .runtime import Java, find_java
 
 DEBIAN = Path("/usr/share/java")
-GET_EXTRA = 'run `pip install ".[clusters]"` in the course\'s folder (45 MB)'
+GET_EXTRA = 'run `pip install ".[clusters]"` in the course folder (45 MB)'
 
 
 class Product(NamedTuple):
@@ -101,7 +101,7 @@ def provide(name: str, progress: jars.Progress = jars.bar_in_terminal) -> Instal
     try:
         jars.fetch(title, jars.pinned(name), progress)
     except jars.FetchError as error:
-        raise NotFetchedError(f"{error}, with {_command(name)}") from None
+        raise NotFetchedError(f"{error}. To retry, run {_command(name)}") from None
     return find(name)
 
 
@@ -120,11 +120,11 @@ def how_to_fetch(name: str) -> str:
     if os.name != "posix":
         return "on Windows, run the course in WSL"
     if os.environ.get(variable) == "none" or (name == "java" and os.environ.get(variable)):
-        return f"remove the variable {variable}"
+        return f"unset the {variable} variable"
     if name == "java":
-        return f"labs 6 and 7 install it at first use, or `{command_line('fetch java')}`"
+        return f"labs 6 and 7 install it on first use, or run `{command_line('fetch java')}`"
     if os.environ.get("DSLAB_JAVA"):
-        return f"let DSLAB_JAVA name Java {PRODUCTS[name].java} or newer, and run {_command(name)}"
+        return f"point DSLAB_JAVA to Java {PRODUCTS[name].java} or newer, and run {_command(name)}"
     return f"run {_command(name)}"
 
 
@@ -135,20 +135,21 @@ def _command(name: str) -> str:
 def _java_for(name: str, install: bool = False) -> Java:
     product, variable = PRODUCTS[name], f"DSLAB_{name.upper()}"
     if os.environ.get(variable) == "none":
-        raise NotInstalledError(f"{product.title} is switched off; remove the variable {variable} to use it")
+        raise NotInstalledError(f"{product.title} is switched off; unset the {variable} variable to use it")
     if os.name != "posix":
         raise NotInstalledError(f"{product.title} needs Linux or macOS here; on Windows, run the course in WSL")
     if java := find_java(product.java):
         return java
     needs = f"{product.title} needs Java {product.java} or newer"
     if os.environ.get("DSLAB_JAVA"):
-        raise NotInstalledError(f"{needs}; let the variable DSLAB_JAVA name one, or remove it")
+        raise NotInstalledError(f"{needs}; point DSLAB_JAVA to a suitable version, or unset it")
     if install and (reason := extras.provide("java")):
         raise NotInstalledError(f"{needs}. {reason}")
     if java := find_java(product.java):
         return java
     if extras.is_installed("java"):
-        raise NotInstalledError(f"{needs}; install one for your system, because the course's own does not start")
+        raise NotInstalledError(f"{needs}; install it on your system, because the Java supplied with the course does "
+                                "not start")
     raise NotInstalledError(f"{needs}; {extras.how_to_install('java')}")
 
 

@@ -84,8 +84,8 @@ def fetch(title: str, jars: Sequence[Jar], progress: Progress = bar_in_terminal)
                 (arrived := Path(scratch, jar.path.name)).write_bytes(_download(jar, advance))
                 arrived.replace(jar.path)
     except OSError as error:
-        raise FetchError(f"{title} can't be saved in {folder()} ({error.strerror}); "
-                         "set DSLAB_JARS to a folder with room that you may write to") from None
+        raise FetchError(f"{title} cannot be saved in {folder()} ({error.strerror}); set DSLAB_JARS to a writable "
+                         "folder with enough free space") from None
 
 
 def _download(jar: Jar, advance: Advance) -> bytes:
@@ -95,8 +95,8 @@ def _download(jar: Jar, advance: Advance) -> bytes:
     try:
         data = download("/".join([*group.split("."), name, version, jar.path.name]), jar.size, advance)
     except DownloadError as error:
-        raise FetchError(f"{jar.path.name} can't be fetched from {source()}: {error}") from None
+        raise FetchError(f"{jar.path.name} cannot be fetched from {source()}: {error}") from None
     if hashlib.sha256(data).hexdigest() != jar.sha256:
-        raise FetchError(f"{jar.path.name} arrived from {source()} with other bytes than the course expects, and was "
-                         "not kept; log in to the network if it asks for that, or try again in another network")
+        raise FetchError(f"{jar.path.name} from {source()} has the wrong checksum and was discarded; log in to the "
+                         "network if required, or try again on another network")
     return data

@@ -68,7 +68,7 @@ class Brokers(Cluster):
 
     def partition(self, groups: Sequence[Sequence[str]], clients: Sequence[str] = ()) -> None:
         if not self._has_relays:
-            raise ServiceError("brokers that were started for grading can't be cut off; crash or pause one instead")
+            raise ServiceError("brokers that were started for grading cannot be cut off; crash or pause one instead")
         super().partition(groups, clients)
 
     def create_topic(self, topic: str, partitions: int | Sequence[Sequence[str]] = 1,
@@ -154,7 +154,7 @@ class Brokers(Cluster):
                 one.leader and set(one.replicas) & set(self.majority) <= set(one.in_sync)
                 for topic in view.topics.values() for one in topic) for view in views) or None
 
-        self._wait_for("cluster with all copies in sync", in_sync, START_SECONDS)
+        self._wait_for("cluster with all replicas in sync", in_sync, START_SECONDS)
 
     def partitions(self, topic: str) -> list[Partition]:
         """A topic's partitions, once all brokers of the majority say the same about them.
@@ -164,7 +164,7 @@ class Brokers(Cluster):
         """
         found = self._wait_for(f"answer about {topic!r}", lambda: self._agreed(topic, unknown=[]), START_SECONDS)
         if not found:
-            raise ServiceError(f"there is no topic {topic!r}; make it with `create_topic`")
+            raise ServiceError(f"there is no topic {topic!r}; create it with `create_topic`")
         return found
 
     def leader(self, topic: str, partition: int = 0, seconds: float = START_SECONDS) -> str:
@@ -174,7 +174,7 @@ class Brokers(Cluster):
             ServiceError: there is no such partition, no majority runs, or no broker that may lead it.
         """
         if partition not in range(count := len(self.partitions(topic))):
-            raise ServiceError(f"the topic {topic!r} has the partitions 0 to {count - 1}, not {partition!r}")
+            raise ServiceError(f"the topic {topic!r} has partitions 0 to {count - 1}, not {partition!r}")
 
         def running_leader() -> str | None:
             found = self._agreed(topic)
@@ -191,7 +191,7 @@ class Brokers(Cluster):
                     future.result()
         except (KafkaException, ValueError, TypeError) as error:
             why = error.args[0].str() if isinstance(error, KafkaException) else error
-            raise ServiceError(f"Kafka does not {what}: {why}") from None
+            raise ServiceError(f"Kafka could not {what}: {why}") from None
 
     def _wait_for_leaders(self, topic: str, count: int) -> None:
         def all_led() -> bool | None:

@@ -35,7 +35,7 @@ class Mock:
             ServiceError: it exists already.
         """
         if self._library.rd_kafka_mock_topic_create(self._cluster, topic.encode(), partitions, 1):
-            raise ServiceError(f"the stand-in has a topic {topic!r} already; choose another name")
+            raise ServiceError(f"the stand-in already has a topic {topic!r}; choose another name")
 
 
 @contextmanager
@@ -50,7 +50,7 @@ def standin() -> Iterator[Mock]:
     library.rd_kafka_conf_set(settings, b"log_level", b"0", error, ctypes.c_size_t(len(error)))
     owner = ctypes.c_void_p(library.rd_kafka_new(_PRODUCER, settings, error, ctypes.c_size_t(len(error))))
     if not owner or not (cluster := ctypes.c_void_p(library.rd_kafka_mock_cluster_new(owner, 1))):
-        raise ServiceError("the stand-in for Kafka does not start; close some programs, and run the cell again")
+        raise ServiceError("the Kafka stand-in failed to start; close some programs and run the cell again")
     try:
         library.rd_kafka_mock_group_initial_rebalance_delay_ms(cluster, 100)
         yield Mock(library, cluster)
@@ -72,6 +72,6 @@ def _library() -> ctypes.CDLL:
         library.rd_kafka_mock_cluster_bootstraps.restype = ctypes.c_char_p
         library.rd_kafka_mock_group_initial_rebalance_delay_ms.restype = None
     except (OSError, AttributeError) as error:
-        raise ServiceError(f"this confluent-kafka has no mock broker ({error}); install the version that "
-                           "requirements.txt names") from None
+        raise ServiceError(f"this version of confluent-kafka has no mock broker ({error}); install the version listed "
+                           "in requirements.txt") from None
     return library

@@ -94,8 +94,8 @@ class Processes(JavaProcesses):
         while self._keeper.alive("format") and time.monotonic() < end:
             time.sleep(0.03)
         if self._keeper.alive("format") or not (disk / "meta.properties").is_file():
-            raise ServiceError("Kafka could not prepare its disks, so look for room and free memory; "
-                               f"it printed last: {self._printed('format')!r}")
+            raise ServiceError("Kafka could not prepare its disks, so check for free disk space and memory; its last "
+                               f"output was: {self._printed('format')!r}")
         for number, name in enumerate(others, 2):
             meta = shutil.copytree(disk, disk.with_name(name)) / "meta.properties"
             text = re.sub(r"(?m)^node\.id=.*", f"node.id={number}", meta.read_text())
@@ -115,7 +115,7 @@ async def _read_caller(reader: Reader) -> tuple[str, bytes]:
     header = await reader.readexactly(14)  # length, kind, version, number, and the length of the client id
     client_id = await reader.readexactly(max(0, int.from_bytes(header[12:], signed=True)))
     if not (number := re.search(rb"\d+", client_id)):
-        raise ConnectionError(f"no broker calls itself {client_id!r}")
+        raise ConnectionError(f"no broker has the client id {client_id!r}")
     return f"b{number[0].decode()}", header + client_id
 
 

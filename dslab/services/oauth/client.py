@@ -117,7 +117,7 @@ class Server:
     def _address(self, name: str) -> str:
         address = str(self._metadata.get(name))
         if not address.startswith("https://"):
-            raise MetadataError(f"{self.issuer} gives no https address as its {name}.")
+            raise MetadataError(f"{self.issuer} does not provide an https URL as its {name}.")
         return address
 
     def _post(self, endpoint: str, **values: str | None) -> dict[str, Any]:

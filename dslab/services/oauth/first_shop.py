@@ -9,7 +9,7 @@ from werkzeug import Request, Response
 
 from .site import Site, go_to, page, wrong_result
 
-FETCH, NO_ACCESS = "Fetch my photos", "The shop got no access."
+FETCH, NO_ACCESS = "Fetch my photos", "The shop was not granted access."
 
 
 def first_shop(ask_for_access: Callable[[], Any], fetch_photos: Callable[[str, str], Any], *, secret: str) -> Site:

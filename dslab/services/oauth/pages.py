@@ -29,7 +29,7 @@ button:first-of-type { border-color: #0b62c4; background: #0b62c4; color: #fff }
 
 def login(site: str, action: str, csrf: str, failed: bool) -> str:
     """Asks for a user name and a password."""
-    alert = '<p role="alert">The user name or the password is wrong. After many tries, wait a minute.</p>'
+    alert = '<p role="alert">Incorrect user name or password. After repeated attempts, wait a minute.</p>'
     fields = (
         '<label>User name <input name="username" autocomplete="username" required autofocus></label>\n'
         '<label>Password <input name="password" type="password" autocomplete="current-password" required></label>\n'
@@ -46,7 +46,7 @@ def consent(site: str, action: str, csrf: str, user: str, client: str, scope: st
         '<button type="submit" name="decision" value="allow">Allow</button>\n'
         '<button type="submit" name="decision" value="deny">Deny</button>'
     )
-    return _page(site, f"{client} asks for access", text + _form(action, csrf, buttons))
+    return _page(site, f"{client} is requesting access", text + _form(action, csrf, buttons))
 
 
 def refusal(site: str, reason: str) -> str:

@@ -64,7 +64,7 @@ class PhotoAPI:
             _refuse(400, "invalid_request", "Use https.")
         scheme, _, token = request.headers.get("Authorization", "").partition(" ")
         if scheme.lower() != "bearer":
-            _refuse(401, "invalid_token", "Send the access token in the header 'Authorization: Bearer TOKEN'.")
+            _refuse(401, "invalid_token", "Send the access token in an 'Authorization: Bearer TOKEN' header.")
         try:
             claims = verify(token.strip(), self.jwks, audience=self.address, issuer=self.issuer, now=self._clock())
         except TokenRefused as refusal:

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 SHORTEST_SECRET = 32  # characters: room for 128 random bits, even as hexadecimal digits
 SCOPES = {  # with the words of the consent page
-    "openid": "Know your user name",
+    "openid": "See your user name",
     "photos:read": "See your photos",
     "photos:delete": "Delete your photos",
 }
@@ -48,12 +48,12 @@ class Client:
     def __post_init__(self) -> None:
         if self.secret is not None and len(self.secret) < SHORTEST_SECRET:
             raise ValueError(f"The secret of the client {self.id} has fewer than {SHORTEST_SECRET} characters; "
-                             "make one with secrets.token_urlsafe().")
+                             "generate one with secrets.token_urlsafe().")
         if not self.redirect_uris or isinstance(self.redirect_uris, str):
-            raise ValueError(f"Give the client {self.id} a tuple of at least one redirect address.")
+            raise ValueError(f"The client {self.id} requires a tuple of at least one redirect URI.")
         for uri in self.redirect_uris:
             if not uri.startswith("https://") or not urlsplit(uri).hostname or "#" in uri:
-                raise ValueError(f"The redirect address {uri} must begin with https:// and a host, and have no #.")
+                raise ValueError(f"The redirect URI {uri} must begin with https:// and a host, and must not contain #.")
 
 
 @dataclass

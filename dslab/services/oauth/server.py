@@ -57,7 +57,7 @@ class AuthorizationServer(Provider):
         clock: Callable[[], float] = time.time,
     ) -> None:
         if not re.fullmatch(r"https://[\w.-]+(:\d+)?", issuer):
-            raise ValueError(f"The issuer {issuer} must be https:// and a host, with nothing after it.")
+            raise ValueError(f"The issuer {issuer} must consist of https:// and a host, with nothing after it.")
         super().__init__(issuer, clients, audience, defences or Defences(), clock)
         self.metadata = _metadata(issuer)
         self._site = issuer.removeprefix("https://")
@@ -87,7 +87,7 @@ class AuthorizationServer(Provider):
     def _authorize(self) -> ResponseReturnValue:
         csrf = session.setdefault("csrf", secrets.token_urlsafe(32))
         if request.method == "POST" and not hmac.compare_digest(request.form.get("csrf", "").encode(), csrf.encode()):
-            return pages.refusal(self._site, "The form is too old or comes from another site. Start again."), 400
+            return pages.refusal(self._site, "The form has expired or comes from another site. Start again."), 400
         try:
             grant = self.get_consent_grant(session=_Session())
         except OAuth2Error as error:
@@ -156,13 +156,13 @@ def _without_empty(parameters: MultiDict[str, str]) -> ImmutableMultiDict[str, s
 def _check_form(required: str) -> None:
     """The rules of RFC 6749 for a client's own requests that Authlib leaves to us."""
     if required not in request.form:
-        raise InvalidRequestError(f"The body must be a form with '{required}'.")
+        raise InvalidRequestError(f"The body must be a form containing '{required}'.")
     if any(len(values) > 1 for _, values in request.values.lists()):
         raise InvalidRequestError("Send each parameter only once.")
     if not request.headers.get("Authorization", "").isascii():
-        raise InvalidClientError("The header 'Authorization' must be ASCII.", status_code=401)
+        raise InvalidClientError("The 'Authorization' header must be ASCII.", status_code=401)
     if "client_secret" in request.args:
-        raise InvalidRequestError("Don't put the secret into the address.")
+        raise InvalidRequestError("Do not put the secret in the URL.")
     if "client_secret" in request.form and "Authorization" in request.headers:
         raise InvalidRequestError("Send the secret in the header or in the form, not in both.")
 

@@ -48,4 +48,4 @@ def go_to(address: object, function: str) -> Response:
     """Sends the browser to the address that a student's function returned."""
     if isinstance(address, str) and address.startswith("https://") and address.isprintable():
         return redirect(address, 303)
-    return wrong_result(function, address, "an address in one line that begins with https://")
+    return wrong_result(function, address, "a single-line URL that begins with https://")

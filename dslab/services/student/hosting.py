@@ -33,7 +33,7 @@ class AnswerRaisedError(VisitError):
     """The student's application raised the exception that `log` describes."""
 
     def __init__(self, url: str, log: Log) -> None:
-        super().__init__(f"The request for {short(url)} ends with an exception.")
+        super().__init__(f"The request for {short(url)} raises an exception.")
         self.log = log
 
 
@@ -55,7 +55,7 @@ class Hosted:
         try:
             connection = self._server.new_socket()
         except (OSError, RuntimeError) as error:
-            raise MachineError(f"the web application can't be reached: {error}") from None
+            raise MachineError(f"the web application cannot be reached: {error}") from None
         try:
             connection.settimeout(ALL_PATIENCE)
             connection.connect((HOST, self._server.port))
@@ -65,7 +65,7 @@ class Hosted:
         except TimeoutError:
             raise VisitError(f"{site} does not reply in time to the request for {short(request.url)}.") from None
         except ConnectionError:
-            raise VisitError(f"{site} has ended without a reply to the request for {short(request.url)}.") from None
+            raise VisitError(f"{site} exited without replying to the request for {short(request.url)}.") from None
         finally:
             connection.close()
             self._seconds += watch.seconds
@@ -91,7 +91,7 @@ class Hosted:
                 raise wsgi.too_large(site)
         self._received += len(line)
         if self._received > _MAX_RECEIVED:
-            raise VisitError(f"{site} sends more data than a check has room for.")
+            raise VisitError(f"{site} sends more data than the check can handle.")
         return bytes(line)
 
 

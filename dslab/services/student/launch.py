@@ -79,7 +79,7 @@ def launch(
     if all(hasattr(type(one), "launch_in_sandbox") for one in answers):
         server: Server = serve.launch_in_sandbox(host, [*texts, *others], doors)
         return server
-    raise LaunchError("The answer must be a function. Write it with `def`, under the name that the cell gives.")
+    raise LaunchError("The answer must be a function. Define it with `def`, using the name given in the cell.")
 
 
 class AnswerPickler(cloudpickle.Pickler):
@@ -97,9 +97,8 @@ def _pickled(answers: list[types.FunctionType]) -> bytes:
         AnswerPickler(data).dump(answers)
     except Exception as error:
         names = " or ".join(f"`{one.__name__}`" for one in answers)
-        raise LaunchError(f"Your server runs in a process of its own, but it uses a global variable that can't be "
-                          f"copied there ({error}). Which socket, file or thread does {names} take from "
-                          f"outside?") from None
+        raise LaunchError("Your server runs in a separate process, but it uses a global variable that cannot be copied "
+                          f"there ({error}). Which global socket, file or thread does {names} use?") from None
     return data.getvalue()
 
 

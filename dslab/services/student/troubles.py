@@ -12,10 +12,10 @@ from .process import Log
 
 LOGGING_SECONDS = 0.05  # a thread closes its connection first, and logs its exception afterwards
 SLIPS = {  # exceptions that have nothing to do with what the clients did
-    "NameError": "Where does this name get its value?",
-    "UnboundLocalError": "Does this variable get a value in the same function, before it is used?",
-    "TypeError": "Which values does Python get here, and which does it need?",
-    "AttributeError": "What kind of value stands before the dot?",
+    "NameError": "Where is this name defined?",
+    "UnboundLocalError": "Is this variable assigned in the same function before it is used?",
+    "TypeError": "What values does Python receive here, and what does it expect?",
+    "AttributeError": "What kind of value comes before the dot?",
     "OSError": "Is this the right socket, and is it still open?",
 }
 
@@ -42,7 +42,7 @@ def failed_with_log(name: str, wrong: WrongAnswerError, who: str, log: Log) -> C
 
 def _facts(log: Log) -> list[Fact]:
     if not log.error:
-        return ["  Your function has returned, so the server has ended."] if log.returned else []
+        return ["  Your function has returned, so the server has stopped."] if log.returned else []
     where = Verbatim(f"line {log.line} of your answer" + (f", `{log.code}`" if log.code else ""))
     text = re.sub(r"__main__\.|\w+\.<locals>\.", "", log.text[:300])
     if log.advice:

@@ -79,16 +79,16 @@ def _keys_for(header: Mapping[str, Any], sets: list[list[Key]], algorithms: Coll
         raise TokenRefused(f"the receiver has no key called {quoted(header['kid'])}", "kid")
     algorithm = header.get("alg")
     if not isinstance(algorithm, str):
-        raise TokenRefused("the token names no algorithm", "alg")
+        raise TokenRefused("the token does not specify an algorithm", "alg")
     if algorithm.lower() == "none":
-        raise TokenRefused("the token says that nobody signed it", "alg")
+        raise TokenRefused("the token declares that it is unsigned", "alg")
     if algorithms is not None and algorithm not in algorithms:
-        raise TokenRefused(f"the algorithm {quoted(algorithm)} is not among the accepted ones", "alg")
+        raise TokenRefused(f"the algorithm {quoted(algorithm)} is not allowed", "alg")
     fitting = [key for key in named if algorithm in algorithms_of(key)]
     if not fitting:
-        raise TokenRefused(f"the key is not for the algorithm {quoted(algorithm)}", "alg")
+        raise TokenRefused(f"the key cannot be used with the algorithm {quoted(algorithm)}", "alg")
     if "kid" in header and any(is_ambiguous(keys, header["kid"], algorithm) for keys in sets):
-        raise TokenRefused(f"two different keys of the set have the `kid` {quoted(header['kid'])} and fit the "
+        raise TokenRefused(f"two different keys in the set have the `kid` {quoted(header['kid'])} and match the "
                            "algorithm; give each key its own `kid`", "signature")
     return fitting
 
@@ -108,7 +108,7 @@ def _check_signature(signed: Signed, keys: list[Key]) -> None:
             return
     if len(refusals) == len(keys):
         raise refusals[-1]
-    raise TokenRefused("the signature does not fit the text and the key", "signature")
+    raise TokenRefused("the signature does not match the token's contents and the key", "signature")
 
 
 def _names(given: object, what: str, claim: str) -> list[str]:
@@ -137,13 +137,13 @@ def check_audience(claims: Mapping[str, Any], audience: Names) -> None:
     """Refuses claims that are not for this receiver."""
     if "aud" not in claims:
         if audience is not None:
-            raise TokenRefused("the token names no audience", "aud")
+            raise TokenRefused("the token does not specify an audience", "aud")
         return
     named = claims["aud"] if isinstance(claims["aud"], list) else [claims["aud"]]
     if not all(isinstance(name, str) for name in named):
         raise TokenRefused("the audience is neither a name nor a list of names", "aud")
     if audience is None:
-        raise TokenRefused(f"the token is for {quoted(claims['aud'])}, but no audience was given to compare", "aud")
+        raise TokenRefused(f"the token is for {quoted(claims['aud'])}, but no expected audience was given", "aud")
     if set(named).isdisjoint(own := _names(audience, "audience", "aud")):
         raise TokenRefused(f"the audience is {quoted(claims['aud'])}, not {_either(own)}", "aud")
 

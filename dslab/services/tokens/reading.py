@@ -16,8 +16,8 @@ from .refusal import TokenRefused, quoted
 LONGEST = TOKEN_CHARACTERS
 MOST_SIGNATURES = 32  # each one costs a calculation for each key
 TOO_LONG = f"the token is longer than {LONGEST:,} characters"
-NO_TOKEN = "this is not a token: it should be three parts of text with dots between them"
-NO_JSON_TOKEN = "this is not a token: its JSON should hold a payload, and one signature or a list of them"
+NO_TOKEN = "this is not a token: expected three parts separated by dots"
+NO_JSON_TOKEN = "this is not a token: its JSON should contain a payload and either one signature or a list of them"
 
 
 class Signed(NamedTuple):
@@ -40,7 +40,7 @@ def read(token: str) -> tuple[dict[str, Any], dict[str, Any]]:
     signed = opened(*_compact(_text(token)))
     claims = json_object(signed.payload)
     if claims is None:
-        raise TokenRefused("the second part of the token holds no claims")
+        raise TokenRefused("the second part of the token does not contain any claims")
     return signed.header, claims
 
 
@@ -89,7 +89,7 @@ def json_object(data: bytes) -> dict[str, Any] | None:
 def _without_repeats(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     entries = dict(pairs)
     if len(entries) < len(pairs):
-        raise TokenRefused("the token has two entries with the same name, so two readers could disagree about it")
+        raise TokenRefused("the token has two entries with the same name, so parsers could interpret it differently")
     return entries
 
 
@@ -126,7 +126,8 @@ def _compact(text: str) -> tuple[str, dict[str, Any]]:
         raise TokenRefused(NO_TOKEN)
     protected, payload, signature = text.split(".")
     if re.search(r"""[\s"']""", protected + signature):
-        raise TokenRefused("the token has a space, a line break or a quotation mark in or around it; remove that")
+        raise TokenRefused("the token has a space, a line break or a quotation mark in or around it; remove that "
+                           "character")
     return payload, {"protected": protected, "signature": signature}
 
 
@@ -135,7 +136,7 @@ def _is_encoded(protected: dict[str, Any]) -> bool:
     if not protected.keys() & {"crit", "b64"}:
         return True
     if protected.get("crit") != ["b64"] or not isinstance(protected.get("b64"), bool):
-        raise TokenRefused("the header of the token uses an extension that is unknown or wrongly declared")
+        raise TokenRefused("the token's header uses an extension that is unknown or wrongly declared")
     return bool(protected["b64"])
 
 
@@ -150,4 +151,4 @@ def _decoded(part: Any, name: str) -> bytes:
     try:
         return urlsafe_b64decode(part.encode())
     except (ValueError, AttributeError):
-        raise TokenRefused(f"the {name} of the token is not written in base64url") from None
+        raise TokenRefused(f"the {name} of the token is not valid base64url") from None

@@ -20,7 +20,7 @@ def sign(claims: Mapping[str, Any], key: Key, **header: Any) -> str:
     """
     algorithms = algorithms_of(key) if isinstance(key, Mapping) else []
     if not algorithms or not key.keys() & {"d", "k"}:
-        raise ValueError("signing needs a private or secret key as a JWK; a public key can only check signatures")
+        raise ValueError("signing needs a private or secret key as a JWK; a public key can only verify signatures")
     header = {"alg": algorithms[0], "kid": key.get("kid"), **header}
     if header["alg"] not in algorithms:
         raise ValueError(f"this key signs with {' or '.join(algorithms)}, not with {header['alg']}")

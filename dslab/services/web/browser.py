@@ -92,7 +92,7 @@ class Driver:
             self._keeper.sendall(b"s")
             return socket.socket(fileno=socket.recv_fds(self._keeper, 1, 1)[1][0])
         except (OSError, IndexError):
-            raise MachineError("the browser failed: it gets no socket") from None
+            raise MachineError("the browser failed: it could not open a socket") from None
 
     def ask(self, method: str, *arguments: Any) -> Any:
         """Calls a method of `dslab.services.browser_driver.Tabs`. A failure or an interrupt closes the browser."""
@@ -105,7 +105,7 @@ class Driver:
             self.process.stdin.flush()
             value, problem = json.loads(self.process.stdout.readline())
         except (OSError, ValueError):
-            problem = self._last_words() or "it has ended"
+            problem = self._last_words() or "it has exited"
         finally:
             if problem:
                 self.close()
@@ -159,7 +159,7 @@ class BrowserVisitor(Visitor):
 
     def _do(self, step: str, *arguments: str) -> None:
         if confined.required() and time.monotonic() > self._deadline:
-            raise MachineError("it is too busy for a browser")
+            raise MachineError("the machine is too busy to run a browser")
         self._arrived = False
         if not self._driver.ask(step, self._port, *arguments) and not self._arrived:  # an empty page is a page, too
             raise self._stuck()
@@ -209,7 +209,7 @@ def _driver() -> Driver | None:
         raise MachineError("grading needs Linux, macOS or WSL 2")
     if path is None or why_no_room_for_browser():
         if grading:
-            raise MachineError("Chromium is not installed on the machine that grades")
+            raise MachineError("Chromium is not installed on the grading machine")
         return None
     if reason := extras.provide("browser"):
         if grading:

@@ -22,7 +22,7 @@ async def _read(reader: asyncio.StreamReader) -> Request:
     method, target, _ = first.split(" ")
     headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
     if (size := int(headers.get("content-length", 0))) > 10 * MAX_BODY:
-        raise ValueError("no page has such a large form")
+        raise ValueError("the form data is too large")
     return Request(method, target, headers, await reader.readexactly(size))
 
 

@@ -37,7 +37,7 @@ class Web:
 
     def __init__(self, sites: Mapping[str, wsgi.Application]) -> None:
         if others := [name for name in sites if not name.endswith(".test")]:
-            raise ValueError(f"the name of a site must end in .test, but one is {others[0]!r}")
+            raise ValueError(f"site names must end in .test, but {others[0]!r} does not")
         self.sites = dict(sites)
         self.exchanges: list[Exchange] = []
         self.trust = todays_trust()
@@ -90,5 +90,6 @@ class Web:
             try:
                 self._connections[sender, site] = Connection(self.trust, site, self.identities.get(site))
             except ssl.SSLCertVerificationError:
-                raise VisitError(f"{sender} sends nothing to {site}, which shows a wrong certificate.") from None
+                raise VisitError(f"{sender} does not send anything to {site}, which presents an invalid "
+                                 "certificate.") from None
         return self._connections[sender, site]

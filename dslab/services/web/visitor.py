@@ -60,14 +60,14 @@ class Visitor(ABC):
     def click(self, text: str, *, stop_at: str | None = None) -> None:
         """Clicks the first link or button with this text; `stop_at` is as in `open`."""
         if text not in self.controls:
-            raise VisitError(f'{self.name} finds no link or button "{text}" at {short(self.address)}.')
+            raise VisitError(f'{self.name} cannot find the link or button "{text}" at {short(self.address)}.')
         control = self._page.controls[self.controls.index(text)]
         self._step(joined(self.address, control.address), stop_at, lambda: self._click(control))
 
     def fill(self, field: str, value: str) -> None:
         """Types into the first field with this name."""
         if not any(field in form.typed for form in self._page.forms):
-            raise VisitError(f'{self.name} finds no field "{field}" at {short(self.address)}.')
+            raise VisitError(f'{self.name} cannot find the field "{field}" at {short(self.address)}.')
         self._fill(field, value)
 
     def _step(self, address: str, stop_at: str | None, act: Callable[[], None]) -> None:
@@ -99,7 +99,7 @@ class Visitor(ABC):
         return reply
 
     def _stuck(self) -> VisitError:
-        return VisitError(f"{self.name}'s browser can't use the page at {short(self.address)}.")
+        return VisitError(f"{self.name}'s browser cannot use the page at {short(self.address)}.")
 
     @abstractmethod
     def cookies(self, site: str) -> dict[str, str]:

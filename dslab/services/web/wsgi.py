@@ -71,7 +71,7 @@ def checked(site: str, reply: Reply) -> Reply:
         raise too_large(site)
     lines = [f"{name}\n{value}" for name, value in reply.headers]
     if not 200 <= reply.status < 600 or sum(map(len, lines)) > _MAX_HEADERS or not all(map(_HEADER.fullmatch, lines)):
-        raise VisitError(f"{site} sends a reply that a browser can't read.")
+        raise VisitError(f"{site} sends a reply that a browser cannot read.")
     return reply._replace(headers=[header for header in reply.headers if header[0] not in _FRAMING])
 
 

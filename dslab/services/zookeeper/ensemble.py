@@ -62,8 +62,8 @@ class Ensemble(Cluster):
     def delay(self, member: str, seconds: float) -> None:
         """While this member follows, the leader's messages reach it so much later. With 0 it catches up at once."""
         if not isinstance(seconds, int | float) or not 0 <= seconds <= LONGEST_DELAY:
-            raise ServiceError(f"a delay is a number from 0 to {LONGEST_DELAY} seconds, not {seconds!r}: "
-                               "after a longer one, the member would stop following")
+            raise ServiceError(f"the delay must be from 0 to {LONGEST_DELAY} seconds, not {seconds!r}: with a longer "
+                               "delay, the member would stop following the leader")
         self._members.delay(self._known(member), seconds)
 
     def _wait_until_ready(self) -> None:

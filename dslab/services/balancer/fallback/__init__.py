@@ -3,6 +3,6 @@
 from .proxy import StandIn
 from .reading import UnknownLineError
 
-NOTICE = "This is not HAProxy, but a small load balancer of the course that understands its most common lines."
+NOTICE = "This is not HAProxy, but a small stand-in that understands its most common configuration lines."
 
 __all__ = ["NOTICE", "StandIn", "UnknownLineError"]

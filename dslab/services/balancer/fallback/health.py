@@ -91,7 +91,7 @@ def _expectation(line: Line, words: list[str]) -> _Expectation:
 
 def _statuses(line: Line, text: str) -> list[str]:
     if re.search(r"[^0-9,-]", text):
-        mistake(line, "`status` needs numbers, as in `200` or `200-399`.")
+        mistake(line, "`status` requires status codes, such as `200` or `200-399`.")
     ranges = [part.split("-") for part in text.split(",")]
     if not re.fullmatch(r"\d{3}(-\d{3})?(,\d{3}(-\d{3})?)*", text) or any(one[0] > one[-1] for one in ranges):
         unknown(line)

@@ -47,7 +47,7 @@ class StandIn:
 
     def __init__(self, configuration: str, addresses: Mapping[str, str], listener: socket.socket) -> None:
         if confined.required():
-            raise confined.MachineError("points are given only with the real HAProxy")
+            raise confined.MachineError("grading requires the real HAProxy")
         self._sections = sections = read(configuration, addresses)
         self._frontend = next(one for one in sections if one.bound)
         self._backends = [Backend(one) for one in sections if one.is_backend]

@@ -162,7 +162,7 @@ def _bind(section: Section, line: Line) -> None:
 
 def _default_backend(section: Section, line: Line) -> None:
     if not arguments(line, 1)[0]:
-        mistake(line, "The name of a backend is missing.")
+        mistake(line, "The backend name is missing.")
     if line.section == "backend" and line.words[1] == section.name:
         mistake(line, "This line belongs in a `frontend` section.")
     section.default_backend = line
@@ -178,12 +178,12 @@ def _set_options(server: ServerLine, line: Line, start: int) -> None:
         elif word in _COUNTS:
             setattr(server, word, count(line, word, next(words, ""), *_COUNTS[word]))
         elif word in _TIMES:
-            setattr(server, word, seconds(line, word, next(words, "")) or mistake(line, f"`{word}` can't be 0."))
+            setattr(server, word, seconds(line, word, next(words, "")) or mistake(line, f"`{word}` cannot be 0."))
         elif word in SERVER_OPTIONS:
             if not re.fullmatch(SERVER_OPTIONS[word], next(words, "")):
                 unknown(line)
         elif word in UNITS and word:
-            mistake(line, "Write a time without a space, as in `500ms`.")
+            mistake(line, "Write the duration without a space, as in `500ms`.")
         else:
             unknown(line, word, [*_FLAGS, *_COUNTS, *_TIMES])
 
@@ -210,7 +210,7 @@ _KEYWORDS: dict[str, Callable[[Section, Line], None]] = {
 
 def _name(line: Line) -> str:
     if not re.fullmatch(r"[A-Za-z0-9_.:-]+", name := "".join(line.words[1:2])):
-        mistake(line, f"`{line.words[0]}` needs a name of letters and digits.")
+        mistake(line, f"`{line.words[0]}` needs a name made up of letters and digits.")
     return name
 
 

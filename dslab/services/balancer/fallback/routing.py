@@ -120,7 +120,7 @@ class Routing:
             return [self._test(line, _PREDEFINED[name].split())]
         if name.isupper():  # HAProxy predefines more
             unknown(line)
-        mistake(line, f"No `acl` line above it in this section defines `{name}`.")
+        mistake(line, f"No earlier `acl` line in this section defines `{name}`.")
 
     def _test(self, line: Line, words: list[str]) -> Test:
         criterion, *values = words or [""]

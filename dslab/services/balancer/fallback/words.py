@@ -29,8 +29,8 @@ def unknown(line: Line, word: str = "", known: Collection[str] = ()) -> NoReturn
     near = difflib.get_close_matches(word.lower(), known, 1, 0.8)
     if near and abs(len(near[0]) - len(word)) <= 2 and word not in (*known, *_LOOK_ALIKES):
         mistake(line, f"`{word}` is an unknown keyword. Did you mean `{near[0]}`?")
-    raise UnknownLineError(line.says("The course's small load balancer doesn't know this line, but HAProxy may. "
-                                     "Use the lines that the exercise lists, or install HAProxy."), line)
+    raise UnknownLineError(line.says("The stand-in load balancer does not support this line, although HAProxy may. Use "
+                                     "the lines listed in the exercise, or install HAProxy."), line)
 
 
 def seconds(line: Line, name: str, word: str) -> float:
@@ -39,7 +39,7 @@ def seconds(line: Line, name: str, word: str) -> float:
     if not found and re.match(r"[0-9]+(us|[smhd])", word):
         unknown(line)  # some versions of HAProxy ignore what follows the unit
     if not found or (time := int(found[1]) * UNITS[found[2]]) * 1000 > LARGEST:
-        mistake(line, f"`{name}` needs a whole number with a unit, such as `500ms` or `2s`, of at most 24 days.")
+        mistake(line, f"`{name}` needs a whole number with a unit, such as `500ms` or `2s`. The maximum is 24 days.")
     return time and max(time, 0.001)
 
 
@@ -48,7 +48,7 @@ def count(line: Line, name: str, word: str, least: int = 0, most: int = LARGEST)
     if (word or name in ("weight", "maxconn")) and not re.fullmatch(r"[0-9]{1,9}", word):
         unknown(line)  # HAProxy reads the digits at the beginning and ignores the rest
     if not word or not least <= int(word) <= most:
-        mistake(line, f"`{name}` needs a whole number from {least} {f'to {most}' if most < LARGEST else 'up'}.")
+        mistake(line, f"`{name}` needs a whole number from {least} {f'to {most}' if most < LARGEST else 'upwards'}.")
     return int(word)
 
 
