@@ -88,4 +88,4 @@ def _unread_fields(recording: Recording, classes: set[str], read: set[str]) -> I
         if unread := [name for name in fields if name not in read]:
             handling = [step for event, m in delivered.items() if m.type == kind for step in steps_in(recording, event)]
             if 2 * len(unread) <= len(fields):
-                yield Anomaly("unread field", f"No line reads the field `{unread[0]}` of {kind} by its name.", handling)
+                yield Anomaly("unread field", f"No line reads the field `{unread[0]}` of {kind} by name.", handling)

@@ -48,10 +48,10 @@ def break_at(system: System, trace: Trace, event: int, *, prompt: bool = True) -
         DslabError: no handler runs in this event, nobody could answer pdb, or the handler fails.
     """
     if type(event) is not int or not 1 <= event <= len(trace):
-        raise DslabError(f"there is no event {event!r}; this run has the events 1 to {len(trace):,}")
+        raise DslabError(f"there is no event {event!r}; this run has events 1 to {len(trace):,}")
     handler = _first_function(system, trace, event)
     if prompt and not can_prompt():
-        raise DslabError("pdb cannot ask for commands here; run this line yourself, in a cell or in a terminal")
+        raise DslabError("pdb cannot prompt for commands here; run this line yourself, in a cell or in a terminal")
 
     masked: set[str] = set()
 
@@ -118,8 +118,8 @@ def _first_function(system: System, trace: Trace, event: int) -> CodeType:
 def _replay(system: System, trace: Trace, event: int, on_call: Callable[[FrameType], None] | None) -> None:
     """Runs to the end of an event. Only in that event is output shown, and does `on_call` get each new frame."""
     wanted, profiler = trace.events[event - 1], sys.getprofile()
-    differs = DeterminismError(f"the replay does not come to the same event {event}; if you have changed the code, "
-                               "open a new lab")
+    differs = DeterminismError(f"the replay does not reach the same event {event}; if you have changed the code, open "
+                               "a new lab")
 
     def begin(found: tuple[Any, ...]) -> None:
         if found[:3] != (wanted.time_us, wanted.kind, wanted.node):

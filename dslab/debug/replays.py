@@ -210,8 +210,9 @@ def replay(system: System, trace: Trace, *, error: DslabError | None = None, pre
         run.match_messages()
         again = run.log.trace(trace.until_us)
         if (equal := _equal_events(trace, again)) < run.end:
-            raise DeterminismError(f"this run does not repeat from event {equal + 1} on. If you have changed its code, "
-                                   "open a new lab. If not, look for state that outlives a run") from raised
+            raise DeterminismError(f"the replay differs from this run from event {equal + 1} onwards. If you have "
+                                   "changed the code, open a new lab. If not, look for state that persists between "
+                                   "runs") from raised
         return Recording(again if len(again) == len(trace) else trace, run.sources, range(run.oldest, run.end),
                          run.executions, run.senders, error)
 

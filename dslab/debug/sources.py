@@ -26,7 +26,7 @@ from .statements import INDEXES, Statement, parsed, statements
 from .visibility import shown_lines, why_hidden
 from .watchpoints import is_traced
 
-LOST = "# This code has changed since it was loaded, or its text is gone. Run its cell or import it again."
+LOST = "# This code has changed since it was loaded, or its source is missing. Run its cell or import it again."
 COMPREHENSIONS = frozenset({"<listcomp>", "<dictcomp>", "<setcomp>", "<genexpr>"})     # parts of their statement
 ONLY_READING = frozenset({INDEXES, "len", "min", "max", "sum", "range", "isinstance", "sorted", "enumerate", "str",
                           "get", "keys", "values", "items"})

@@ -137,13 +137,13 @@ def stall_symptoms(recording: Recording, since: int | None = None) -> list[Sympt
             firsts.setdefault((step.file, step.line), number)
     if not firsts:
         last = recording.steps[-1].event
-        return [Symptom(last, "" if trace.messages else "The stage that is not reached: a first message.")]
+        return [Symptom(last, "" if trace.messages else "No message is ever sent.")]
     furthest = max(firsts.values())
     m = delivered[furthest]
-    subject = "The run" if since is None else f"The request of {trace.events[since].node}"
-    sentence = f"{subject} gets as far as the message {m.type} to {m.target}."
+    subject = "The run" if since is None else f"{trace.events[since].node}'s request"
+    sentence = f"{subject} gets as far as the {m.type} message to {m.target}."
     if not any(step.sends for step in steps_in(recording, furthest)):
-        sentence += f" {m.target} handles it and sends nothing."
+        sentence += f" {m.target} handles it but does not send anything."
     blocked = blocked_lines(recording)
     unsent = [line for step in steps_in(recording, furthest) for line in blocked.get((step.file, step.line), ())
               if re.search(r"\.(send|broadcast)\(", recording.sources[step.file][line - 1])]

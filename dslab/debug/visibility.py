@@ -93,7 +93,7 @@ def _why_hidden(module: str, function: str, notebooks: frozenset[str]) -> str | 
             why = f"This function is hidden, because it would give away the exercise {exercise}."
             if notebooks or exercise in IN_SECTIONS:
                 return why
-            return f"{why} If your notebook has a cell with progress(...), run it, and open the lab again."
+            return f"{why} If your notebook has a cell with progress(...), run it and reopen the lab."
     return None
 
 

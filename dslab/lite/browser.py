@@ -41,9 +41,9 @@ def fetch(address: str) -> bytes:
         request.responseType, request.timeout = "arraybuffer", 180_000
         request.send()
     except JsException as error:
-        raise OSError(f"{address} can't be reached") from error
+        raise OSError(f"{address} cannot be reached") from error
     if request.status != 200:
-        raise OSError(f"{address} answers with the status {request.status}")
+        raise OSError(f"{address} returned HTTP status {request.status}")
     return bytes(request.response.to_bytes())
 
 

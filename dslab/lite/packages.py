@@ -43,7 +43,7 @@ class OnDemand(MetaPathFinder, Loader):
             self._install(self._givers[name])
         except OSError as error:
             self._refusals.stop(f"needs the package {name}, which your browser could not download. Check your "
-                                "connection, and run this part again from its first cell.")
+                                "connection and run this part again from its first cell.")
             raise ModuleNotFoundError(f"{name} could not be downloaded: {error}", name=name) from None
         PathFinder.invalidate_caches()
         del sys.modules[name]
@@ -57,6 +57,6 @@ class OnDemand(MetaPathFinder, Loader):
             self._install(other.lower().replace("_", "-"))
         wheel = browser.fetch(urljoin("packages/", entry["file_name"]))
         if hashlib.sha256(wheel).hexdigest() != entry["sha256"]:
-            raise OSError(f"{entry['file_name']} arrived with other bytes than the site expects")
+            raise OSError(f"the download of {entry['file_name']} does not match the expected checksum")
         ZipFile(io.BytesIO(wheel)).extractall(sysconfig.get_path("purelib"))
         browser.note_loaded(package)

@@ -22,7 +22,7 @@ def file_of(cell: str, code: str) -> str:
 def notice(reason: str, role: str, has_run: bool) -> Output:
     """The sentence, as a card. A set-up speaks for its part, because its other imports still work."""
     said = f"{_SUBJECTS.get(role, 'This cell')} {reason}"
-    more = "Your answer was not judged." if role == "check" else "Below is a recorded run of it." * has_run
+    more = "Your answer was not checked." if role == "check" else "A recorded run is shown below." * has_run
     content = f'<div class="dc-line dc-slim"><div class="dc-words">{escape(said)}<div class="dc-quiet">{more}</div>'
     return _output(f"{said} {more}".strip(), card("Where this cell runs", f"{content}</div></div>"), elsewhere=reason)
 

@@ -48,7 +48,8 @@ class Controller:
         self._lock, self._mirroring = RLock(), False
         if isinstance(protocol, str) and (re.search(r"dslab\d|#|://", protocol) or len(protocol) > 60):
             if beside or any(value is not None for value in choices.values()):
-                raise OfferError("a link brings all its settings: give it alone, then change them with the controls")
+                raise OfferError("a link includes all its settings: pass it on its own, then change them with the "
+                                 "controls")
             self.notice = self.open(protocol)
         else:
             if choices.get("load") is None:
@@ -119,7 +120,7 @@ class Controller:
             self._open([_fresh(setup) for setup in self.setups])
         elif name == "back":
             if not self._earlier:
-                return "No run has been replaced yet. To take back a fault, use Undo in the lab."
+                return "No run has been replaced yet. To remove a fault, use Undo in the lab."
             self._open(self._earlier[-1])
             del self._earlier[-2:]
         else:
@@ -145,7 +146,8 @@ class Controller:
             raise link.LinkError("This link asks for a protocol or setting that this course does not offer.") from None
         except Exception:   # any value of a link can have any type
             raise link.LinkError(link.DAMAGED) from None
-        return "" if digest == self._digest() else "This run differs, because another course version made its link."
+        return "" if digest == self._digest() else ("This run differs from the original, because the link was created "
+                                                    "with another version of the course.")
 
     def figures(self) -> list[Figures]:
         """The figures of each lab, with a note on the actions that the other one lacks."""
@@ -222,13 +224,13 @@ class Controller:
         ended = check_schedule(settled(faults, setup.system, now + 3_000))
         faults = [fault for fault in ended if fault["do"] != "restart" or "restart" in kinds]
         if not faults:
-            return "No random fault suits every protocol here. Click a server to make one yourself."
+            return "No random fault applies to every protocol here. Click a server to inject a fault yourself."
         lab.run_until(now + 5_000)
         kept = [action for action in lab.schedule() if "message" not in action or action["at"] <= now]
         lab.show(in_order(kept + faults), "random faults")
         for shown in self.labs:
             shown.seek(now)
-        return f"A new branch has {len(faults)} faults and repairs in the next three seconds. Press play."
+        return f"The new branch contains {len(faults)} faults and repairs in the next three seconds. Press play."
 
     def _find_failure(self) -> str:
         runs = 0
@@ -238,7 +240,8 @@ class Controller:
                 found = search.find()
             runs += search.runs
             if not found and search.undecided:
-                return "The search is undecided: a run was too long. Try fewer servers, or look for an endless loop."
+                return ("The search was inconclusive, because a run was too long. Try fewer servers, or look for an "
+                        "infinite loop.")
             if not found:
                 continue
             failure, verdict = found
@@ -246,23 +249,24 @@ class Controller:
             positions[side] = failure
             self._open([position._replace(moment=failure.moment) for position in positions])
             if search.undecided:
-                return f'The search is undecided. In this run, "{verdict.title}" neither holds nor fails for long.'
+                return (f'The search was inconclusive. In this run, "{verdict.title}" neither holds nor fails for long '
+                        "enough to decide.")
             changed = [WORDS.get(name, f"the {name}") for name in ("nodes", "settings", *SHARED)
                        if getattr(setup, name) != getattr(failure.setup, name)]
-            needed = count(len(failure.schedule), "action") if failure.schedule else "no fault at all"
-            return (f"{setup.offer.title}: {_what_fails(verdict, failure)}. "
-                    f"The shortest run that was found has {needed}."
-                    + (f" The search has changed {listed(changed)}." if changed else ""))
+            needed = count(len(failure.schedule), "action") if failure.schedule else "no faults at all"
+            return (f"{setup.offer.title}: {_what_fails(verdict, failure)}. The shortest run found has {needed}."
+                    + (f" The search changed {listed(changed)}." if changed else ""))
         if not any(setup.system.always or setup.system.eventually or setup.system.after_faults
                    for setup in self.setups):
-            return f"No handler failed in {count(runs, 'run')}. To look for more, give System(...) always=[a_property]."
+            return (f"No handler failed in {count(runs, 'run')}. To check more than that, pass always=[a_property] to "
+                    "System(...).")
         return (f"No failure was found in {count(runs, 'run')} with the usual network and the faults that the model "
-                "allows. That is no proof. Another seed tries other runs.")
+                "allows. This is not a proof. Change the seed to try other runs.")
 
 
 def _what_fails(verdict: Verdict, failure: Position) -> str:
     """Names the property and the moment. It adds the reason, except for broken safety, which the lab explains."""
-    outcome = {VIOLATED: "breaks", NOT_EVALUABLE: "can't be judged"}.get(verdict.status, "is still not reached")
+    outcome = {VIOLATED: "is violated", NOT_EVALUABLE: "cannot be judged"}.get(verdict.status, "is still not reached")
     sentence = f'"{verdict.title}" {outcome} at {failure.moment / 1000:.3f} s'
     if not verdict.violation or (verdict.kind, verdict.status) == ("always", VIOLATED):
         return sentence

@@ -99,8 +99,8 @@ def _own_offer(source: Any, nodes: int | None) -> tuple[Offer, float]:
             return System(source, size, clients=clients if hasattr(source, "on_client_request") else 0)
         built = source(size) if callable(source) else source
         if not isinstance(built, System):
-            raise OfferError(f"{built!r:.60} is no system: give a name such as 'raft', a System, a node class, "
-                             "or a function that takes the number of servers and returns a System")
+            raise OfferError(f"{built!r:.60} is not a system: pass a name such as 'raft', a System, a node class, or a "
+                             "function that takes the number of servers and returns a System")
         return built
 
     def lossless(size: int, clients: int = 1) -> System:
@@ -110,7 +110,8 @@ def _own_offer(source: Any, nodes: int | None) -> tuple[Offer, float]:
     size = len(source.servers) if isinstance(source, System) else nodes if type(nodes) is int else 3
     system = build(size)
     if system is source and nodes not in (None, size):
-        raise OfferError(f"this System has {size} servers; to choose nodes, give a class or a function of the size")
+        raise OfferError(f"this System has {size} servers; to set nodes, pass a class or a function that takes the "
+                         "number of servers")
     sizes = (size, size, size) if system is source else (min(2, size), size, max(9, size))
     faults = (*(kind for kind in KINDS if kind != "request"), "reboot", "slow")
     return Offer(f"Your {system.name}", "Crash a server, or let the playground find a failure.", "", lossless, sizes,

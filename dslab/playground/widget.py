@@ -95,7 +95,7 @@ class Playground(InCell, VBox):
         try:
             outcome: dict[str, Any] = {kind: action()}
         except (Exception, KeyboardInterrupt) as error:
-            reason = str(error) if isinstance(error, DslabError) else f"it stopped with {error!r}"
+            reason = str(error) if isinstance(error, DslabError) else f"it raised {error!r}"
             outcome = {"text": reason if reason.endswith(".") else f"This did not work: {reason}.", "problem": True}
         self._draw()
         if any(outcome.values()):

@@ -40,9 +40,9 @@ def announce(
     did = f"You {VERB_TABLE[cause['do']].did.format(**words)}."
     reason = fit(
         REASON,
-        f"{did} Branch {parent} keeps the other future.",
-        f"{did} {parent} keeps the other future.",
-        f"Branch {parent} keeps the other future.",
+        f"{did} Branch {parent} keeps the original run.",
+        f"{did} {parent} keeps the original run.",
+        f"Branch {parent} keeps the original run.",
     )
     own = [event for event in says if event >= first]
     elected = [event for event in stations if event > (own[0] if own else first) and event in says]

@@ -24,7 +24,7 @@ def dead_end(reading: Reading, unreached: bool = False, disk_us: int = 0, scene:
         return None
     scene = scene or scene_at(reading, len(reading.events) - 1)
     if not any(map(scene.is_up, scene.servers)):
-        return say("No server is running", "Nothing more will get done until you bring one back.")
+        return say("No server is running", "Nothing more will happen until you bring one back.")
     if any(node.timers and node.status == "up" for node in scene.nodes.values()):
         return None
     undelivered = [record for record in reading.messages if record.fate != "delivered"]
@@ -40,7 +40,7 @@ def _suspended(scene: Scene, undelivered: list[MessageRecord]) -> str | None:
     waited_for = {record.target for record in undelivered if record.fate == "in flight"}
     for node in scene.nodes.values():
         if node.status == "paused" and (node.timers or node.id in waited_for):
-            return f"{node.id} is paused, and its work waits until you resume it."
+            return f"{node.id} is paused and cannot continue until you resume it."
     held = next((record for record in undelivered if record.fate == "held"), None)
     return f"{held.source}'s `{held.type}` to {held.target} is held, and no timer is running." if held else None
 
@@ -49,7 +49,7 @@ def _abandoned(scene: Scene) -> str | None:
     for name in filter(scene.is_up, scene.servers):
         leader = scene.nodes[name].fields.get("leader")
         if isinstance(leader, str) and (why := scene.obstacle(name, leader)):
-            return f"{name} still follows {leader}, but {why}. No timer runs to notice it."
+            return f"{name} still follows {leader}, but {why}. No timer will detect this."
     return None
 
 
@@ -73,8 +73,8 @@ def _unfinished(reading: Reading, scene: Scene, lost: list[MessageRecord], unrea
     if last := next((record for record in reversed(lost) if not _made_up_for(reading, record)), None):
         loss = f"{last.source}'s `{last.type}` to {last.target} was lost"
         why = scene.obstacle(last.source, last.target)
-        return f"{loss}{f': {why}' if why else ''}. Nobody sends it again.", f"{loss}. Nobody sends it again."
+        return f"{loss}{f': {why}' if why else ''}. It is never resent.", f"{loss}. It is never resent."
     if why := next(filter(None, map(scene.condition, scene.servers)), None):
         return (f"{why}, and no other server has a timer running.",)
-    undone = f"{waiting[0]} still waits" if waiting else "The goal is not reached"
-    return (f"{undone}, and no message or timer is left.",)
+    undone = f"{waiting[0]} is still waiting" if waiting else "The goal is not reached"
+    return (f"{undone}, and no messages or timers are pending.",)

@@ -140,7 +140,7 @@ def gloss(record: MessageRecord, template: str = "", plain: bool = False) -> str
         filled[1::2] = [ends.get(name) or word(name, fields[name]) for name in pieces[1::2]]
         return "".join(filled).rstrip(".") + "."  # no str.format: the text may be a student's
     listed = ", ".join(f"{name.replace('_', ' ')} {ends.get(name) or word(name, fields[name])}" for name in fields)
-    return f"{record.source} sends {record.target} {record.type}" + (f": {listed}." if listed else ".")
+    return f"{record.source} sends {record.type} to {record.target}" + (f": {listed}." if listed else ".")
 
 
 @lru_cache(256)

@@ -20,7 +20,7 @@ Chart = dict[str, Any]
 
 TOLD = {
     FAILED: "; it failed and has no effect",
-    OPEN: "; no answer, so it may take effect at any time, or never",
+    OPEN: "; no reply, so it may take effect at any time, or never",
     GOING: "; not answered yet",
 }
 
@@ -147,7 +147,7 @@ def operation_words(op: Mapping[str, Any], several: bool = True) -> tuple[str, s
     else:
         short = says = " ".join(word for word in (do, name, "" if argument is None else told) if word)
         if ok and result is not None:
-            short, says = f"{short}: {answer}", f"{says}, answered {answer}"
+            short, says = f"{short}: {answer}", f"{says}, returning {answer}"
     return shorten(short, 24), says + TOLD.get(op["status"], "")
 
 
@@ -208,5 +208,5 @@ def verdict_words(chart: Chart) -> str:
         return f"This history is {name}, in this order: {listed}."
     why = chart["why"]
     if chart["verdict"] == "violation":
-        return why or f"This history is not {name}: no order explains all answers."
+        return why or f"This history is not {name}: no order explains all the results."
     return why or f"Whether this history is {name} has not been judged."

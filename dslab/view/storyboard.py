@@ -181,14 +181,14 @@ def _caption(facts: dict[str, Any], says: dict[int, Said], event: int, scene: Sc
     leaders = scene.leaders()
     if leaders:
         committed = max((c["index"] for c in facts["commits"] if c["event"] <= event), default=0)
-        return _leads(leaders[0]), f"Just before the first fault; {_entries(committed)} committed."
+        return _leads(leaders[0]), f"Just before the first fault, {_entries(committed)} committed."
     earlier = [e for e in says if e <= event]
     return says[earlier[-1]] if earlier else ("The run begins", "")
 
 
 def _leads(leader: NodeScene) -> str:
     word = "epoch" if "epoch" in leader.fields else "term"
-    return f"{leader.id} leads {word} {{term:{leader.term}}}" if leader.term else f"{leader.id} leads"
+    return f"{leader.id} is leader in {word} {{term:{leader.term}}}" if leader.term else f"{leader.id} is leader"
 
 
 def _paragraph(reading: Reading, is_observed: bool, frames: list[int], captions: list[Said], *more: str) -> str:
@@ -209,11 +209,11 @@ def _ending(last: Scene, facts: dict[str, Any]) -> str:
     if not facts["stations"] and not facts["commits"]:
         return ""
     leaders = last.leaders()
-    leads = plain_text(_leads(leaders[0])) if leaders else "nobody leads"
+    leads = plain_text(_leads(leaders[0])) if leaders else "there is no leader"
     if facts["decisions"] and not facts["commits"]:  # it chooses values, and has no entries to commit
-        return f"At the end {leads}."
+        return f"At the end, {leads}."
     committed = facts["commits"][-1]["index"] if facts["commits"] else 0
-    return f"At the end {leads} and {_entries(committed)} committed."
+    return f"At the end, {leads} and {_entries(committed)} committed."
 
 
 def _count(number: int, noun: str) -> str:

@@ -65,7 +65,7 @@ def _thread(now: Moment, name: str, lines: list[tuple[Any, ...]]) -> dict[str, A
     state = now.threads[name]
     notes = [f"{variable} = {as_written(value)}" for variable, value in state["variables"].items()]
     if state["next"] and state["next"][0] == "release":  # taking and giving back have the same line
-        notes.insert(0, f"about to give back {state['next'][1]}")
+        notes.insert(0, f"about to release {state['next'][1]}")
     if state["printed"]:
         notes.insert(0, f"printed: {as_written(state['printed'].strip())}")
     line = next((i for i, (function, number, _) in enumerate(lines) if [[function, number]] == state["calls"][-1:]), -1)

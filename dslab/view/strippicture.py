@@ -47,9 +47,14 @@ def strip_paragraph(strip: dict[str, Any], also: Sequence[int], note: str) -> st
     return plain_text(" ".join([*sentences, note]).strip())
 
 
+def _describe_cell(name: str, value: str) -> str:
+    return f"{name} is held by {value}" if name.startswith("lock ") and value != "free" else f"{name} is {value}"
+
+
 def _describe_step(strip: dict[str, Any], step: int) -> str:
     now = strip["moments"][step]
-    memory = ", ".join(f"{row['name']} is {value}" for row, value in zip(strip["rows"], now["memory"], strict=True))
+    cells = zip(strip["rows"], now["memory"], strict=True)
+    memory = ", ".join(_describe_cell(row["name"], value) for row, value in cells)
     action = plain_text(f"Step {step}: {now['action']}.") if step else "No step has been taken."
     return f"{action} Now {memory}." if memory else action
 
@@ -73,7 +78,7 @@ def _code(strip: dict[str, Any], y: float) -> tuple[list[str], float]:
         shapes += [text(LEFT + CHAR * (len(line) - len(line.lstrip())), y + 15 * i, _mono(line.strip(), 100))
                    for i, line in enumerate(lines)]
         code = (f"Indent {len(line) - len(line.lstrip())}: {line}" for line in lines)
-        shapes.append(describe([f"The code of {listed(names)}:", *code]))
+        shapes.append(describe([f"The code run by {listed(names)}:", *code]))
         y += 15 * len(lines) + 8
     return shapes, y
 

@@ -25,14 +25,15 @@ from .onpage import InCell
 from .progress.verdicts import main_fact, retry_card
 
 MORE_SEEDS = 6      # for a steered scenario that passes, since other timing alone can hide a mistake
-NO_FULL_CHECK = "This is not the full check, and gives no tick."
+NO_FULL_CHECK = "This is not the full check, so it does not earn a tick."
 HOW_TRIED = {
-    "steered": "The scenario was steered anew, so its faults followed what your servers did.",
-    "timed": "This scenario is only a schedule with fixed times. With other timing, a mistake can slip past it.",
-    "searched": "The search was made again, so it may have chosen another run.",
+    "steered": "The scenario adapted its faults to what your servers did this time.",
+    "timed": "This scenario is only a schedule with fixed times, so it can miss a mistake if your code's timing "
+             "changes.",
+    "searched": "The search was repeated, so it may have chosen a different run.",
 }
-COPY_NOTE = ("# This cell uses your answer as it is now, so run the answer's cell first. The actions have fixed times\n"
-             "# and message numbers. After an edit they can miss the mistake, so a good run here proves nothing.")
+COPY_NOTE = ("# This cell uses your current answer, so run the answer cell first. The actions have fixed times and\n"
+             "# message numbers. After an edit they can miss the mistake, so a passing run here proves nothing.")
 
 
 class Outcome(NamedTuple):
@@ -101,7 +102,7 @@ class CheckLab(CounterexampleLab):
             DslabError: this run has no scenario, or the answer can't be loaded.
         """
         if (retry := self._retry) is None:
-            raise DslabError("this run has no scenario of its own to try again: run its check again")
+            raise DslabError("this run has no scenario of its own to retry: run its check again")
         if answer is None:
             answer = self._present_answer()
         try:
@@ -118,7 +119,8 @@ class CheckLab(CounterexampleLab):
         same_seed, last = attempts[0], attempts[-1]
         ms, difference = first_change(self._old_trace, same_seed.trace())
         if self._retry and len(self._retry.first.case.schedule) > len(self._tree.scenario):
-            difference.append("This compares whole runs. The old lab shows a shortened one, whose times may differ.")
+            difference.append("The comparison uses the full runs. The old lab shows a shortened run, whose times may "
+                              "differ.")
         if failed := last.failure:
             assert failed.system is not None and failed.case is not None
             add_hint(failed)
@@ -129,10 +131,10 @@ class CheckLab(CounterexampleLab):
         reached = sum(attempt.reached for attempt in attempts)
         if reached < len(attempts):
             how += (f" Nothing went wrong, but only {reached} of {len(attempts)} seeds led to the state that the "
-                    "scenario aims at. The other runs say nothing about your repair.")
+                    "scenario is meant to test. The other runs say nothing about your fix.")
         elif len(attempts) > 1:
             how += f" It passes with the old seed and with {MORE_SEEDS} others."
-        headline = "The scenario passes now." if reached else "The scenario was not reached."
+        headline = "The scenario now passes." if reached else "The scenario was not reached."
         lab = CheckLab(same_seed.system, same_seed.case, "the new run", min(ms, same_seed.case.until),
                        picture=self.spec["picture"])
         return Outcome(reached > 0, headline, folded(how, "", *difference), lab)
@@ -168,7 +170,7 @@ class RetryButton(InCell, Box):
             outcome.lab._keep_opening()
             shown.append(outcome.lab)
         self._replace(*shown)
-        sentences = [outcome.headline, "See below this old run."]
+        sentences = [outcome.headline, "The result appears below this old run."]
         if self._lab._branch_actions() != self._checked_actions:
             sentences.insert(0, "This repeats the check's run, without your own actions.")
         if outcome.passed:

@@ -39,7 +39,7 @@ def show_counterexample(exploration: Any) -> Lab | str:
         This is wrong after 6 actions: c2 read x and was told None, when it could only hold 1 (written by c1).
     """
     if not all(hasattr(exploration, name) for name in FACTS):
-        raise DslabError(f"show_counterexample needs what explore(...) returns, not {exploration!r}")
+        raise DslabError(f"show_counterexample expects the result of explore(...), not {exploration!r}")
     sentence = repr(exploration)
     if exploration.result != "violated":
         return sentence
@@ -47,8 +47,8 @@ def show_counterexample(exploration: Any) -> Lab | str:
     case, found = exploration.case, exploration.verdict
     if exploration.system.by_hand and case.until > A_DAY:      # a dead end: leave out the wait for its timers
         case = case._replace(until=max((action["at"] for action in case.schedule), default=0) + 10)
-        print("The lab stops at the dead end. It does not judge the goal there, because it still waits for timers or "
-              "messages.")
+        print("The lab stops at the dead end. It does not judge the goal there, because timers or messages are still "
+              "pending.")
     lab = CounterexampleLab(
         exploration.system, seed=case.seed, schedule=case.schedule, until=case.until, title=f"{found.title}: broken"
     )

@@ -75,7 +75,7 @@ def definitions(code: str, warn_of_copies: bool = True) -> str:
     history = getattr(shell, "history_manager", None)
     ran = [one for cell in (history.input_hist_parsed if history else ()) for one in _statements(cell)]
     missing = sorted(wanted - {name for one in ran for name in one.binds})
-    lines = [f"# First define {', '.join(missing)} as in the code that made this lab."] if missing else []
+    lines = [f"# First define {', '.join(missing)} as in the code that created this lab."] if missing else []
     needed = _needed(ran, wanted)
     for name in sorted(wanted & {name for at in needed if warn_of_copies and ran[at].late for name in ran[at].binds}):
         lines += [f'if "{name}" in globals():',

@@ -80,8 +80,8 @@ _PAGE = """<!doctype html>
 """
 
 NOTE = (
-    "This is a recording: play it, step through it, look at every message. "
-    "To crash a server or cut a link, open the notebook."
+    "This is a recording: you can play it, step through it and inspect every message. To crash a server or cut a link, "
+    "open the notebook."
 )
 THREADS_NOTE = "This is a recording: play it or step through it. To try another order, open the notebook."
 CHART_NOTE = "This is a recording. To change it, open the notebook."
@@ -126,7 +126,7 @@ def written(text: str, path: str | os.PathLike[str] | None) -> str:
     """The text, also written to `path` if there is one."""
     if path is not None:
         if not Path(path).parent.is_dir():
-            raise FileNotFoundError(f"{path} cannot be written, because its folder does not exist: make that first")
+            raise FileNotFoundError(f"cannot write {path}, because its folder does not exist: create the folder first")
         Path(path).write_text(text, encoding="utf-8", newline="\n")
     return text
 

@@ -71,7 +71,7 @@ class Guide:
         if not isinstance(steps, (list, tuple)) or len(steps) < 2:
             raise GuideError("a guide must be a list of two or more steps, as in raft.guides.FIRST_MINUTE")
         if spec["predict"]:
-            raise GuideError("a lab cannot have both a guide and a prediction; make two labs")
+            raise GuideError("a lab cannot have both a guide and a prediction; create two labs")
         if "threads" in spec["words"]:
             raise GuideError("a guide needs servers to click, and a lab of threads has none; leave out the guide")
         servers = spec["servers"]
@@ -94,7 +94,7 @@ class Guide:
             _check_choice(control, CONTROLS, f"{where} cannot show")
         if "hint" in step:
             words = [word for word, entry in self._spec["glossary"].items() if "means" in entry]
-            _check_choice(step["hint"], words, f"{where} cannot light up the word")
+            _check_choice(step["hint"], words, f"{where} cannot highlight the word")
         cases = [self._case(step, where)]
         for k, case in enumerate(step.get("otherwise", ()), 1):
             inner = f"item {k} of 'otherwise' in {where}"

@@ -103,8 +103,9 @@ class HistoryChart(OnPage):
         op = self.operations[operation]
         ends = op.completed is not None and at >= op.completed
         if table["rule"] == REAL_TIME and (at <= op.invoked or ends):
-            until = "on" if op.completed is None else f"to {op.completed}"
-            raise PlacingError(f"{self._called(operation)} runs from {op.invoked} {until}; {at:g} is not inside it")
+            until = "onwards" if op.completed is None else f"to {op.completed}"
+            raise PlacingError(f"{self._called(operation)} runs from {op.invoked} {until}; {at:g} is not inside that "
+                               "interval")
         return self._put({**self.placed, str(operation): _units(self.chart, at)})
 
     def order(self, *numbers: int | str) -> str:
@@ -122,14 +123,14 @@ class HistoryChart(OnPage):
         table, listed = self._table(), [self._number(number) for number in numbers]
         found = [self.operations[number] for number in listed]
         if len(set(listed)) < len(listed):
-            raise PlacingError("each operation can be in the order once only")
+            raise PlacingError("each operation can appear only once in the order")
         if table["rule"] == REAL_TIME:
             for k, op in enumerate(found):
                 for later, other in zip(listed[k + 1 :], found[k + 1 :], strict=True):
                     if other.completed is not None and other.completed < op.invoked:
                         raise PlacingError(
-                            f"{self._called(later)} is over before {self._called(listed[k])} begins, "
-                            "so it cannot come after it"
+                            f"{self._called(later)} ends before {self._called(listed[k])} begins, so it cannot come "
+                            "after it"
                         )
         return self._put(_spread(self.chart, listed, table["rule"]))
 
@@ -175,7 +176,7 @@ class HistoryChart(OnPage):
 
     def _table(self) -> dict[str, Any]:
         if "table" not in self.chart:
-            raise PlacingError("this chart shows an order; make it with puzzle=True to look for one")
+            raise PlacingError("this chart only displays an order; create it with puzzle=True to look for one yourself")
         return dict(self.chart["table"])
 
     def _number(self, given: int | str) -> int:
@@ -187,7 +188,7 @@ class HistoryChart(OnPage):
                 f"there is no operation {given!r}; choose from {', '.join(map(self._called, range(len(names))))}"
             )
         if self.operations[number].status == "failed":
-            raise PlacingError(f"{self._called(number)} failed: it has no effect and no moment")
+            raise PlacingError(f"{self._called(number)} failed, so it has no effect and cannot be placed")
         return number
 
     def _called(self, number: int) -> str:
@@ -356,9 +357,9 @@ def placing_table(found: Sequence[Operation], kind: Model | None, consistency: s
         PlacingError: the history is too long, or no order is looked for in this consistency.
     """
     if consistency not in PLACING or kind is None:
-        raise PlacingError(f"points can be placed for {', '.join(PLACING)}, and not for {consistency}")
+        raise PlacingError(f"points can be placed for {', '.join(PLACING)}, but not for {consistency}")
     if len(found) > MOST_PLACED:
-        raise PlacingError(f"a puzzle has at most {MOST_PLACED} operations, this history has {len(found)}")
+        raise PlacingError(f"a puzzle can have at most {MOST_PLACED} operations, but this history has {len(found)}")
     several = len({op.key for op in found}) > 1
     first: States = {key: kind.initial for key in dict.fromkeys(op.key for op in found)}
     numbers, states, steps = {_frozen(first): 0}, [first], []
@@ -376,7 +377,7 @@ def placing_table(found: Sequence[Operation], kind: Model | None, consistency: s
         steps.append(row)
         if len(states) > MOST_STATES:
             raise PlacingError(
-                f"this history can lead to more than {MOST_STATES} values; take a shorter one for a puzzle"
+                f"this history can lead to more than {MOST_STATES} values; use a shorter one for a puzzle"
             )
     return {
         "rule": PLACING[consistency],
@@ -404,7 +405,8 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
             return {
                 **answer,
                 "wrong": i,
-                "text": f"{who} did another operation first, so that one must come earlier: {ops[late[0]]['says']}.",
+                "text": f"{who} performed another operation first, so that one must come earlier: "
+                        f"{ops[late[0]]['says']}.",
             }
         state = table["steps"][state][i]
         if state < 0:
@@ -413,16 +415,16 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
             return {
                 **answer,
                 "wrong": i,
-                "text": f"“{_says(ops[i])}” does not fit in place {k + 1}. {before}, the value is {value}.",
+                "text": f"“{_says(ops[i])}” does not fit at position {k + 1}. {before}, the value is {value}.",
             }
         values.append(table["states"][state])
     if not order:
-        return {**answer, "text": "Give each operation the moment at which it takes effect."}
+        return {**answer, "text": "Choose the moment at which each operation takes effect."}
     if missing:
-        return {**answer, "text": f"{len(order)} placed, {missing} to go; every answer fits so far."}
+        return {**answer, "text": f"{len(order)} placed, {missing} to go; every result fits so far."}
     letters = "".join(ops[i].get("name", "") for i in order)
     named = f'the order "{letters}"' if letters else "this order"
-    return {**answer, "done": True, "text": f"It works: in {named} every answer fits."}
+    return {**answer, "done": True, "text": f"That works: every result fits in {named}."}
 
 
 def _says(op: Mapping[str, Any]) -> str:
@@ -431,7 +433,7 @@ def _says(op: Mapping[str, Any]) -> str:
 
 def hidden_order(chart: Chart) -> Chart:
     """The chart without what the puzzle asks for."""
-    asked = f"Is there an order that makes it {chart['consistency']}?"
+    asked = f"Is there an order that makes this history {chart['consistency']}?"
     return {
         **chart,
         "verdict": "unknown",

@@ -11,7 +11,7 @@ from dslab.debug import Recording, Step
 from dslab.debug.visibility import course_module, why_hidden
 from dslab.debug.watchpoints import name_of
 
-SOURCE_LOST = "Python no longer has the text of this function. Run its cell again, or import its file again."
+SOURCE_LOST = "Python no longer has the source code of this function. Run its cell again, or import its file again."
 
 
 def function_name(qualified: str) -> str:
@@ -51,7 +51,7 @@ class Listing:
         others = {(step.file, step.line, step.function): step for step in self._recording.steps if step.file not in own}
         course = self.functions(others[place] for place in sorted(others))
         for block in course[:1]:
-            block["title"] = "The course's functions that ran"
+            block["title"] = "Course functions that ran"
         return blocks + course
 
     def lines_meant(self, file: str, line: int) -> tuple[int, int]:

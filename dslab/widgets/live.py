@@ -145,7 +145,7 @@ class LiveLab(Lab):
 
     def code(self, branch: str | None = None) -> str:
         """Raises a DslabError, since no cell makes the same run again."""
-        raise DslabError(f'{OBSERVED}, so no code repeats it; keep it with `.save("run.json")`')
+        raise DslabError(f'{OBSERVED}, so no code can reproduce it; save it with `.save("run.json")`')
 
     def _show(self, replay: Replay, is_growing: bool, is_new: bool = False) -> None:
         """Replaces the run by a longer one, or by a new one."""

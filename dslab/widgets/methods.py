@@ -29,7 +29,7 @@ def make_action(verb: str, args: tuple[Any, ...], kwargs: dict[str, Any], at: fl
         json.dumps(checked, ensure_ascii=False).encode()
         return checked
     except UnicodeEncodeError:
-        raise ScheduleError(f"{verb}: its text has an invalid Unicode character; type the text again") from None
+        raise ScheduleError(f"{verb}: the text contains an invalid Unicode character; type the text again") from None
     except ScheduleError as error:
         raise ScheduleError(str(error).replace(f"action 1 ({verb} at {at})", verb)) from None
 
@@ -67,9 +67,11 @@ def verb_method(verb: str) -> Callable[..., None]:
     )
     method.__doc__ = (
         f"{VERB_TABLE[verb].does}\n\n"
-        "Args:\n    at: simulated ms; the cursor's time if not given. Before what was shown, it forks.\n"
-        "        Later actions stay, unless the lab has been shown or moved by `seek`.\n\n"
-        "Raises:\n    ScheduleError: an argument is not what it must be.\n"
+        "Args:\n"
+        "    at: simulated ms; defaults to the cursor's time. A time already shown forks the run.\n"
+        "        Later actions are kept, unless the lab has been shown or moved by `seek`.\n\n"
+        "Raises:\n"
+        "    ScheduleError: an argument is invalid.\n"
     )
     return method
 

@@ -55,7 +55,10 @@ def write_part(draft: dict[str, str], place: str, notebooks: str | Path | None =
     if build.returncode:
         raise DslabError(build.stderr.strip())
     steps = build.stdout.strip().replace(str(folder), folder.name)  # full paths would overflow the lab's column
-    return f"Add your task and model answer to lesson.py, and a hidden check before it counts for marks.\n{steps}"
+    return (
+        "Add your task and model answer to lesson.py, and add a hidden check before the exercise counts for marks.\n"
+        f"{steps}"
+    )
 
 
 def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> dict[str, str]:
@@ -66,7 +69,9 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
     """
     system = lab._runs.system
     if lab._runs.hidden or (lab._predict and not (lab.feedback and lab.feedback["shown"])):
-        raise DslabError("This lab hides its verdicts. Play its prediction through, or remove hide_properties.")
+        raise DslabError(
+            "This lab hides its verdicts. Make the prediction and play to the outcome, or remove hide_properties."
+        )
     if lab.spec["recorded"] or system.by_hand or {"program", "threads"} & set(system.shown_as[system.servers[0]]):
         raise DslabError("An exercise needs simulated Node classes, not a recording, threads, programs or stepped().")
     case = lab.case("what-if", "This is the run from the lab above.", branch=branch)
@@ -94,7 +99,9 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
     }
     with captured(), _imported(fields) as module:
         if experiences(replay(module.SYSTEM, case)) != experiences(replay(system, case)):
-            raise DslabError("Script's code does not reproduce this run. If you have edited a class, rerun the lab.")
+            raise DslabError(
+                "The code in Script does not reproduce this run. If you have edited a class, rerun the lab."
+            )
         if getattr(module, faulty.__name__, None) is module.Faulty:
             fields["faulty"] = faulty.__name__  # tells the build which lines a model answer may keep
         require_failure(module, [verdict.name for verdict in broken])
@@ -106,7 +113,9 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
 def _choose_class(system: System, code: str, node: str | None, suspects: list[str]) -> type[Node]:
     """Returns `node`'s class. By default, prefers one that the cell names, and then one that violates a property."""
     if node is not None and node not in system.servers:
-        raise DslabError(f"Students can repair a server's class, but not {node!r}. Choose {system.servers[0]!r}, say.")
+        raise DslabError(
+            f"Students can repair a server's class, but not {node!r}. Choose a server, such as {system.servers[0]!r}."
+        )
     classes = [system.classes[server] for server in (*suspects, *system.servers) if server in system.servers]
     named = [cls for cls in classes if cls.__name__ in re.findall(r"\w+", code)]
     return system.classes[node] if node else (named or classes)[0]
@@ -122,7 +131,7 @@ def _system_fields(lab: Any) -> dict[str, str]:
     own = find_definitions("\n".join([*imports, code]), warn_of_copies=False)
     definitions = "\n".join([*dict.fromkeys(imports), own]).strip()
     if taken := re.search(rf"(?m)^(?:def |class )?({RESERVED})\b", definitions):
-        raise DslabError(f"The part's module needs the name {taken[1]}. Rename yours and rerun the lab.")
+        raise DslabError(f"The part's module reserves the name {taken[1]}. Rename yours and rerun the lab.")
     return {"system": code, "definitions": definitions}
 
 
@@ -143,8 +152,8 @@ def _imported(fields: dict[str, str]) -> Iterator[Any]:
         exec(Template(source).substitute(fields, outcome="{}", in_every_run="", in_some_run=""), vars(module))
     except Exception as error:  # it is the lecturer's code
         raise DslabError(
-            f"Script's code cannot rebuild this system ({type(error).__name__}: {error}). "
-            "Define its classes and functions at the top level of a notebook cell, and rerun the lab."
+            f"The code in Script cannot rebuild this system ({type(error).__name__}: {error}). Define its classes and "
+            "functions at the top level of a notebook cell, and rerun the lab."
         ) from error
     else:
         yield module

@@ -135,13 +135,15 @@ def require_failure(module: Any, broken_in_lab: list[str]) -> None:
     if found.result == "violated":
         return
     if found.excused:
-        raise DslabError("The protocol assumes that these faults never occur, so a check excuses them. Try others.")
+        raise DslabError(
+            "The protocol assumes that these faults never occur, so a check excuses the failure. Try other faults."
+        )
     if found.result in ("not evaluable", "undecided"):
         raise DslabError(f"The check cannot judge this run. {found}")
     if broken_in_lab:
         raise DslabError(
-            f"This run breaks {listed(broken_in_lab)}, but none of the protocol's own properties. "
-            "The check leaves out the steps of a proof, so state your requirement with lab.watch(...)."
+            f"This run violates {listed(broken_in_lab)}, but none of the protocol's own properties. The check ignores "
+            "the steps of a proof, so state your requirement with lab.watch(...)."
         )
     raise DslabError(
         "No property fails in this run. Break one first, or add your own with lab.watch(...). "

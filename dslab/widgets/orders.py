@@ -36,7 +36,7 @@ def reorder(tree: Branches, runs: Runs, branch: str, order: list[str], exact: bo
         if not isinstance(name, str) or name not in old.functions:
             raise ScheduleError(f"there is no thread {name!r}; the threads are {listed(list(old.functions))}")
     if not 0 < len(order) <= MOST_STEPS:
-        raise ScheduleError(f"an order names the thread of each step, for 1 to {MOST_STEPS} steps")
+        raise ScheduleError(f"an order must have 1 to {MOST_STEPS} steps and name the thread that takes each one")
     actions = in_order(*order)
     until = max(actions[-1]["at"], old.moments[-1].time_us // 1000) + FURTHER_MS
     new = _steps(runs, replace(tree[branch], actions=tuple(actions), until=until))
@@ -57,5 +57,5 @@ def reorder(tree: Branches, runs: Runs, branch: str, order: list[str], exact: bo
 def _steps(runs: Runs, branch: Branch) -> Interleaving:
     found = runs.of(branch).interleaving
     if found is None:
-        raise ScheduleError(f"{runs.system.name} has no threads whose steps could be put in order")
+        raise ScheduleError(f"{runs.system.name} has no threads whose steps could be reordered")
     return found

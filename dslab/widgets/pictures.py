@@ -38,8 +38,8 @@ def check_picture(picture: Any, spec: dict[str, Any]) -> None:
     choices = ", ".join(map(repr, spec["pictures"]))
     if picture == LANES:
         raise DslabError(
-            f"the picture 'Lanes' has room for {MOST_LANES} nodes, and this lab has {_count_nodes(spec)}; "
-            f"use fewer servers or clients, or choose from {choices}"
+            f"the 'Lanes' picture has room for {MOST_LANES} nodes, but this lab has {_count_nodes(spec)}; use fewer "
+            f"servers or clients, or choose from {choices}"
         )
     raise DslabError(f"this lab has no picture {picture!r}; choose from {choices}")
 

@@ -55,7 +55,7 @@ def plain_check(name: str, stub: str = "", minutes: int = 10) -> Iterator[None]:
         outcomes = [not_answered(name, minutes)]
     # A judge in the same cell may have had no verdict, and then the cell has none.
     undecided = [text for text in outcomes if not text.startswith(f"{name}: right")]
-    passed = outcomes[0] if outcomes else f"{name}: right. Every test of this check has passed."
+    passed = outcomes[0] if outcomes else f"{name}: right. Every test in this check passed."
     show_outcome(name, undecided[0] if undecided else with_silence(name, passed, replies))
 
 

@@ -31,8 +31,8 @@ def portable_schedule(system: System, trace: Trace) -> list[Action]:
         if experiences(replay(system, case, budget=10_000 + 2 * len(trace))) == expected:
             return check_schedule(schedule)
     warn_user(
-        "this case does not repeat the lab's run exactly, probably because a moved message arrives at the same instant "
-        "as another one. Watch it with Lab(system, seed=case.seed, schedule=case.schedule). If the difference "
+        "this case does not reproduce the lab's run exactly, probably because a moved message arrives at the same "
+        "instant as another one. Watch it with Lab(system, seed=case.seed, schedule=case.schedule). If the difference "
         "matters, move that message by a millisecond."
     )
     return plain

@@ -66,7 +66,7 @@ class Prediction:
             or len(set(ids)) < len(ids)
             or any(len(option) not in (3, 4) for option in self.options)
         ):
-            raise PredictionError("a prediction needs two or more options (id, text, feedback), each id once")
+            raise PredictionError("a prediction needs two or more options (id, text, feedback), each with a unique id")
         if self.right not in ids:
             raise PredictionError(f"the right option {self.right!r} is not among {', '.join(ids)}")
         if self.shuffle:

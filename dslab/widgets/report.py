@@ -101,7 +101,7 @@ def failed_lab() -> CheckLab:
         The scenario passes now.
     """
     if not _latest:
-        raise DslabError("no check has just failed with a run to show: run the check first")
+        raise DslabError("there is no failing run from a recent check to show: run the check first")
     return _latest[0]()
 
 

@@ -46,8 +46,8 @@ _STUBS = ("", "write your answer here")  # what the NotImplementedError of an op
 KEPT_RUNS = 24  # beyond one for each present branch
 MOST_BROUGHT = 40  # operations; the chart of a longer history is worked out when somebody looks at it
 RECORDED = "this run was recorded from real processes"
-FLOOD = (f"More than {MOST_WAITING:,} messages are under way at once. Look for a server that passes on what it has "
-         "passed on before, or that replies to a reply")
+FLOOD = (f"More than {MOST_WAITING:,} messages are in transit at once. Look for a server that forwards the same "
+         "message repeatedly or replies to a reply")
 REAL_TIME = "this run took place in real time and cannot be repeated"
 
 
@@ -82,7 +82,7 @@ class Properties:
                 f"`def one_leader(world): ...`, not {prop!r}"
             )
         if name not in self.own and any(name == known.__name__ for _, known in self.listed()):
-            raise DslabError(f"{self.system.name} has a property {name!r} already; give yours another name")
+            raise DslabError(f"{self.system.name} already has a property {name!r}; give yours a different name")
         self.own[name] = prop, eventually
 
     def named(self, name: str) -> Callable[..., Any]:
@@ -95,7 +95,7 @@ class Properties:
             if kind != "eventually" and prop.__name__ == name:
                 return prop
         known = ", ".join(prop.__name__ for kind, prop in self.listed() if kind == "always")
-        raise DslabError(f"there is no safety property {name!r}; there are {known or 'none'}")
+        raise DslabError(f"there is no safety property {name!r}; available: {known or 'none'}")
 
     def listed(self) -> list[tuple[str, Callable[..., Any]]]:
         """(its `Verdict.kind`, function) for each, in the order of their chips."""
@@ -234,7 +234,7 @@ class Run:
         if name not in self._histories:
             prop = self._properties.named(name)
             if not (hasattr(prop, "consistency") and hasattr(prop, "model")):
-                raise DslabError(f"{name} is not about the operations of clients")
+                raise DslabError(f"{name} is not a property of client operations")
             broken = next((v.event for v in self.verdicts if v.name == name and v.status == VIOLATED), None)
             self._histories[name] = trace_chart(
                 self.trace, prop.model, prop.consistency, broken, getattr(prop, "initial", ...)
@@ -369,7 +369,7 @@ class Runs:
             if trace is None or not len(trace):
                 raise
             if isinstance(error.__cause__, NotImplementedError) and str(error.__cause__) in _STUBS:
-                stopped = "It needs an exercise that is not answered yet. Answer it, and run this cell again"
+                stopped = "It depends on an exercise that is not answered yet. Answer it and run this cell again"
             elif isinstance(error.__cause__, AttributeError) and (lost := lost_job(trace)):
                 stopped = f"{lost}. {stopped}"
             elif unforeseen := unforeseen_fault(self.system, trace):
@@ -489,9 +489,11 @@ class Recorded(Runs):
         if [trace.servers, trace.clients] != [system.servers, system.clients]:
             nodes = ", ".join([*trace.servers, *trace.clients])
             mine = ", ".join(system.nodes)
-            raise TraceError(f"the trace is of {nodes}, the system has {mine}; give the system that ran")
+            raise TraceError(f"the trace has {nodes}, but the system has {mine}; pass the system that produced the "
+                             "trace")
         if trace.topology != system.topology:
-            raise TraceError("the trace and the system have different topologies; give the system that ran")
+            raise TraceError("the trace and the system have different topologies; pass the system that produced the "
+                             "trace")
         super().__init__(system, trace.seed)
         if trace.shown_as != system.shown_as or system.after_faults:
             trace = copy(trace)
@@ -508,7 +510,7 @@ class Recorded(Runs):
         own = list(branch.actions) == trace.schedule and to_us(branch.until) == trace.until_us
         if branch.parent or not own:
             raise ScheduleError(
-                f"{RECORDED}, so nothing else can happen in it; lab.code() is a cell that tries it in the simulator"
+                f"{RECORDED}, so it cannot be changed; lab.code() returns a cell that tries it in the simulator"
             )
         return super().of(branch)
 
@@ -534,7 +536,7 @@ class Once(Runs):
         first, run = self._only = self._only or (branch, super().of(branch))
         earlier = tuple(action for action in first.actions if action["at"] <= branch.until)
         if branch.parent or tuple(branch.actions) != earlier or branch.until > first.until:
-            raise ScheduleError(f"{REAL_TIME}; for another run, give Lab(...) a schedule with your actions")
+            raise ScheduleError(f"{REAL_TIME}; for another run, pass a schedule with your actions to Lab(...)")
         return run if branch.until == first.until else super().of(branch)   # the beginning, behind a prediction
 
 

@@ -96,7 +96,7 @@ def node_fault(event: Event) -> tuple[str, str]:
     if event.kind == "skew":
         offset = f" {detail['offset']:+g} ms" if detail["offset"] else ""
         rate = f" ×{detail['rate']:g}" if detail["rate"] != 1 else ""
-        words = f"clock{offset + rate or ' set right'}"
+        words = f"clock{offset + rate or ' corrected'}"
         return words, words
     return NODE_FAULTS.get(event.kind, ("", ""))
 

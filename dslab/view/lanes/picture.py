@@ -19,7 +19,7 @@ from .marks import Flight, Recall, Text, text_mark
 from .runs import lay_out, lay_out_disagreement
 from .shapes import HEAD_HEIGHT, Shapes, centred_lines
 from .space import Plate, Segment
-from .steps import Step
+from .steps import Message, Step
 from .text import LINE_HEIGHT, one_line, wrap
 
 MOST_TIPS = 60
@@ -150,7 +150,7 @@ def _small_print(layout: Layout) -> str:
     omitted = layout.steps[-1].omitted if layout.steps else 0
     parts = [
         layout.about,
-        f"{omitted:,} {'message' if omitted == 1 else 'messages'} left out" if omitted else "",
+        f"{omitted:,} {'message' if omitted == 1 else 'messages'} omitted" if omitted else "",
         layout.stopped,
     ]
     return one_line(" · ".join(filter(None, parts)))
@@ -159,21 +159,54 @@ def _small_print(layout: Layout) -> str:
 def _text_form(layout: Layout, verdict: str) -> str:
     """Tells the latest steps in order, and then what is still on its way."""
     sentences = [sentence for step in layout.steps if (sentence := _sentence(step))]
-    sentences += [
-        f"“{message.label}” is on its way from {message.source} to {message.target}"
-        for message in layout.flights.flying.values()
-    ]
+    sentences += [f"{_name(message)} is in transit" for message in layout.flights.flying.values()]
     if len(sentences) > MOST_SENTENCES:
-        sentences[:-MOST_SENTENCES] = ["Earlier steps are left out"]
+        sentences[:-MOST_SENTENCES] = ["Earlier steps are omitted"]
     lanes = ", ".join(f"{head['node']} ({head['role']})" if head["role"] else head["node"] for head in layout.heads)
-    told = [f"Lanes: {lanes}", *sentences, _small_print(layout), verdict]
+    told = [f"Lanes: {lanes}", *sentences, *_small_print(layout).split(" · "), verdict and f"Violation: {verdict}"]
     return " ".join(f"{one_line(sentence).removesuffix('.')}." for sentence in told if sentence)
+
+
+def _quote(words: str) -> str:
+    """Puts words in quotation marks, and turns any within them into single ones."""
+    if words.rfind("“") == 0 and words.endswith("”"):
+        return words
+    return "“" + words.replace("“", "‘").replace("”", "’") + "”"
+
+
+def _name(message: Message) -> str:
+    faults = ", ".join(fault for fault in message.faults if fault != "lost")
+    return f"{_quote(message.words)}{f' ({faults})' if faults else ''} from {message.source} to {message.target}"
+
+
+def _fault_clause(step: Step) -> str:
+    """Turns a fault's label, from `phrases`, into a clause."""
+    first, _, rest = step.fault.partition(" ")
+    if step.node is None:
+        clauses = {
+            "partition:": f"the network splits into {rest}",
+            "healed": "the network heals",
+            "cut": f"the link {rest} is cut",
+            "mended": f"the link {rest} is restored",
+        }
+        return clauses.get(first, f"the link {step.fault}")
+    clauses = {
+        "clock": f"{step.node}'s clock is {rest if rest == 'corrected' else f'skewed ({rest})'}",
+        "Byzantine:": f"{step.node} becomes Byzantine ({rest})",
+        "no": f"{step.node} is {step.fault}",
+    }
+    return clauses.get(first, f"{step.node} {step.fault}")
 
 
 def _sentence(step: Step) -> str:
     clauses = []
     if message := step.arrival:
-        clauses.append(f"“{message.label}” from {message.source} reaches {message.target}")
-    if notes := ", ".join(filter(None, (step.fault, step.remark, *step.news))):
-        clauses.append(notes if step.node is None else f"{step.node}: {notes}")
+        clauses.append(f"{_name(message)} {'is lost' if message.lost else 'arrives'}")
+    if step.fault:
+        clauses.append(_fault_clause(step))
+    if step.remark:
+        kind, _, timer = step.remark.partition(": ")
+        clauses.append(f"{step.node}'s {timer} timer expires{' early' if kind == 'early timer' else ''}")
+    if news := ", ".join(step.news):
+        clauses.append(f"{step.node} {news}" if news.startswith("gets ") else f"{step.node} now shows {_quote(news)}")
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""

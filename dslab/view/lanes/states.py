@@ -69,7 +69,8 @@ class States:
             phrase = field_phrase(name, value, values.get(name))
             values[name] = value
             is_wanted = is_simple(value) or is_empty or name in (self._beside, "logged")
-            if not is_wanted and (fresh or phrase.endswith("…")):
+            repeats_role = name != self._beside and (name, value) == (node.state.get("role"), node.id)  # "leader: n3"
+            if repeats_role or (not is_wanted and (fresh or phrase.endswith("…"))):
                 phrases.pop(name, None)
             elif phrase != phrases.get(name):
                 fresh[name] = phrase

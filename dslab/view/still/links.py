@@ -38,7 +38,7 @@ def draw_links(canvas: Canvas, scene: Scene, spots: Spots, islands: list[Island]
         ("is linked to", [pair for pair in pairs if pair not in cut], _line, MARK, 0.8, ""),
         ("has a cut link to", cut, _line, DANGER, 1, "2 3"),
         ("can still send to", one_way, _head, INK2, 1.2, ""),
-        ("has the successor", successors, _arrow, MARK, 1, ""),
+        ("has successor", successors, _arrow, MARK, 1, ""),
         ("points to", [*parents, *chain, *wait_for_edges(scene)], _arrow, INK, 1.6, ""),
     ]:
         if data := "".join(shape(_segment(canvas, spots, (a, b))) for a, b in chosen if a in spots and b in spots):

@@ -46,7 +46,7 @@ def draw_service(canvas: Canvas, rows: list[Row], box: Box) -> None:
 def _describe_cell(row: str, text: str, colour: int, is_filled: bool) -> str:
     if is_filled or row == "lost":
         return text
-    return f"{text} ({'above the high-water mark' if colour else 'refused'})"
+    return f"{text} ({'above the high-water mark' if colour else 'rejected'})"
 
 
 def _items(value: Any) -> list[Any]:

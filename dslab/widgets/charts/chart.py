@@ -186,7 +186,7 @@ def _sentence(error: BaseException) -> str:
     if isinstance(error, NotImplementedError) or isinstance(error.__cause__, NotImplementedError):
         return UNANSWERED
     if isinstance(error, HandlerTimeout):
-        return "Your code does not return: look for a loop that never ends."
+        return "Your code does not return. Look for an infinite loop."
     if isinstance(error, DslabError):
         return shorten(" ".join(str(error).split("\n\n")[0].split()), 400)
     return f"Your code {outcome_of(Raised(error)).removesuffix('.')}."

@@ -76,7 +76,7 @@ class Texts:
     def checked(self, value: Any) -> dict[str, str]:
         """The value, if it is a dictionary of texts; each is cut to `longest` characters."""
         if not isinstance(value, dict) or not all(isinstance(text, str) for text in value.values()):
-            raise ChartError(f"{self.name} must be a dictionary of texts, not {value!r:.60}")
+            raise ChartError(f"{self.name} must be a dictionary of strings, not {value!r:.60}")
         return {key: text[:self.longest] for key, text in value.items()}
 
 

@@ -17,7 +17,7 @@ from .record import Record
 from .verdicts import right_card, step_card
 
 # the class of an exercise's square: its sign, and its name
-_SQUARES = {"done": ("✓", "right"), "once": ("?", "was right once"), "next": ("□", "next"), "open": ("□", "open")}
+_SQUARES = {"done": ("✓", "correct"), "once": ("?", "passed earlier"), "next": ("□", "next"), "open": ("□", "open")}
 
 
 class Card(NamedTuple):
@@ -46,14 +46,13 @@ class Cards:
         sentence, link = self._next(coming, "Next" if latest else "First")
         head = count(total, "exercise" if self._required(self.shown) else "elective exercise")
         if not total:
-            labs = "labs to try out, and " if self.here and self.here.parts else ""
+            labs = "labs to try out, but " if self.here and self.here.parts else ""
             head, sentence = "No exercises", f"This notebook has {labs}nothing to hand in."
         if latest:
-            head = f"{self.done} of {head} right"
+            head = f"{self.done} of {head} correct"
             sentence += f" You got this far on {latest[1].day} {latest[1]:%B}."
             if once := sum(map(self._was_right, self.exercises)):
-                sentence = (f"{count(once, 'answer')} {'was' if once == 1 else 'were'} right once, and must be checked "
-                            f"again. {sentence}")
+                sentence = (f"{count(once, 'answer')} passed earlier but must be checked again. {sentence}")
         latest = self.record.latest(self.shown)     # which may be an elective
         if latest and self.record.is_done(latest[0]) and not (coming and self._was_right(coming)):
             link = self._after(latest[0]) or link       # the end of its part may not have been read
@@ -85,7 +84,8 @@ class Cards:
         if exercise.after:
             parts = {part.cell: f"{part.title} (elective)" if part.elective else part.title
                      for part in self._notebook(exercise).parts}
-            sentence = f"Next part: {parts[exercise.after]}." if exercise.after in parts else "This part goes on below."
+            sentence = f"Next part: {parts[exercise.after]}." if exercise.after in parts else ("This part continues "
+                "below.")
         rest = (segments([self.record.is_right(one) for one in self.exercises])
                 + f"<span>{self.done} of {len(self.exercises)}</span> "
                 + f'<span class="dc-words">{escape(sentence)}</span>{button("Go on", self._after(exercise) or link)}')
@@ -108,7 +108,7 @@ class Cards:
         coming = coming or self._in_a_later_section()
         if coming is None:
             which = "exercises" if self.exercises == self.shown else "required exercises"
-            return f"You have finished the {which} of {'this notebook' if self.here else 'the course'}.", ""
+            return f"You have finished the {which} in {'this notebook' if self.here else 'the course'}.", ""
         notebook, part = next((one, part) for one in self.course for part in one.parts if coming in part.exercises)
         begun = coming is not part.exercises[0] or self.record.latest([coming])
         where = "" if notebook is self.here else f", in the notebook “{notebook.title}”"
@@ -154,9 +154,9 @@ class Cards:
                            f'aria-label="{name}"><span>{sign}</span></a>')
         required = self._required(own)
         left = [one.minutes for one in required if not self.record.is_done(one)]
-        time = f"{sum(left)} min of exercises" if sum(left) else "" if left else "right" if own else "no exercise"
+        time = f"{sum(left)} min of exercises" if sum(left) else "" if left else "correct" if own else "no exercise"
         if not left and any(map(self._was_right, required)):
-            time = "was right once"
+            time = "passed earlier"
         if elective or (own and not required):
             time = "elective"
         return (f'<div class="dc-row{" dc-now" * (coming in own)}">'

@@ -211,7 +211,8 @@ class Workspace:
         if answers:
             answer, exercise = min(answers, key=lambda pair: (not pair[0].cell.exercise, len(pair[0].later)))
             if (error := self._load(answer)) and f'"{exercise.id}"' not in cell.code:   # a check says so itself
-                print(error, "So this cell still uses your answer as it was last loaded.", sep="\n", file=sys.stderr)
+                print(error, "This cell therefore still uses the version of your answer that was last "
+                             "loaded.", sep="\n", file=sys.stderr)
 
     def answer(self, notebook: Notebook, exercise: Exercise) -> Answer | None:
         """Returns the answer to an exercise, if its cell has run."""
@@ -278,19 +279,19 @@ class Workspace:
         yield self._load(answer)
         for text in [*(answer.cells if exercise.id in BUILDS else ()), *answer.modules.files.values()]:
             for library in sorted(set(foreign_libraries(text)) - self._given - answer.modules.packages):
-                yield (f"Your answer imports `{library}`. The course does not install that library, so the grader "
-                       "lacks it. Remove the import, and use Python's own modules.")
+                yield (f"Your answer imports `{library}`. The course does not install that library, so the grader does "
+                       "not have it. Remove the import and use Python's standard library.")
         for value in (self.shell.user_ns.get(name) for name in exercise.names if exercise.id in BUILDS):
             for part in reached_from(value) if isinstance(value, type) else ():
                 module = part.__module__ if isinstance(part, type) else "__main__"
                 if module != "__main__" and is_own(module) and top_level(module) not in answer.modules.packages:
-                    yield (f"The grader can't tell that your answer needs the module {module}. Put its file beside "
-                           f"the notebook, and write `import {module}` in the answer cell.")
+                    yield (f"The grader cannot tell that your answer needs the module {module}. Put its file beside "
+                           f"the notebook and write `import {module}` in the answer cell.")
                 if isinstance(part, FunctionType) and part.__module__ == "__main__":
                     file = Path(part.__code__.co_filename)
                     if file.parent == self.folder and str(file) not in importer.paths:
-                        yield (f"The grader does not follow `%run {file.name}`. "
-                               f"Write `from {file.stem} import *` in the answer cell, and run it.")
+                        yield (f"The grader does not follow `%run {file.name}`. Write `from {file.stem} import *` in "
+                               "the answer cell and run it.")
 
     def _later_cells(self, answer: Answer, notebook: Notebook, exercise: Exercise) -> Iterator[str]:
         shared = {name for other in notebook.exercises if other is not exercise for name in other.names}
@@ -316,9 +317,9 @@ class Workspace:
 
     def _unusable_imports(self, answer: Answer) -> Iterator[str]:
         if written_file(answer.cell.code) and as_python(answer.cell.code) == answer.cell.code:
-            yield "Python can't import the file that your answer writes. Begin the cell with `%%writefile answer.py`."
+            yield "Python cannot import the file that your answer writes. Begin the cell with `%%writefile answer.py`."
         if not written_file(answer.cell.code) and re.search("^%%writefile", answer.cell.code, re.MULTILINE):
-            yield "`%%writefile` must be the first line of its cell. Move it above the comment, and run the cell."
+            yield "`%%writefile` must be the first line of its cell. Move it above the comment and run the cell."
         beside = {file.name for file in self.folder.glob("*.py")}    # `exists` ignores capitals on some systems
         for path, text in [*(("", code) for code in answer.cells), *answer.modules.files.items()]:
             for package in map(top_level, imported_names(text, path)):
@@ -328,10 +329,10 @@ class Workspace:
                            "Move what it needs into a file, and import that.")
                 elif self._is_taken(package):
                     if f"{package}.py" in beside or package in answer.modules.packages:
-                        yield f"Your module {package} has the name of an installed one. Rename {package}.py."
+                        yield f"Your module {package} has the same name as an installed module. Rename {package}.py."
                 elif file and package not in answer.modules.packages | self._given:
                     yield (f"Your answer imports {file}, but the grader looks for `{package}` only beside the "
-                           f"notebook. Move it to {self.folder}, and check again.")
+                           f"notebook. Move it to {self.folder} and check again.")
 
     def _overwritten_files(self, answer: Answer) -> Iterator[str]:
         saved = [cell.code for cell in answer.saved]
@@ -341,7 +342,7 @@ class Workspace:
             accepted = [text, ran.get(path, text)] if is_unsaved.get(path) else [text]
             if digest(answer.modules.files.get(path, text)) not in map(digest, accepted):
                 then = "save the notebook" if saved else "restart the kernel"
-                yield (f"{path} differs from its `%%writefile` cell, and the grader takes the cell. To keep the file, "
+                yield (f"{path} differs from its `%%writefile` cell, and the grader uses the cell. To keep the file, "
                        f"remove that cell's code and {then}. To keep the cell, run it again.")
 
     def _opened_files(self, answer: Answer) -> Iterator[str]:
@@ -354,8 +355,8 @@ class Workspace:
                         if not any(re.fullmatch("[wax][bt+]*", word) for word in words):
                             files += [word for word in words if re.search(r"\w\.\w+$", word)]
             for file in files:
-                yield (f"Your answer reads {file}, but the grader takes only the modules that you import. "
-                       "Keep its content in a .py file beside the notebook, and use `import`.")
+                yield (f"Your answer reads {file}, but the grader collects only the modules that you import. Keep its "
+                       "content in a .py file beside the notebook, and use `import`.")
 
     def _serve(self, modules: Modules) -> None:
         for path in [*importer.modules.files, *modules.files]:  # Python's cache misses an edit within the same second
@@ -407,20 +408,21 @@ class Workspace:
         if beside := sorted(files.keys() - set(in_cells)):
             notes.append(f"Hand in {listed(beside)} together with this notebook.")
         if any("/" in path for path in beside):
-            notes.append("Keep the folders. If your platform takes no folders, use `%%writefile` cells.")
+            notes.append("Keep the folder structure. If your platform does not accept folders, use `%%writefile` "
+                         "cells.")
         if in_cells:
-            notes.append(f"The grader takes {listed(in_cells)} from `%%writefile`, so keep that in this notebook.")
+            notes.append(f"The grader takes {listed(in_cells)} from `%%writefile`, so keep that code in this notebook.")
         return " ".join(notes)
 
 
 def _describe(error: BaseException) -> str:
     places = [(frame.filename, frame.lineno, frame.line) for frame in traceback.extract_tb(error.__traceback__)]
-    text, where = str(error), "Your answer's cell"
+    text, where = str(error), "Your answer cell"
     if isinstance(error, SyntaxError):
         places.append((str(error.filename), error.lineno, error.text))
         text = error.msg
     for file, number, line in places:
         if file in importer.paths:
             where = f"Line {number} of {importer.paths[file]}, `{(line or '').strip()}`,"
-    advice = " A file needs its own imports." if isinstance(error, NameError) else ""
-    return f"{where} stops with {type(error).__name__}: {text}.{advice} Correct that, save, and check again."
+    advice = " Each file needs its own imports." if isinstance(error, NameError) else ""
+    return f"{where} raises {type(error).__name__}: {text}.{advice} Fix the error, save, and check again."

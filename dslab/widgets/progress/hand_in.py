@@ -64,7 +64,7 @@ class HandInButton(OnPage):
         self.on_msg(self._reply)
 
     def __repr__(self) -> str:
-        return "Run this cell to get the button Hand in."
+        return "Run this cell to show the Hand in button."
 
     def close(self) -> None:
         """Also ends its check."""
@@ -148,7 +148,7 @@ class HandInButton(OnPage):
     def do_download(self, name: str) -> dict[str, str]:
         """Gives out the snapshot. Returns the `path` to which it was written, or the `content` for the browser."""
         if self._has_changed():
-            raise DslabError("your work has changed since it was checked. Close this, and press Hand in again")
+            raise DslabError("your work has changed since it was checked. Close this dialog and press Hand in again")
         content = self._notebook
         if name.endswith(".zip"):
             with ZipFile(packed := io.BytesIO(), "w") as archive:

@@ -21,8 +21,9 @@ from .answers import last_run, normalized, saved_answer
 
 Groups = dict[str, list[str]]  # the texts of cells, by a heading
 _HOW = (
-    'To keep your version, first copy it into a new text cell, without the line "exercise: …". Then copy a text from '
-    "below, and paste it over that of your code cell. If you have deleted that cell, paste it into a new one."
+    'To keep your version, first copy it into a new text cell, without the line "exercise: …". Then copy the code you '
+    "need from below and paste it over the contents of your code cell. If you have deleted that cell, paste it into a "
+    "new one."
 )
 _BOX = "user-select: all; -webkit-user-select: all; white-space: pre-wrap; border: 1px solid; padding: 8px; margin: 8px"
 
@@ -53,7 +54,7 @@ def _groups_named(name: str) -> Groups:
     course, cells = read_outline(folder), read_data(folder, CELLS)
     if not course or any(notebook.name not in cells for notebook in course):
         raise DslabError(
-            f"the folder `data` is incomplete: get it back with `{command_line('update')}` in the course's folder"
+            f"the `data` folder is incomplete: restore it by running `{command_line('update')}` in the course folder"
         )
     groups: Groups = {}
     known = []
@@ -67,8 +68,8 @@ def _groups_named(name: str) -> Groups:
     if not groups:
         example = (get_close_matches(name, known) or known)[0]
         raise DslabError(
-            f"{name!r} names no exercise or notebook. Give the name at the top of the answer's cell, "
-            f'or that of the notebook, as in restore("{example}").'
+            f"{name!r} is not an exercise or a notebook. Pass the name shown at the top of the answer cell, or the "
+            f'notebook\'s name, as in restore("{example}").'
         )
     return groups
 
@@ -84,7 +85,7 @@ def _exercise_groups(exercise: Exercise, cells: list[dict[str, Any]], file: Path
     run = last_run(notebook_shell(), exercise.id, exercise.names)
     own = run.code if run else saved_answer(file, exercise.id)
     if own and normalized(own) not in map(normalized, groups.get("The skeleton", [])):
-        groups["Your version that ran last" if run else "Your saved version"] = [own]
+        groups["The version you last ran" if run else "Your saved version"] = [own]
     return groups
 
 

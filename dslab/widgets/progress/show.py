@@ -58,8 +58,8 @@ class Progress:
         course, contents = read_outline(folder), read_contents(folder)
         by_name = {one.name: one for one in course}
         if not course:
-            raise DslabError(f"the file data/outline.json is missing: get it back with `{command_line('update')}`"
-                             " in the course's folder")
+            raise DslabError(f"data/outline.json is missing: restore it by running `{command_line('update')}` in the "
+                             "course folder")
         if notebook and notebook not in by_name:
             raise DslabError(f"there is no notebook {notebook!r} in this course: choose from {', '.join(by_name)}")
         self.notebook = notebook
@@ -172,13 +172,13 @@ class _Check:
             raise NotJudged(f"{self.name}: {self.note}") from None
         if self.run and self.run.error == UNKNOWN_END:
             raise NotJudged(f"{self.name}: A cell stopped with an error before `import dslab` ran, and it may have "
-                            "been your answer's. Run your answer's cell, and check again.") from None
+                            "been your answer cell. Run your answer cell and check again.") from None
         if self.run and self.run.error:
-            raise NotJudged(f"{self.name}: Your answer's cell stopped with `{self.run.error}`. "
-                            "Correct that, run the cell, and check again.") from None
+            raise NotJudged(f"{self.name}: Your answer cell stopped with `{self.run.error}`. Fix the error, run the "
+                            "cell, and check again.") from None
         if _workspace and self.exercise and (name := _workspace.removed_name(self.code, self.exercise)):
-            raise NotJudged(f"{self.name}: `{name}` is still needed, but the cell that it came from does not define "
-                            f"`{name}` any more. Run a cell that defines it, and check again.") from None
+            raise NotJudged(f"{self.name}: `{name}` is still needed, but the cell that it came from no longer defines "
+                            f"it. Run a cell that defines `{name}` and check again.") from None
 
     def passed(self, tried: str) -> str:
         """Notes it, and gives the card."""
@@ -263,7 +263,8 @@ def follow_answer(name: str, answer: Any) -> Callable[[], Any]:
         try:
             return getattr(sys.modules[answer.__module__], answer.__qualname__)
         except (KeyError, AttributeError):
-            raise DslabError("your answer has no name here: pass it, as in failed_lab().try_again(MyNode)") from None
+            raise DslabError("cannot find your answer by name: pass it explicitly, as in "
+                             "failed_lab().try_again(MyNode)") from None
 
     return present
 
@@ -298,9 +299,9 @@ def show_outcome(name: str, text: str) -> None:
         check.show(text, check.passed(tried[:1].upper() + tried[1:]) + (advice_card(advice, name) if advice else ""))
     elif unchecked:
         because = " ".join(text.partition(NOT_CHECKED)[2].split())
-        check.show(text, open_card("Not checked here.", f"This check can't say right or wrong, because {because}"))
+        check.show(text, open_card("Not checked here.", f"This check cannot judge your answer, because {because}"))
     elif check.note and text.startswith("This exercise is not"):    # "write your answer above" would mislead
-        head = "Your answer cell is not filled in yet."
+        head = "You have not filled in your answer cell yet."
         check.show(f"{head}\n{check.note}", open_card(head, check.note))
     elif unanswered:
         advice = re.sub("(run its cell, )?and then run this cell again", "and then check again", unanswered[2])
@@ -313,10 +314,10 @@ def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType
     if isinstance(error, NameError):
         if not (check := _Check("", request)).id or (trace and trace.tb_next and trace.tb_next.tb_next):
             return ""       # it is not a check's cell that lacks a name
-        text = (f"This check needs `{error.name}`, which the kernel does not have. Run the first code cell of this "
-                "part and your answer's cell, and then check again. After a restart, the kernel has forgotten them.")
+        text = (f"This check needs `{error.name}`, which is not defined. Run the first code cell of this part and your "
+                "answer cell, and then check again. Restarting the kernel clears all definitions.")
         if check.run and check.exercise and error.name in check.exercise.names:
-            text = f"Your answer does not define `{error.name}`. Keep the task's names, and check again."
+            text = f"Your answer does not define `{error.name}`. Use the names given in the task and check again."
     elif not (check := _Check("", request)).id:
         check = _Check(text.partition(": ")[0], request)
     try:

@@ -77,7 +77,7 @@ def advice_card(text: str, name: str) -> str:
 
 def duplicate_card(note: str) -> str:
     """Says which of several cells counts. It stands above the verdict."""
-    return card("Advice", f'<div class="dc-line">{_DASH}{words("More than one cell holds an answer.", note)}</div>')
+    return card("Advice", f'<div class="dc-line">{_DASH}{words("More than one cell contains an answer.", note)}</div>')
 
 
 def retry_card(head: str, advice: str, text: str) -> str:
@@ -162,7 +162,7 @@ def _hints(hints: Sequence[str], articles: Sequence[str]) -> str:
 
 def _judged(code: str) -> str:
     """The course's extension of JupyterLab hides this, because it sees to it that the code on the screen is judged."""
-    head = "This is the code that was judged. If your answer differs, run its cell and check again."
+    head = "This is the code that was checked. If your answer differs, run its cell and check again."
     return _fold(head, f"<pre>{escape(code)}</pre>", ' class="dc-part dc-judged" open') if code else ""
 
 

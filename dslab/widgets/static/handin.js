@@ -70,7 +70,7 @@ async function awaitSave(ask, view, { name, saved }) {
   const choice = { warning: "" };
   const time = new Date(saved * 1000).toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
   view.progress(
-    `Save ${name} now, with Ctrl+S or ⌘S. The checks then begin. If your answers use files of your own, save those first.`,
+    `Save ${name} with Ctrl+S or ⌘S to start the checks. If your answers use files of your own, save those first.`,
   );
   view.offerSkip(() => {
     choice.warning = `This is ${name} as saved on ${time}, without any later changes.`;
@@ -119,7 +119,7 @@ async function handIn(ask, view) {
   };
   const age =
     warning ||
-    `It is your work of ${new Date().toLocaleTimeString([], { timeStyle: "short" })}. After any change, hand in again.`;
+    `It contains your work as of ${new Date().toLocaleTimeString([], { timeStyle: "short" })}. After any change, hand in again.`;
   /** @param {string} name @param {string} text */
   const offer = (name, text) =>
     view.offer([[name, () => download(name)]], `${text} ${age}`, () => {
@@ -129,7 +129,7 @@ async function handIn(ask, view) {
   const onFiles = (names) =>
     names.length
       ? offer(zipName(file.name), describeZip(names, isDownloaded))
-      : offer(file.name, "The download is this notebook.");
+      : offer(file.name, "The download contains this notebook.");
   offer(file.name, ONLY_NOTEBOOK);
   await followChecks((endless, signal, tell) => runProcess(ask, endless, signal, tell), view, onFiles).then(
     ({ summary, rows, remark }) => view.finish(summary, rows, remark),
@@ -144,7 +144,7 @@ export function render({ model, el }) {
   const line = element(
     "div",
     { className: "dc-line" },
-    element("div", { className: "dc-words dc-quiet" }, "See this notebook's points, and get the file to upload."),
+    element("div", { className: "dc-words dc-quiet" }, "See this notebook's points and get the file to upload."),
     button,
   );
   el.innerHTML = model.get("frame");

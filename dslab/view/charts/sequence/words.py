@@ -12,8 +12,8 @@ from dslab.view.charts.drawing import Caption, Chip
 from dslab.view.words import fit
 
 LONGEST_HEADLINE = 60
-_VERBS = {"": "sends", "replayed": "repeats", "forwarded": "passes on", "altered": "alters"}
-_RESULTS = {"passed": "makes a check", "refused": "refuses", "missing": "leaves out a check"}
+_VERBS = {"": "sends", "replayed": "replays", "forwarded": "forwards", "altered": "alters"}
+_RESULTS = {"passed": "runs a check", "refused": "refuses", "missing": "skips a check"}
 
 
 def _the(name: str, article: str = "the") -> str:
@@ -69,7 +69,7 @@ def _cells(step: Step) -> tuple[str, str]:
     if not isinstance(step, Send):
         return step.lane, f"{_RESULTS[step.result]}: {step.text}" if isinstance(step, Check) else step.text
     details = ", ".join(filter(None, [
-        step.key and f"encrypted, key: {step.key}", "repeated" if step.how == "replayed" else step.how,
+        step.key and f"encrypted, key: {step.key}", step.how,
         step.meant_for and f"meant for {_the(step.meant_for)}",
         f"{step.count} messages" if step.count > 1 else ""]))
     return f"{step.source} to {step.target}", f"{step.text} ({details})" if details else step.text
@@ -77,7 +77,7 @@ def _cells(step: Step) -> tuple[str, str]:
 
 def table(conversation: Conversation, end: Knowledge) -> list[tuple[object, ...]]:
     """Every step, uncut."""
-    return [("Step", "Who", "What", "Who can read it in the end"),
+    return [("Step", "Who", "What", "Who can eventually read it"),
             *((number, *_cells(step), _who(conversation, end.opened[number]) if number in end.opened else "")
               for number, step in enumerate(conversation.steps, 1))]
 

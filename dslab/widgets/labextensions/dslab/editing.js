@@ -111,7 +111,9 @@ function undoSecretMerges({ content, model }, warn) {
     latest = snapshotOf(model.cells);
     if (!mergesSecret(before, latest)) return;
     requestAnimationFrame(() => model.sharedModel.undo()); // JupyterLab is still setting up the merged cell.
-    warn("These cells stay apart, because students do not get all of them. To merge them, give them the same tags.");
+    warn(
+      "These cells were not merged, because students do not receive all of them. To merge them, give them the same tags.",
+    );
   };
   content.modelContentChanged.connect(() => queueMicrotask(inspect));
 }
@@ -212,7 +214,7 @@ export async function activate({ app, load, onNotebook, addStyle, site }) {
       await notebook.scrollToItem(notebook.activeCellIndex, "start").catch(() => {});
       return;
     }
-    warn("No source has this cell. Select another one, or build the notebook again.");
+    warn("No source file contains this cell. Select another cell or rebuild the notebook.");
   }
   const command = "dslab:edit-part";
   const hasSource = () => Boolean(sources.get(app.shell.currentWidget));

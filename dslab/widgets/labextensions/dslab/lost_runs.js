@@ -1,6 +1,6 @@
 // Ends the run of a cell whose request or reply was lost with the connection. It would say "Running…" for ever.
 
-const LOST = "\nThe connection broke while this cell ran, so its result may be missing. Run it again.\n";
+const LOST = "\nThe connection was lost while this cell was running, so its result may be missing. Run it again.\n";
 
 /** @param {any} panel of a notebook */
 async function endLostRuns({ content, sessionContext }) {

@@ -6,9 +6,9 @@ import { FILE, askForOriginals, compare, isChanged, nameOf, readOriginals } from
 
 const KEPT = "dslab_version_of"; // in the raw cell's metadata: the id of the original
 const HEADING = "# Your earlier version of the cell above. It is not run and not graded.\n";
-const NOT_FOUND = `The course's cells are in the file notebooks/${FILE}, which was not found. Move this notebook into the folder `
-  + 'notebooks, or try again when its kernel is idle. If the file is missing, run "python -m dslab update".';
-const OTHER_EDITION = "This notebook is from another edition of the course. You get the cell of the installed edition, which may not "
+const NOT_FOUND = `The course's cells are stored in notebooks/${FILE}, which was not found. Move this notebook into the `
+  + 'notebooks folder, or try again when its kernel is idle. If the file is missing, run "python -m dslab update".';
+const OTHER_EDITION = "This notebook is from another edition of the course. The cell will come from the installed edition and may not "
   + "fit the cells around it until you update the notebook. What you wrote stays in the notebook.";
 const STYLE = `
 .jp-Cell-inputWrapper.dslab-offers { position: relative; padding-bottom: 24px; }
@@ -104,7 +104,7 @@ export async function activate({ app, NotebookActions, load, panels, panelOf, on
     const found = await compared(panel), original = found?.pairs.get(cell);
     if (!found) return undefined;
     if (!original) return tell("Nothing was restored", "The installed course has no such code cell. Select the cell of an exercise or a lab.");
-    if (!isChanged(cell, original)) return tell("Nothing was restored", "This cell is already as the course gave it to you.");
+    if (!isChanged(cell, original)) return tell("Nothing was restored", "This cell already matches the original.");
     const hasSameSkeleton = about(cell).stub && about(cell).stub === original.metadata.dslab.stub;
     if (found.isOtherEdition && !hasSameSkeleton) {
       const { button } = await showDialog({ title: "Restore this cell?", body: OTHER_EDITION, buttons: [Dialog.cancelButton(), Dialog.okButton({ label: "Restore" })] });
@@ -116,10 +116,10 @@ export async function activate({ app, NotebookActions, load, panels, panelOf, on
   const restoreDeleted = async (panel) => {
     const found = await compared(panel);
     if (!found) return undefined;
-    if (!found.missing.length) return tell("Nothing was restored", "This notebook has all the code cells of the course.");
+    if (!found.missing.length) return tell("Nothing was restored", "None of this notebook's original code cells is missing.");
     const items = found.missing.map(({ original: { id, source } }) => `${id}: ${source.trim().split("\n").at(-1).trim().slice(0, 60)}`);
     const { value } = await InputDialog.getItem({ title: "Restore a deleted cell", items, okLabel: "Restore",
-      label: found.isOtherEdition ? OTHER_EDITION : "These cells of the course are missing:" });
+      label: found.isOtherEdition ? OTHER_EDITION : "These original cells are missing:" });
     return value && insert(panel, [found.missing[items.indexOf(value)]]);
   };
 

@@ -5,8 +5,8 @@ import { STYLE, createLine } from "./line.js";
 const ASK_EVERY_MS = 10_000,
   PATIENCE_MS = 15_000;
 const SAYS = {
-  binder: "Binder deletes your files after some idle minutes. Download your work before a break.",
-  unreachable: "The server does not answer, so your work is not being saved.",
+  binder: "Binder deletes your files after several minutes of inactivity. Download your work before a break.",
+  unreachable: "The server is not responding, so your work is not being saved.",
 };
 const DIALOG_STYLE = `
 .jp-Dialog .dslab-site { flex: none; margin-top: 12px; padding-block: 6px; }

@@ -8,7 +8,7 @@ import { codeElements, codePlaceText, revealInBox } from "./pieces.js";
 import { codeMoments, codeVariables } from "./variables.js";
 /** @import { Context } from "../shared/context.js" */
 
-const CODE_NEEDS_PYTHON = "To show the lines that ran, Python must replay this run. Open the notebook, and run this lab's cell.";
+const CODE_NEEDS_PYTHON = "To show the lines that ran, Python must replay this run. Open the notebook and run this lab's cell.";
 
 /** @param {Context} ctx */
 export function createDebuggerView(ctx) {
@@ -92,7 +92,7 @@ export function createDebuggerView(ctx) {
       div("title", earlier && `Earlier, in event ${event + 1}: `, h(doc, "b", {}, `${node} ${does}`), " ", cause && button("link", {
         key: "cause", title: `Go to ${codePlaceText(cause)}`, onclick: () => moves.follow(cause),
       }, message ? `from ${cause.node}` : `set in event ${cause.event + 1}`)),
-      printed > 0 && toggle(`Printed (${printed})`, "All that this run prints", printing, () => (printing ? moves.closeList() : navigation.listPrinted())),
+      printed > 0 && toggle(`Printed (${printed})`, "Everything printed in this run", printing, () => (printing ? moves.closeList() : navigation.listPrinted())),
       toggle("Whole source", "Also show the code that did not run in this event", Boolean(state.files), () => navigation.toggleSource()),
       remark && div("remark", remark),
     ].filter(Boolean);

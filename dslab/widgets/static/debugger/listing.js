@@ -32,14 +32,14 @@ export function codeListing(doc, blocks, { steps, step, listed }, moves) {
   const { div, button } = codeElements(doc);
 
   function valueChip(kind, text, { name, path }, upTo) {
-    return button(kind, { key: `${kind} ${name} ${upTo}`, title: `${text}\nGo to the last write of ${name}`, onclick: () => moves.writes(name, path, upTo) }, text);
+    return button(kind, { key: `${kind} ${name} ${upTo}`, title: `${text}\nGo to the last write to ${name}`, onclick: () => moves.writes(name, path, upTo) }, text);
   }
 
   function effects(of) {
     return [
       ...of.writes.map((write) => valueChip("write", stateWriteText(write), write, of.id)),
       ...of.sends.map(({ target, message, step: sender }) => button("send", {
-        key: `send ${sender} ${target}`, title: `${message}\nGo to where ${target} gets it`, onclick: () => moves.receiver(sender, target),
+        key: `send ${sender} ${target}`, title: `${message}\nGo to where ${target} receives it`, onclick: () => moves.receiver(sender, target),
       }, `to ${target}: ${message}`)),
       of.output && div("output", of.output), of.raised && div("raised", of.raised),
     ].filter(Boolean);
@@ -58,7 +58,7 @@ export function codeListing(doc, blocks, { steps, step, listed }, moves) {
     const ran = steps.filter((other) => other.file === file && other.line <= line && line <= other.end);
     const row = h(doc, "div", {
       class: "ds-dbg-line", "data-line": line, "aria-current": ran.includes(step) && "step", style: `--ds-indent:${Math.max(0, text.search(/\S/) - margin) / 2}ch`,
-    }, button("text", { key: `${file} ${line}`, tabindex: -1, title: hits ? `It runs ${countText(hits, "time")} in this run` : null, onclick: () => moves.hits(file, line) },
+    }, button("text", { key: `${file} ${line}`, tabindex: -1, title: hits ? `Executed ${countText(hits, "time")} in this run` : null, onclick: () => moves.hits(file, line) },
       h(doc, "i", {}, String(line)), h(doc, "span", {}, pythonTokens(doc, text.trim())),
       never && h(doc, "em", {}, "never ran"), unread && h(doc, "em", { title: `No line reads ${unread}` }, "never read"), hits > 0 && h(doc, "small", {}, `${hits}×`)),
     ran[0]?.end === line && effectsUnder(ran));

@@ -80,7 +80,7 @@ export function createCodeNavigation(ctx, draw) {
   async function writes(name, path, step) {
     const [last] = await list({ about: "writes", node: state.shown.node, path, step });
     if (last) await follow(last);
-    else ctx.say(`No line has written ${name} so far.`);
+    else ctx.say(`No line has written to ${name} so far.`);
   }
 
   /** A place that never ran is shown in the whole source. */

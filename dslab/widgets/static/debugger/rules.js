@@ -38,7 +38,7 @@ export function createRulesView(ctx) {
     const who = nodes.length > 5 ? `${nodes.length} nodes` : nodes.join(", ");
     const row = h(doc, "div", { class: "ds-rule", "data-rule": label },
       h(doc, "button", { type: "button", title: `Go to the next event with ${label}`, onclick: () => seekNext(label, ids) }, label),
-      h(doc, "span", {}, prose(doc, words), nodes.length ? h(doc, "small", {}, `Changed code on ${who}: it may break this rule.`) : ""));
+      h(doc, "span", {}, prose(doc, words), nodes.length ? h(doc, "small", {}, `The modified code on ${who} may violate this rule.`) : ""));
     rows.push({ row, label, ids });
     return row;
   }
@@ -71,7 +71,7 @@ export function createRulesView(ctx) {
 
   function describe(handler) {
     const [kept, changed] = [true, false].map((how) => rowsOf(handler, how).map(({ label }) => label).join(", "));
-    const does = [kept && `follows ${kept}`, changed && `runs ${changed} with changed code`].filter(Boolean).join(", and ");
+    const does = [kept && `follows ${kept}`, changed && `runs ${changed} with modified code`].filter(Boolean).join(", and ");
     const earlier = handler.event === store.cursor.event ? "" : `Earlier, in event ${handler.event + 1}: `;
     const none = known.replaced[handler.node]?.length ? "runs none of the unchanged rules" : "runs none of these rules";
     return `${earlier}${handler.node} ${does || none}.`;
@@ -80,10 +80,10 @@ export function createRulesView(ctx) {
   function update() {
     const event = store.cursor.event ?? 0;
     if (known?.ok && !rows.length) box.append(...drawBoxes(doc, known.boxes, drawRule));
-    if (ctx.noKernel && !(spec.saved && covers(event))) return light(null, "To light the rules, run this lab's cell again.");
+    if (ctx.noKernel && !(spec.saved && covers(event))) return light(null, "To highlight the rules, run this lab's cell again.");
     if (waiting) return undefined;
     if (!covers(event)) return load(event);
-    if (!known.ok) return light(null, spec.predict && !store.feedback?.shown ? "Play the run to the answer of the prediction. Then you can see the rules." : known.error);
+    if (!known.ok) return light(null, spec.predict && !store.feedback?.shown ? "To see the rules, first play the run until it shows the outcome of your prediction." : known.error);
     const handler = known.events.findLast((other) => other.event <= event);
     const hasBegun = known.events.find(({ fired }) => Object.keys(fired).length)?.event <= event;
     return light(handler, hasBegun ? describe(handler) : "Play the run, or click a label to see its rule fire.");

@@ -17,7 +17,7 @@ export function codeVariables(doc, shown, step, moves) {
     const { name, path, before, after, unread } = attribute;
     const was = changed(attribute) && before != null ? `was ${before}` : "";
     return button(changed(attribute) ? "value is-changed" : "value", {
-      key: `attribute ${name}`, "data-name": name, title: `${after}\n${was}\nGo to the last write of ${name}`, onclick: () => moves.writes(name, path, shown.last),
+      key: `attribute ${name}`, "data-name": name, title: `${after}\n${was}\nGo to the last write to ${name}`, onclick: () => moves.writes(name, path, shown.last),
     }, h(doc, "span", {}, h(doc, "b", {}, name), ` ${after} `, was.length <= SHORT_WAS && h(doc, "small", {}, was), " ", unread && h(doc, "em", {}, "never read")));
   }
 

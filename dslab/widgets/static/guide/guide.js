@@ -91,7 +91,7 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
     ctx.select({ kind: "node", id });
     const { verb } = shown;
     if (verb && !ctx.reason(verb, id)) {
-      ctx.openMenu(id, { reason: (item) => (item === verb ? null : "the others come after this guide"), choose: (run) => act(id, run) });
+      ctx.openMenu(id, { reason: (item) => (item === verb ? null : "finish the guide first"), choose: (run) => act(id, run) });
     } else if (!steps[at].until) {
       ctx.openMenu(id, { choose: leaveAnd });
     }
@@ -143,7 +143,7 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
     ctx.showTab("cluster");
     ctx.select(null);
     stage.focusNode();
-    ctx.say("All controls are shown now.");
+    ctx.say("All controls are now shown.");
   }
 
   store.guided = true;
@@ -191,7 +191,7 @@ function createGuideView(doc, count, { leave, save }) {
   const place = h(doc, "span", {});
   const marks = Array.from({ length: count }, () => h(doc, "i", { "aria-hidden": "true" }));
   const progress = h(doc, "p", { class: "ds-guide-steps" }, place, marks);
-  const timers = h(doc, "p", { class: "ds-guide-timers" }, "The arc around a server shows how long its timer still runs.");
+  const timers = h(doc, "p", { class: "ds-guide-timers" }, "The arc around a server shows the time left on its timer.");
   const live = h(doc, "div", { class: "ds-vh", role: "status" });
   const grow = button("ds-solid", leave, "Show all controls");
   const skip = button("ds-lab ds-out", leave, "All controls");

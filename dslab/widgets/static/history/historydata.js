@@ -69,17 +69,17 @@ export function judgePoints(chart, placed) {
   for (const [k, i] of order.entries()) {
     const earlier = table.rule === "program" ? order.slice(k + 1).find((j) => operations[j].lane === operations[i].lane && operations[j].from < operations[i].from) : undefined;
     const fail = (text) => ({ order, values, wrong: i, missing, done: false, text });
-    if (earlier !== undefined) return fail(`${chart.lanes[operations[i].lane]} did another operation first, so that one must come earlier: ${operations[earlier].says}.`);
+    if (earlier !== undefined) return fail(`${chart.lanes[operations[i].lane]} performed another operation first, so that one must come earlier: ${operations[earlier].says}.`);
     const next = table.steps[state]?.[i] ?? -1;
-    if (next < 0) return fail(`“${sentence(operations[i].says)}” does not fit in place ${k + 1}. ${k ? `After “${sentence(operations[order[k - 1]].says)}”` : "At the beginning"}, the value is ${values.at(-1) ?? table.states[0]}.`);
+    if (next < 0) return fail(`“${sentence(operations[i].says)}” does not fit at position ${k + 1}. ${k ? `After “${sentence(operations[order[k - 1]].says)}”` : "At the beginning"}, the value is ${values.at(-1) ?? table.states[0]}.`);
     state = next;
     values.push(table.states[state]);
   }
   const fine = { order, values, wrong: null, missing };
-  if (!order.length) return { ...fine, done: false, text: "Give each operation the moment at which it takes effect." };
-  if (missing) return { ...fine, done: false, text: `${order.length} placed, ${missing} to go; every answer fits so far.` };
+  if (!order.length) return { ...fine, done: false, text: "Choose the moment at which each operation takes effect." };
+  if (missing) return { ...fine, done: false, text: `${order.length} placed, ${missing} to go; every result fits so far.` };
   const letters = order.map((i) => operations[i].name ?? "").join("");
-  return { ...fine, done: true, text: `It works: in ${letters ? `the order "${letters}"` : "this order"} every answer fits.` };
+  return { ...fine, done: true, text: `That works: every result fits in ${letters ? `the order "${letters}"` : "this order"}.` };
 }
 
 const sentence = (says) => says.split(";")[0];
@@ -88,10 +88,10 @@ const sentence = (says) => says.split(";")[0];
 export function verdictText(chart) {
   const { consistency, verdict, order, soFar, why, smallest } = chart;
   if (!chart.operations.length) return "No operation has begun yet.";
-  if (verdict === "violation") return why || `Not ${consistency}: no order explains all answers.${smallest.length > 1 ? ` ${countText(smallest.length, "operation")} are enough to see it.` : ""}`;
+  if (verdict === "violation") return why || `Not ${consistency}: no order explains all the results.${smallest.length > 1 ? ` ${countText(smallest.length, "operation")} are enough to show this.` : ""}`;
   if (verdict !== "ok") return why || "This has not been judged.";
   if (!order.length) return soFar ? `${sentenceCase(consistency)} so far.` : `${sentenceCase(consistency)}.`;
-  return `${sentenceCase(consistency)}${soFar ? " so far" : ""}: the numbers are an order that explains ${order.length === 1 ? "the answer" : "all answers"}${chart.points ? ", each inside its interval" : ""}.`;
+  return `${sentenceCase(consistency)}${soFar ? " so far" : ""}: the numbers give an order that explains ${order.length === 1 ? "the result" : "all the results"}${chart.points ? ", with each point inside its interval" : ""}.`;
 }
 
 const sentenceCase = (text) => text[0].toUpperCase() + text.slice(1);
@@ -101,9 +101,9 @@ export function factsOf(chart, i, clock = (moment) => String(moment)) {
   const op = chart.operations[i];
   const place = chart.order.indexOf(i);
   const parts = [`${op.says}.`, `From ${clock(op.invoked)} ${op.completed === null ? "on" : `to ${clock(op.completed)}`}.`];
-  if (chart.stuck === i) parts.push("It fits nowhere.");
+  if (chart.stuck === i) parts.push("It does not fit anywhere.");
   else if (chart.verdict === "violation" && chart.smallest.includes(i)) parts.push("It is part of the smallest contradiction.");
-  if (place >= 0) parts.push(`${sentenceCase(placeWord(place + 1))} in the order${chart.values[place] !== undefined ? `; then the value is ${chart.values[place]}` : ""}.`);
+  if (place >= 0) parts.push(`${sentenceCase(placeWord(place + 1))} in the order${chart.values[place] !== undefined ? `; the value is then ${chart.values[place]}` : ""}.`);
   return parts.join(" ");
 }
 

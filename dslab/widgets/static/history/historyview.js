@@ -59,7 +59,7 @@ export function createHistoryView(ctx) {
           shown = "";
           draw();
         });
-      } else asked.set(key, { error: `The operations are worked out by Python; ${ctx.noKernel ?? "there is no kernel"}.` });
+      } else asked.set(key, { error: `Python is needed to check the operations, but ${ctx.noKernel ?? "there is no kernel"}.` });
     }
     return asked.get(key);
   }

@@ -29,7 +29,7 @@ export function renderHistory({ model, el, presenting = false }) {
   const chart = createHistoryChart(ctx, { select, place });
   const none = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: claim }, "No order fits");
   const clear = h(doc, "button", { type: "button", class: "ds-btn ds-lab ds-out", onclick: () => write("placed", {}) }, icon(doc, "undo"), "Clear");
-  const hint = h(doc, "span", { class: "ds-quiet" }, "Drag along a bar, or use keys: Up and Down choose a bar, Left and Right move its point, Delete removes it.");
+  const hint = h(doc, "span", { class: "ds-quiet" }, "Drag along a bar, or use the keyboard: Up and Down choose a bar, Left and Right move its point, Delete removes it.");
   const tools = h(doc, "div", { class: "ds-hist-tools", hidden: !puzzle() }, none, clear, hint);
   const over = h(doc, "p", { class: "ds-notice", hidden: true });
   const answer = h(doc, "p", { class: "ds-hist-answer", hidden: true });

@@ -35,7 +35,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
     stage.startDraft();
     stage.focusNode();
     tools.update(shownFrame());
-    ctx.say("Choose the servers and clients of one side with the arrow keys and Enter. Then go back to Cut with Shift-Tab.");
+    ctx.say("Choose the servers and clients for one side with the arrow keys and Enter. Then go back to Cut with Shift-Tab.");
   }
 
   function stopDraft() {
@@ -47,8 +47,8 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
   }
 
   function cutGroups(groups) {
-    if (!groups) return notice("A partition needs two sides. Choose the servers of one side first.");
-    if (!changesNetwork(shownFrame(), groups)) return notice("These are cut off already.");
+    if (!groups) return notice("A partition needs two sides. Choose the servers for one side first.");
+    if (!changesNetwork(shownFrame(), groups)) return notice("These are already cut off.");
     stopDraft();
     send("partition", { groups });
   }
@@ -59,7 +59,7 @@ export function createCluster(ctx, { shownFrame, pause, keepingFocus }) {
     ctx.close();
     stage.focusNode(id);
     grouping = true;
-    return ctx.say(`Type the side of ${id}: 1, 2 or 3.`);
+    return ctx.say(`Type a side for ${id}: 1, 2 or 3.`);
   }
 
   function assignGroup(digit) {

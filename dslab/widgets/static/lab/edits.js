@@ -7,7 +7,7 @@
 /** @import { Playback } from "./playback.js" */
 
 /** Why a change has to wait: its numbers and its moment would be those of the run before. */
-export const STILL_CHANGING = "the last change is still on its way";
+export const STILL_CHANGING = "the last change is still being applied";
 
 /**
  * @typedef {object} Edit

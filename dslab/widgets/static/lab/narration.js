@@ -118,7 +118,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
 
   /** Says that the lab waits for the kernel, as long as it does. */
   function busy(now) {
-    waiting = now ? "The lab is waiting for the kernel. It goes on as soon as the kernel answers." : "";
+    waiting = now ? "The lab is waiting for the kernel and will continue as soon as it responds." : "";
     notice(now ? "" : remark);
     speaker.say(waiting);
   }

@@ -20,7 +20,7 @@ const GUIDED_HASTE = 0.5;        // a beginner also has a sentence to read
 /** @typedef {Readonly<ReturnType<typeof createPlayback>>} Playback */
 
 /** Why a prediction keeps the run as it is, or null. */
-export const lockReason = (store) => (store.locked ? "answer first" : store.asking ? "play on until you see the outcome" : null);
+export const lockReason = (store) => (store.locked ? "answer first" : store.asking ? "keep playing until you see the outcome" : null);
 
 /**
  * @param {HTMLElement} root
@@ -241,7 +241,7 @@ function createJumps({ store, spec }, { seek, play, say, stepped }) {
     const list = interestingEvents(store.branch, store.interesting, store.trace.kind);
     const here = store.cursor.event;
     const next = way > 0 ? list.find((event) => event > here) : list.findLast((event) => event < here);
-    if (next === undefined) say(way > 0 ? "No interesting event follows." : "No interesting event comes before this one.");
+    if (next === undefined) say(way > 0 ? "There are no more interesting events." : "There are no earlier interesting events.");
     else seek({ event: next });
   }
 
@@ -302,9 +302,9 @@ function createUntilSearch(session, { seek, pause, notice }) {
     for (let from = store.cursor.event; ;) {
       const event = findUntil(store.trace, store.branch, from, condition);
       if (event >= 0) return seek({ event });
-      if (store.branch.pending) return notice("Nothing was found, but the properties of this run are not judged yet.");
+      if (store.branch.pending) return notice("Nothing was found, but this run's properties have not been checked yet.");
       from = store.trace.n - 1;
-      notice(`${notFoundText(text, store.branch.until_us ?? store.trace.endUs)}. Computing more.`);
+      notice(`${notFoundText(text, store.branch.until_us ?? store.trace.endUs)}. Extending the run.`);
       const longer = await session.extend();
       if (search !== searches) return null;                  // something else was asked for meanwhile
       if (!longer) return notice(`${notFoundText(text, store.branch.until_us ?? store.trace.endUs)}.`);

@@ -26,14 +26,14 @@ export function createSaver(doc, session, { pause, notice, view = () => ({}) }) 
     if (saving) return;
     pause();
     saving = true;
-    notice("The page is being written…");
+    notice("Saving the page…");
     const reply = await session.command("page", { view: JSON.stringify(view()) });      // as text: for Pyodide, null is not None
     saving = false;
     const run = spec.live ? "recorded" : `seed ${spec.seed}`;
     const words = `${(spec.title ?? spec.system).slice(0, 60)} ${run}`.toLowerCase().match(/[\p{L}\p{N}]+/gu);
     const name = `${words.join("-")}.html`;
     if (reply.ok) downloadBlob(doc, name, new Blob([reply.html], { type: "text/html" }));
-    notice(reply.ok ? `Your browser downloads ${name}. It plays offline, from this moment.` : `The page was not saved. ${reply.error}`);
+    notice(reply.ok ? `Your browser is downloading ${name}. It plays offline, starting at this point in the run.` : `The page was not saved. ${reply.error}`);
   }
 
   return session.live ? save : null;

@@ -99,7 +99,7 @@ function limitSentence({ asking, cursor, trace, branch }, spec) {
     return [`This run stops after ${clockText(trace.endUs)} s`, `${why}.`];
   }
   if (!branch.pending) return null;
-  return ["This long run is not described yet", "Its sentences and verdicts come from the kernel in a moment."];
+  return ["This long run has no captions yet", "The kernel will send its captions and verdicts in a moment."];
 }
 
 /**

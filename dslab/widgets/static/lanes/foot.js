@@ -8,7 +8,7 @@ import { LANE_LINE, laneTextWidth } from "./fit.js";
 function laneFootText({ omitted, stop, stopped, about }, event, faults) {
   if (stop !== null && event >= stop) return stopped;
   const count = omitted[Math.min(event, omitted.length - 1)];
-  return [about, ...faults, count && `${countText(count, "message")} left out`].filter(Boolean).join(" · ");
+  return [about, ...faults, count && `${countText(count, "message")} omitted`].filter(Boolean).join(" · ");
 }
 
 /** @param {Document} doc */

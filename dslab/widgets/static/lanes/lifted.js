@@ -8,7 +8,7 @@ import { LANE_SHAPES } from "./shapes.js";
 /** @import { LaneFit, LaneFlight, LaneMark, LaneRow } from "./types.js" */
 
 const LIFTED_TAIL = 70; // px below the last event, where an arrow can be put after everything
-const LIFTED_CAVEAT = "The pale part may change when you let go.";
+const LIFTED_CAVEAT = "The faded part may change when you let go.";
 const CAVEAT_BELOW = 45; // px below the last event, clear of its box
 const LEAST_FALL = 4; // px, since an arrow never points back in time
 const TAIL_PX_PER_MS = 2; // below the last event, the lanes have no scale of their own

@@ -59,7 +59,7 @@ export function effectWords(trace, i) {
   const log = patch.find((change) => change[0] === "log" && change.length === 4);
   if (log) {
     const [, start, removed, items] = log;
-    if (!items.length) return `${node}’s log is cut back to index ${start}`;
+    if (!items.length) return `${node}’s log is truncated to index ${start}`;
     return `${node}’s log ${removed ? "is rewritten" : "grows"} to index ${start + items.length}`;
   }
   for (const [field, words] of EFFECTS) {

@@ -27,7 +27,7 @@ export function chipStatus(property, verdict, knownUs) {
 function statusSentence({ kind }, status, verdict) {
   if (kind === "after faults" && status === "held") return "This holds at the end of this run, after its faults";
   if (kind === "after faults" && status === "waiting") return verdict.status === "not yet" ? `This is not decided: ${verdict.text}` : "This is judged at the end of the run";
-  return status === "reached" ? `This was reached at ${clockText(verdict.time_us)} s. It need not be true afterwards` : CHIP_SENTENCES[status];
+  return status === "reached" ? `This was reached at ${clockText(verdict.time_us)} s. It need not remain true` : CHIP_SENTENCES[status];
 }
 
 /** The reason that follows "This cannot be judged", which a verdict's own text may begin with, too. */
@@ -42,7 +42,7 @@ function failsOnlyCheck({ spec, store }, items) {
 }
 
 function failureChip(doc, { title, text }) {
-  return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "The check's message says more." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
+  return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "See the check's feedback for details." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
     h(doc, "span", { class: "ds-failure" }, title ? `The check “${title}” fails. ` : "The check fails. ", text && markup(doc, asSentence(text))));
 }
 
@@ -154,7 +154,7 @@ export function createChips(ctx) {
     const { assumption, excused } = (isDebugged ? failure : subject)?.verdict ?? {};
     bar.replaceChildren(...[
       subject && aboutProperty(doc, subject),
-      assumption && (isDebugged || subject === failure) && h(doc, "p", { class: "ds-assumption" }, markup(doc, assumption), isDebugged && excused && " So the code need not be wrong."),
+      assumption && (isDebugged || subject === failure) && h(doc, "p", { class: "ds-assumption" }, markup(doc, assumption), isDebugged && excused && " The code is therefore not necessarily wrong."),
       ...(isDebugged && !minimiser.job()?.running ? tools().map((tool) => toolButton(ctx, tool)) : []),
       ...report,
       asked && h(doc, "button", { class: "ds-btn ds-put-away", type: "button", "aria-label": "Close the explanation", onclick: () => putAway(asked) }, icon(doc, "cross")),
@@ -224,7 +224,7 @@ export function failureFace(doc, { text }, when) {
 
 /** What a property asks for. What broke it is in the banner. */
 function aboutProperty(doc, { property, verdict, status }) {
-  if (status === "violated") return h(doc, "p", {}, h(doc, "b", {}, `This breaks “${property.title}”. `), property.sentence && `It says: “${property.sentence}” `, expectedWords(doc, verdict));
+  if (status === "violated") return h(doc, "p", {}, h(doc, "b", {}, `This violates “${property.title}”. `), property.sentence && `The property states: “${property.sentence}” `, expectedWords(doc, verdict));
   return h(doc, "p", {}, h(doc, "b", {}, `“${property.sentence}”`), ` ${statusSentence(property, status, verdict)}${status === "unknown" ? whyUnjudged(property, verdict) : ""}.`);
 }
 

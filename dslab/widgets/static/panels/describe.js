@@ -25,7 +25,7 @@ export function describeFrame(frame, store) {
   const flying = frame.flying.slice(0, 5).map((k) => `${ownMessageName(trace, k) ?? typeWords(messages.type(k)).toLowerCase()} from ${messages.from(k)} to ${messages.to(k)}`);
   const rest = frame.flying.length - flying.length;
   if (rest) flying.push(`${rest} more`);
-  said.push(flying.length ? `In flight: ${listText(flying)}.` : "No message is in flight.");
+  said.push(flying.length ? `In transit: ${listText(flying)}.` : "No message is in transit.");
   return said.join(" ");
 }
 

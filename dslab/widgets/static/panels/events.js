@@ -21,9 +21,9 @@ export const fieldName = (name, spec) => (name === "ticket" && spec?.words?.leas
 
 const EVENT_WORDS = {
   start: (node) => `${node} starts`,
-  timer: (node, name) => `${node}’s ${name} timer runs out`,
-  timeout: (node, detail) => `${node}’s ${detail?.timer ? `${detail.timer} ` : ""}timer is made to run out`,
-  write: (node) => `${node}’s disk has the write`,
+  timer: (node, name) => `${node}’s ${name} timer expires`,
+  timeout: (node, detail) => `${node}’s ${detail?.timer ? `${detail.timer} ` : ""}timer is forced to expire`,
+  write: (node) => `${node}’s disk write completes`,
   crash: (node) => `${node} crashes`,
   restart: (node, detail) => `${node} restarts${detail?.disk === false ? " without its disk" : ""}`,
   absent: (node) => `${node} is absent`,
@@ -32,18 +32,18 @@ const EVENT_WORDS = {
   pause: (node) => `${node} is paused`,
   resume: (node) => `${node} resumes`,
   skew: (node, detail) => `${node}’s clock is off by ${valueText(detail?.offset ?? 0)} ms, rate ${valueText(detail?.rate ?? 1)}`,
-  load_dice: (node, detail) => `${node}’s next draws come out as ${(detail?.outcomes ?? []).join(", ")}`,
+  load_dice: (node, detail) => `${node}’s next random draws are fixed at ${(detail?.outcomes ?? []).join(", ")}`,
   turn_traitor: (node) => `${node} becomes faulty`,
   turn_loyal: (node) => `${node} is correct again`,
   lose_disk: (node) => `${node} loses its disk`,
-  invoke: (node, detail) => `${node} asks ${valueText(detail?.command)}`,
-  complete: (node, detail) => `${node} gets the reply ${valueText(detail?.result)}`,
+  invoke: (node, detail) => `${node} requests ${valueText(detail?.command)}`,
+  complete: (node, detail) => `${node} receives a reply: ${valueText(detail?.result)}`,
   request: (node, detail) => `a request for ${valueText(detail?.command)}`,
   partition: (node, detail) => `partition ${(detail?.groups ?? []).map((group) => group.join(" ")).join(" | ")}`,
-  heal: () => "every link is whole again",
-  cut: (node, detail) => `${detail.source} to ${detail.target} is cut`,
-  mend: (node, detail) => `${detail.source} to ${detail.target} is mended`,
-  link: (node, detail) => `${detail.source} to ${detail.target} changes its quality`.replaceAll("*", "all"),
+  heal: () => "all cut links are restored",
+  cut: (node, detail) => `the link from ${detail.source} to ${detail.target} is cut`,
+  mend: (node, detail) => `the link from ${detail.source} to ${detail.target} is restored`,
+  link: (node, detail) => `link quality from ${detail.source} to ${detail.target} changes`.replaceAll("*", "all"),
 };
 const MESSAGE_WORDS = {
   deliver: "arrives", drop: "is lost", hold: "is held", release: "is released", delay: "is delayed", duplicate: "is duplicated",
@@ -119,7 +119,7 @@ export function createEventsView(ctx) {
   const body = h(doc, "tbody", {}, above, below);
   const rows = new Map();
   const table = h(doc, "table", { class: "ds-table" }, caption,
-    h(doc, "thead", {}, h(doc, "tr", {}, ["Time, s", "Node", "Kind", "What happens"].map((name) => h(doc, "th", { scope: "col" }, name)))), body);
+    h(doc, "thead", {}, h(doc, "tr", {}, ["Time (s)", "Node", "Kind", "What happens"].map((name) => h(doc, "th", { scope: "col" }, name)))), body);
   const scroller = h(doc, "div", { class: "ds-events-scroll", onscroll: () => draw() }, table);
   const el = h(doc, "div", { class: "ds-events" },
     h(doc, "div", { class: "ds-filters", role: "group", "aria-label": "Filter the events" }, byNode, byKind, byText, save("CSV"), save("JSON")), scroller);
@@ -261,7 +261,7 @@ export function createPrintTable(ctx) {
     for (let i = cursor.event; i >= 0 && told.length < PRINTED_EVENTS; i--) if (trace.says(i)) told.unshift(i);
     const cells = (i) => [clockText(trace.time(i)), trace.node(i) ?? "", eventWords(trace, i)].map((text) => h(doc, "td", {}, text));
     el.replaceChildren(h(doc, "table", { class: "ds-table" }, h(doc, "caption", {}, `Branch ${store.branch.id} up to ${clockText(cursor.time_us)} s`),
-      h(doc, "thead", {}, h(doc, "tr", {}, ["Time, s", "Node", "What happens"].map((name) => h(doc, "th", { scope: "col" }, name)))),
+      h(doc, "thead", {}, h(doc, "tr", {}, ["Time (s)", "Node", "What happens"].map((name) => h(doc, "th", { scope: "col" }, name)))),
       h(doc, "tbody", {}, told.map((i) => h(doc, "tr", {}, cells(i))))));
   }
 
@@ -287,7 +287,7 @@ export function frameTables({ store, spec }, frame, withDraft) {
   const names = ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))];
   return {
     nodes: { title: clusterName(frame), names, rows: nodes },
-    flying: { title: "In flight", names: ["Message", "From", "To", "Arrives in", "Says"], rows: flying },
+    flying: { title: "In transit", names: ["Message", "From", "To", "Arrives in", "Says"], rows: flying },
   };
 }
 

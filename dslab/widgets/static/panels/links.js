@@ -41,8 +41,8 @@ export function linkState(frame, source, target) {
   const cut = frame.cut.has(name);
   const link = linkQuality(frame.links, source, target);
   const loss = Math.round(100 * (link.loss ?? 0));
-  const flaws = [loss && `loses ${loss} %`, link.latency && `takes ${[].concat(link.latency).join("–")} ms`,
-    link.duplicate && `duplicates ${Math.round(100 * link.duplicate)} %`, link.fifo && "in order"].filter(Boolean);
+  const flaws = [loss && `loses ${loss}%`, link.latency && `takes ${[].concat(link.latency).join("–")} ms`,
+    link.duplicate && `duplicates ${Math.round(100 * link.duplicate)}%`, link.fifo && "in order"].filter(Boolean);
   return { cut, loss, changed: flaws.length > 0, words: cut ? "cut" : flaws.length ? flaws.join(", ") : "open" };
 }
 

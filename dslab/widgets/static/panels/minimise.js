@@ -19,7 +19,7 @@ export function createMinimiser(ctx, bar, draw) {
 
   /** @returns {import("../lab/menu.js").MenuItem} */
   function item(name) {
-    const disabled = ctx.noKernel ?? ctx.spec.recorded ?? (job?.running ? "it is running" : null);
+    const disabled = ctx.noKernel ?? ctx.spec.recorded ?? (job?.running ? "it is already running" : null);
     return { name: "minimise", label: "Minimise", disabled, run: () => minimise(name) };
   }
 
@@ -36,7 +36,7 @@ export function createMinimiser(ctx, bar, draw) {
     const copy = async () => {
       try {
         await doc.defaultView.navigator.clipboard.writeText(code);
-        ctx.say("The smaller system is copied as code.");
+        ctx.say("The smaller system was copied as code.");
       } catch {
         shown.hidden = false;                  // no clipboard here: offer the text, selected
         shown.value = code;

@@ -208,7 +208,7 @@ export function createNodePopover(ctx) {
     const view = nodeView(node, frame, store.trace, spec, store.asking);
     const side = frame.groups?.find((group) => group.includes(node.id));
     const role = view.term !== null && node.status === "up" ? `${view.line.replace(/, (cut off|no quorum)$/, "")} ${node.fields.role === "leader" ? "of" : "in"} ${"term" in node.fields ? "term" : "view"} ${view.term}` : view.line;
-    return [role, side && `on the side ${side.join(" ")}`].filter(Boolean).join(", ");
+    return [role, side && `on the side with ${side.join(" ")}`].filter(Boolean).join(", ");
   }
 
   function stateTable(node) {
@@ -240,7 +240,7 @@ export function createNodePopover(ctx) {
     const act = (verb, args = {}) => actOn(verb, () => args);
     const timers = Object.keys(node.timers);
     const timeout = timers.length < 2 ? act("timeout")
-      : () => form("Make a timer run out", [["timer", "Timer", { choices: timers }]], actOn("timeout", (answer) => answer));
+      : () => form("Make a timer expire", [["timer", "Timer", { choices: timers }]], actOn("timeout", (answer) => answer));
     /** @type {NodeVerbRow[]} */
     const loyal = node.treason ? [["turn_loyal", "heal", "Make correct", null, act("turn_loyal")]] : [];
     /** @type {NodeVerbRow[]} */

@@ -22,10 +22,10 @@ function outcomeRows(doc, said, feedback, confidence) {
   const reason = (text) => h(doc, "p", {}, authorsText(doc, text ?? ""), " ");
   const [right, of] = feedback.count ?? [];
   return [
-    row(feedback.right, feedback.right ? "As you said." : "It went otherwise.", said, reason(feedback.text)),
+    row(feedback.right, feedback.right ? "As you predicted." : "Not as you predicted.", said, reason(feedback.text)),
     !feedback.right && row(true, [h(doc, "span", { class: "ds-vh" }, "The right answer: "), ...authorsText(doc, feedback.answer_text)], reason(feedback.answer_reason)),
     of && h(doc, "p", { class: "ds-how-often" }, h(doc, "span", {}, Array.from({ length: of }, (_, i) => h(doc, "i", { class: i < right ? "is-on" : null }))),
-      `${CONFIDENCE[confidence - 1][2]}, you were right ${right} of ${of} times.`),
+      `${CONFIDENCE[confidence - 1][2]}, you were right ${right} out of ${of} times.`),
   ].filter(Boolean);
 }
 
@@ -72,7 +72,7 @@ export function createPredict(ctx, { focusPlay, link, afterwards } = {}) {
       changing = false;
       update();
       focusPlay?.();
-      ctx.say("Your answer is recorded.");
+      ctx.say("Your answer has been recorded.");
     }
   }
 
@@ -98,7 +98,7 @@ export function createPredict(ctx, { focusPlay, link, afterwards } = {}) {
     if (!option) return;
     const said = h(doc, "p", { class: result ? "ds-quiet" : null }, "You said: ", authorsText(doc, option.text.replace(/([^.!?”])$/, "$1.")), ` ${CONFIDENCE[answer.confidence - 1]?.[1] ?? ""} `);
     if (!result) {
-      const next = h(doc, "p", { class: "ds-quiet" }, asking ? "Play on to see what happens." : "The kernel has not answered yet.");
+      const next = h(doc, "p", { class: "ds-quiet" }, asking ? "Keep playing to see what happens." : "The kernel has not responded yet.");
       outcome.replaceChildren(said, next, changeable ? questionButton(doc, "Change", change) : "");
       return;
     }

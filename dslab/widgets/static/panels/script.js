@@ -69,7 +69,7 @@ export function createScriptDrawer(ctx) {
   const list = h(doc, "ol", { class: "ds-code", tabindex: "0", "aria-label": "Script of this branch" });
   const fallback = h(doc, "textarea", { class: "ds-code-copy", readonly: true, rows: 6, hidden: true, "aria-label": "Code to copy" });
   const advice = h(doc, "p", { class: "ds-quiet ds-code-advice", hidden: true },
-    "Message numbers fit only this run. To test other code with these actions, use ", h(doc, "code", {}, 'lab.case("name")'), ".");
+    "Message numbers apply only to this run. To test other code with these actions, use ", h(doc, "code", {}, 'lab.case("name")'), ".");
   const part = createPartForm(ctx);
   const offer = h(doc, "button", { class: "ds-btn ds-lab", type: "button", onclick: togglePart }, "As an exercise");
   const el = h(doc, "section", { class: "ds-drawer", "aria-label": "Script drawer" },
@@ -88,7 +88,7 @@ export function createScriptDrawer(ctx) {
     try {
       await doc.defaultView.navigator.clipboard.writeText(text);
       fallback.hidden = true;
-      ctx.say("The code of this branch is copied.");
+      ctx.say("This branch's code was copied.");
     } catch {
       // No clipboard here (an insecure page, a frame without the permission): offer the text, selected.
       fallback.hidden = false;
@@ -110,7 +110,7 @@ export function createScriptDrawer(ctx) {
     list.hidden = copy.hidden || !part.el.hidden;
     advice.hidden = list.hidden || !branch.actions.some((action) => "message" in action);
     if (store.asking) {
-      about.textContent = "It appears when you have seen the outcome of your prediction.";
+      about.textContent = "The script appears once you have seen the outcome of your prediction.";
       return;
     }
     if (look === shown) return;

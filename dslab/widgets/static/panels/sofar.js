@@ -25,7 +25,7 @@ const SO_FAR = { fields: 3, letters: 48, wrappedLetters: 20, sentences: 12 };
 export function createSoFarView(ctx) {
   const { doc, store } = ctx;
   const holdings = createHoldingsTables(ctx);
-  const story = h(doc, "ol", { class: "ds-story", tabindex: "0", "aria-label": "What has happened, the latest first" });
+  const story = h(doc, "ol", { class: "ds-story", tabindex: "0", "aria-label": "What has happened, newest first" });
   const el = h(doc, "div", { class: "ds-sofar" }, holdings.el, story);
   let trace = null;
   let news = [];

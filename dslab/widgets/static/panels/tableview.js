@@ -51,7 +51,7 @@ export function createTableView(ctx, handlers) {
       ...["caption", "thead", "tbody"].map((tag) => h(doc, tag, {})),
     );
   const [nodes, flying] = [grid(), grid()];
-  const none = h(doc, "p", { class: "ds-quiet" }, "No message is in flight.");
+  const none = h(doc, "p", { class: "ds-quiet" }, "No message is in transit.");
   const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view" }, nodes, flying, none);
   /** @type {(kind: string, id: string | number) => HTMLElement} */
   const headOf = (kind, id) => [...el.querySelectorAll("th")].find(({ dataset }) => dataset[kind] === String(id));

@@ -51,10 +51,10 @@ function lessonLink(model, { title, path, cell }) {
 async function copyRun(text, field) {
   try {
     await navigator.clipboard.writeText(text);
-    return "The run is copied. To open it, paste it into this field of any playground.";
+    return "The run was copied. To open it, paste it into this field in any playground.";
   } catch {
     field.select();
-    return "To copy the run, which is selected in the field, press Ctrl+C, or ⌘C on a Mac.";
+    return "The run is selected in the field. To copy it, press Ctrl+C, or ⌘C on a Mac.";
   }
 }
 

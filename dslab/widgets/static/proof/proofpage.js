@@ -15,8 +15,8 @@ function recordedRun(doc, { notes, printed, shown, failures }, title) {
 
 /** No program judges the lines of an argument about a real system. Its table names the line, for the run as a whole. */
 function verdictOfTable([, line], keep) {
-  if (keep) return { remark: "All are on. No program checks these lines." };
-  return { failures: { all: [{ line, text: "This line does not hold in this run. The notes say so; no program checks it." }] } };
+  if (keep) return { remark: "All switches are on. These lines are not checked automatically." };
+  return { failures: { all: [{ line, text: "According to the notes, this line does not hold in this run. It is not checked automatically." }] } };
 }
 
 function showRecordedProof(root) {
@@ -30,7 +30,7 @@ function showRecordedProof(root) {
     const recorded = keep ? notes.recorded[`${label}-kept`] ?? notes.recorded.kept : notes.recorded[label];
     const title = `The run ${keep ? "with" : "without"} ${label}`;
     run = { label, keep, ...(recorded?.failures ? { failures: recorded.failures } : verdictOfTable(notes.without[label], keep)) };
-    holder.replaceChildren(...(recorded ? recordedRun(doc, recorded, title) : [`${title} was not recorded. Switch one off to see its run.`]));
+    holder.replaceChildren(...(recorded ? recordedRun(doc, recorded, title) : [`${title} was not recorded. Turn off a switch to see its run.`]));
     proof.update(run, holder.querySelector("iframe") && { at: -1 });
   }
 

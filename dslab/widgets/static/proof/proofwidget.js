@@ -21,7 +21,7 @@ function startProof(model, el, root) {
     const waits = wish.label !== run.label || wish.keep !== run.keep;
     root.classList.toggle("is-outdated", waits || Boolean(run.problem));
     if (!waits && root.querySelector(".dslab-lab")) root.style.minHeight = "";
-    const isChanged = changed === run && "These lines are judged on the run as it opened.";
+    const isChanged = changed === run && "These lines are checked against the original run.";
     proof.update(waits ? { ...wish, remark: over || "Waiting for the kernel…" } : { ...run, remark: over || run.problem || isChanged }, momentIn(root));
   }
 

@@ -45,7 +45,7 @@ function tokenReader(source) {
   };
   const deeper = (read) => {
     depth += 1;
-    if (depth > DEEPEST) throw new ConditionError(`A condition nests at most ${DEEPEST} deep.`);
+    if (depth > DEEPEST) throw new ConditionError(`A condition can be nested at most ${DEEPEST} levels deep.`);
     const made = read();
     depth -= 1;
     return made;
@@ -72,7 +72,7 @@ function tokenReader(source) {
 export function readCondition(text, spec) {
   const source = String(text ?? "").trim();
   if (!source) throw new ConditionError('Write a condition, such as any(role == "leader").');
-  if (source.length > LONGEST) throw new ConditionError(`A condition has at most ${LONGEST} characters.`);
+  if (source.length > LONGEST) throw new ConditionError(`A condition can have at most ${LONGEST} characters.`);
   const reader = tokenReader(source);
   const { peek, next, is, fail, take, deeper, several } = reader;
   const nodes = [...(spec.servers ?? []), ...(spec.clients ?? [])];
@@ -154,8 +154,8 @@ export function readCondition(text, spec) {
       everyEvent = true;
       return name === "time" ? (env) => env.trace.time(env.event) / 1000 : (env) => env.trace.kind(env.event);
     }
-    throw new ConditionError(is(".") ? `There is no node ${name}; there are ${nodes.slice(0, 12).join(", ")}${nodes.length > 12 ? " and more" : ""}.`
-      : `Whose ${name}? Write any(${name} == …) or ${nodes[0] ?? "n1"}.${name}.`);
+    throw new ConditionError(is(".") ? `There is no node ${name}; the nodes are ${nodes.slice(0, 12).join(", ")}${nodes.length > 12 ? " and more" : ""}.`
+      : `Which node's ${name} do you mean? Write any(${name} == …) or ${nodes[0] ?? "n1"}.${name}.`);
   }
 
   // Parts of a value: .term of an entry, [0] of a list, ["n2"] of a record.
@@ -209,7 +209,7 @@ export function readCondition(text, spec) {
       everyEvent = true;
       return (env) => messagesAt(env, EVENT_CALLS.get(name)).some((k) => matches(env.trace.messages, k, given.map((item) => item(env))));
     }
-    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} values is unknown; there are any, all, count, len, side, rings, sent, delivered, dropped, did, had, answered, violated and reached.`);
+    throw new ConditionError(`At character ${from + 1}: “${name}(…)” with ${given.length} argument${given.length === 1 ? "" : "s"} is unknown; the functions are any, all, count, len, side, rings, sent, delivered, dropped, did, had, answered, violated and reached.`);
   }
 
   const test = either(false);
@@ -247,7 +247,7 @@ function tokensOf(source) {
     TOKENS.lastIndex = at;
     const match = TOKENS.exec(source);
     const wrong = at + source.slice(at).search(/\S/);
-    if (!match) throw new ConditionError(`At character ${wrong + 1}, “${source[wrong]}”: a condition is made of fields, numbers, "texts", comparisons, and, or, not.`);
+    if (!match) throw new ConditionError(`At character ${wrong + 1}, “${source[wrong]}”: a condition consists of fields, numbers, "strings", comparisons, and, or, not.`);
     const [whole, number, quoted, name, sign] = match;
     const text = whole.trim();
     const word = SAME[sign ?? name] ?? sign ?? name;
@@ -396,5 +396,5 @@ export function conditionText({ what, node, field, op, value, when, type, from, 
 
 /** A condition and its first event, for a notice. */
 export function notFoundText(text, endUs) {
-  return `Up to ${valueText(Math.round(endUs / 1000) / 1000)} s the run never reaches: ${text}`;
+  return `In the first ${valueText(Math.round(endUs / 1000) / 1000)} s, this condition is never met: ${text}`;
 }

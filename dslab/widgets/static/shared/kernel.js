@@ -5,7 +5,7 @@ import { h, icon } from "./format.js";
 import { runsCell } from "./host.js";
 
 const RESTARTED = "The kernel was restarted";
-const SAID = { restarting: RESTARTED, autorestarting: RESTARTED, dead: "The kernel has ended" };
+const SAID = { restarting: RESTARTED, autorestarting: RESTARTED, dead: "The kernel has stopped" };
 
 function nothing() {}
 

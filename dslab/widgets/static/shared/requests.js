@@ -32,7 +32,7 @@ export function createRequests(model, win, on) {
         if (reply?.progress) return tell?.(reply.progress, id);
         waiting.delete(id);
         const wanted = [args.verb ?? what.replace("_", " "), args.args?.node].filter(Boolean).join(" ");
-        return resolve(reply ?? { ok: false, error: ["extend", "predict", "look"].includes(what) ? "" : `Not done: ${wanted}.` });
+        return resolve(reply ?? { ok: false, error: ["extend", "predict", "look"].includes(what) ? "" : `This action was not carried out: ${wanted}.` });
       };
       const request = { id, do: what, cursor: on.cursor(), ...args };
       const send = (more = {}) => python.send({ ...request, ...more }, () => heard || python.unknown());

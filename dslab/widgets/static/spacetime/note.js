@@ -92,7 +92,7 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const lost = ids.some((k) => trace.messages.fate(k) === "dropped");
     return [h(doc, "div", { class: "ds-log-key" }, model.overlay?.key, classes.slice(0, 5).map((klass) => h(doc, "span", {},
       s(doc, "svg", { viewBox: "-11 -11 22 22", class: "ds-st-mark", "aria-hidden": "true" }, messageMark(doc, klass, ids.map((k) => (trace.messages.klass(k) === klass ? trace.messages.term(k) : 0)).find(Boolean) ?? "")),
-      CLASS_WORDS[klass] ?? klass)), lost ? key("lost", "lost") : null), lineOr(() => [h(doc, "p", { class: "ds-quiet" }, "Choose an event to see what it can have influenced.")])];
+      CLASS_WORDS[klass] ?? klass)), lost ? key("lost", "lost") : null), lineOr(() => [h(doc, "p", { class: "ds-quiet" }, "Choose an event to see what it could have influenced.")])];
   }
 
   function coneNote() {
@@ -113,11 +113,11 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const how = relation(trace, cone.event, second);
     const name = (i) => `${eventTitle(i)}, ${clockText(trace.time(i))} s`;
     const hops = path ? path.filter((i, at) => at && laneOf(trace.events, path[at - 1]) !== laneOf(trace.events, i)).length : 0;
-    const said = how === "concurrent" ? "A and B are concurrent: neither can have influenced the other."
-      : `${how === "before" ? "A before B" : "B before A"}: the shortest path has ${countText(hops, "message")}.`;
+    const said = how === "concurrent" ? "A and B are concurrent: neither could have influenced the other."
+      : `${how === "before" ? "A happens before B" : "B happens before A"}: the shortest path has ${countText(hops, "message")}.`;
     return [h(doc, "p", {}, h(doc, "b", {}, said)),
       h(doc, "p", { class: "ds-quiet" }, `A: ${name(cone.event)}. B: ${name(second)}.`,
-        model.overlay?.stampWords ? null : h(doc, "span", { class: "ds-vh" }, ` Vector of A ${vectorText(cone.vector)}, of B ${vectorText(vectorTime(trace, second))}.`)),
+        model.overlay?.stampWords ? null : h(doc, "span", { class: "ds-vh" }, ` A's vector is ${vectorText(cone.vector)}, and B's is ${vectorText(vectorTime(trace, second))}.`)),
       h(doc, "div", { class: "ds-gos" }, noteButton("Clear", on.clearChoice))];
   }
 
@@ -149,7 +149,7 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const words = diffWords(trace, other.trace, other.diff, store.branch.id, other.id);
     const differ = stateDiff(frame, other.trace.frameAt(Math.max(0, model.otherCursor().event), model.otherCursor().us), store.branch.id, other.id);
     return [h(doc, "p", {}, h(doc, "b", {}, `${words.title} `), words.text), h(doc, "p", { class: "ds-quiet ds-st-told", title: differ }, differ),
-      lineOr(() => [h(doc, "p", { class: "ds-quiet ds-st-told" }, `A diamond is an event of only one branch. ${other.id} is dashed.`)])];
+      lineOr(() => [h(doc, "p", { class: "ds-quiet ds-st-told" }, `A diamond marks an event in only one branch. ${other.id} is dashed.`)])];
   }
 
   return { el: note, write, tellOf };

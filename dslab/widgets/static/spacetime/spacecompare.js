@@ -64,10 +64,10 @@ export function linkedEvent({ prefix, partner }, event) {
 
 /** The first divergence in words: {title, text}. */
 export function diffWords(mine, other, { prefix }, id, otherId) {
-  if (prefix >= mine.n && prefix >= other.n) return { title: "The branches are equal so far.", text: "" };
-  const tell = (trace, name) => (prefix < trace.n ? `in ${name}, ${eventWords(trace, prefix).replace(/^In branch \w+, /, "")} at ${clockText(trace.time(prefix))} s` : `${name} has no further event`);
+  if (prefix >= mine.n && prefix >= other.n) return { title: "The branches are identical so far.", text: "" };
+  const tell = (trace, name) => (prefix < trace.n ? `in ${name}, ${eventWords(trace, prefix).replace(/^In branch \w+, /, "")} at ${clockText(trace.time(prefix))} s` : `${name} has no further events`);
   const text = `${tell(mine, id)}; ${tell(other, otherId)}.`;
-  return { title: `Branches differ from event ${prefix + 1}.`, text: text[0].toUpperCase() + text.slice(1) };
+  return { title: `The branches diverge at event ${prefix + 1}.`, text: text[0].toUpperCase() + text.slice(1) };
 }
 
 const TOLD_FIELDS = ["role", "term", "view", "ballot", "leader", "commit_index", "chosen", "value"];
@@ -85,5 +85,5 @@ export function stateDiff(frame, otherFrame, id, otherId) {
     const fields = told.filter((name) => !sameValue(mine.state[name], theirs.state[name]));
     if (fields.length) said.push(`${node} has ${fields.map((name) => `${name.replace(/_/g, " ")} ${valueText(mine.state[name])} in ${id}, ${valueText(theirs.state[name])} in ${otherId}`)[0]}`);
   }
-  return said.length ? `Now ${listText(said.slice(0, 3))}${said.length > 3 ? `, and ${said.length - 3} more nodes differ` : ""}.` : "Every node is in the same state in both now.";
+  return said.length ? `Now ${listText(said.slice(0, 3))}${said.length > 3 ? `, and ${said.length - 3} more nodes differ` : ""}.` : "Every node is now in the same state in both branches.";
 }

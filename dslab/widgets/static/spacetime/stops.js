@@ -29,7 +29,7 @@ export function createEventStops({ doc, store }, model, camera, choice, on) {
 
   function eventName(i) {
     const { cone } = choice;
-    const chosen = cone && i !== cone.event && choice.second === null ? `, ${cone.past.has(i) ? "before" : cone.future.has(i) ? "after" : "concurrent to"} the chosen event` : "";
+    const chosen = cone && i !== cone.event && choice.second === null ? `, ${cone.past.has(i) ? "before" : cone.future.has(i) ? "after" : "concurrent with"} the chosen event` : "";
     return `${clockText(model.trace.time(i))} s, ${laneOf(model.trace.events, i)}: ${eventWords(model.trace, i)}, logical time ${lamportTimes(model.trace)[i]}${chosen}`;
   }
 

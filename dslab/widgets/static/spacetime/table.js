@@ -20,7 +20,7 @@ export function writeSpaceTable({ doc, store }, table, { main, trace, allLanes, 
   const ids = main.shown.slice(Math.max(0, at - TABLE_ROWS), at + TABLE_ROWS);
   const how = (i) => (i === cone.event ? "chosen" : cone.past.has(i) ? "before" : cone.future.has(i) ? "after" : "concurrent");
   const own = overlay?.stampWords;
-  const names = ["Time, s", "Node", "What happens", ...(own ? ["Stamps"] : ["Logical time", `Vector of ${allLanes.join(" ")}`]), ...(cone ? ["To the chosen event"] : [])];
+  const names = ["Time (s)", "Node", "What happens", ...(own ? ["Stamps"] : ["Logical time", `Vector of ${allLanes.join(" ")}`]), ...(cone ? ["Relative to selection"] : [])];
   table.replaceChildren(h(doc, "table", { class: "ds-table" }, h(doc, "caption", {}, `Branch ${store.branch.id}, ${countText(ids.length, "event")} around the cursor`),
     h(doc, "thead", {}, h(doc, "tr", {}, names.map((name) => h(doc, "th", { scope: "col" }, name)))),
     h(doc, "tbody", {}, ids.map((i) => {

@@ -82,7 +82,7 @@ export function paintNode(doc, built, view, look, isLive) {
   setAttrs(parts.star, { class: view.traitor ? `ds-nf ${fill}` : null, display: view.traitor ? null : "none" });
   setAttrs(parts.arc, { display: view.timer ? null : "none", "data-mark": view.timer ? "timer" : null });
   if (view.timer) {
-    setText(built.tip, `${view.id} ${view.timer.means}. The arc shows the time that is left.`);
+    setText(built.tip, `${view.id} ${view.timer.means}. The arc shows the time remaining.`);
     if (built.tip.parentNode !== g) g.prepend(built.tip);
   } else built.tip.remove();
   if (built.emblem !== view.emblem) {

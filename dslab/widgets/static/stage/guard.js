@@ -4,7 +4,7 @@ const SLOW_MS = 24;
 const WINDOW_MS = 1000;
 
 /** What each step gives up, in words. */
-export const ECONOMIES = ["", "drawn coarser to keep up", "heartbeats hidden to keep up", "parallel messages drawn as one"];
+export const ECONOMIES = ["", "less detail to keep up", "heartbeats hidden to keep up", "parallel messages drawn as one"];
 
 /** `note(ms)` for every frame; calls `changed(level)` when the 95th percentile of a second of them is too long. */
 export function createFrameGuard(changed) {

@@ -101,7 +101,7 @@ export function createPartitionTool(ctx, handlers, changed) {
       if (!draft || Math.hypot(to.x - from.x, to.y - from.y) < 24) return;
       const groups = sidesOfLine({ x1: from.x, y1: from.y, x2: to.x, y2: to.y }, layout(), divide);
       if (groups) handlers.partition(withPresentCuts(groups));
-      else ctx.notice("That line crosses no link. Draw it between two servers.");
+      else ctx.notice("That line does not cross a link. Draw it between two servers.");
     };
     view.addEventListener("pointermove", onMove);
     view.addEventListener("pointerup", onUp, { once: true });

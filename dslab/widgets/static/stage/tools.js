@@ -117,7 +117,7 @@ function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
   function update(frame) {
     const open = from.value && awaitedOperation(frame, from.value);
     queueing.hidden = !open;
-    setText(queueing, open ? `${from.value} sends it when ${valueText(open.command)} has its reply.` : "");
+    setText(queueing, open ? `${from.value} will send it after the reply to ${valueText(open.command)}.` : "");
   }
 
   return { el, begin, update };
@@ -144,7 +144,7 @@ function createDraftBar({ doc, spec }, go) {
     const free = groups ? (spec.clients ?? []).filter((id) => !groups.flat().includes(id)) : [];
     const reach = free.length ? ` · ${free.join(" ")} ${free.length > 1 ? "reach" : "reaches"} all` : "";
     const preview = groups?.map((group) => group.join(" ")).reverse().join(" | ") ?? "or draw a line between them";
-    setText(sides, groups && !changes ? "These are cut off already." : preview + reach);
+    setText(sides, groups && !changes ? "These are already cut off." : preview + reach);
     setText(cut, pairs.length ? `Cut ${countText(links.length, "link")}` : "Cut");
     setAttrs(cut, { "aria-disabled": String(!changes) });
   }

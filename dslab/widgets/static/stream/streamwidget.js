@@ -60,7 +60,7 @@ export function renderStream({ model, el, presenting = false }) {
   function uncover() {
     const [chart, now, rows] = [model.get("chart"), reveal.now(), [...figure.querySelectorAll(".ds-stream-row")]];
     const told = now ? chart.read : chart.sent;
-    const early = now === 1 ? "The stream has the same bytes, without borders" : `${told.name} ${told.words}`;
+    const early = now === 1 ? "The stream has the same bytes, but no boundaries" : `${told.name} ${told.words}`;
     const [headline, reason] = now < steps() ? [early, ""] : [chart.headline, chart.reason];
     head.replaceChildren(h(doc, "div", { class: "ds-headline" }, headline), h(doc, "p", {}, reason));
     rows.forEach((row, i) => row.classList.toggle("is-covered", i > now));
@@ -70,7 +70,7 @@ export function renderStream({ model, el, presenting = false }) {
 
   function draw() {
     const chart = model.get("chart");
-    const stream = { name: "The stream", about: "bytes without borders", sizes: [], words: "The same bytes in one row" };
+    const stream = { name: "The stream", about: "bytes, no boundaries", sizes: [], words: "The same bytes in one row" };
     root.setAttribute("aria-label", chart.headline);
     sent.replaceChildren(byteRow(doc, chart.sent, chart.signs, "is-boxed"));
     read.replaceChildren(...(chart.read ? [byteRow(doc, stream, chart.signs, "is-band"), byteRow(doc, chart.read, chart.signs, "is-boxed")] : []));

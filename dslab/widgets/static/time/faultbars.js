@@ -71,10 +71,10 @@ export function createFaultBars(ctx, move) {
     const times = {};
     const note = (position, ms, us) => position >= 0 && Math.round(ms * 1000) !== us && (times[position] = Math.round(ms * 1000));
     note(edited.begin, Number(from.value), fault.from_us);
-    if (edited.end >= 0 && Number(to.value) <= Number(from.value)) return ctx.notice("A fault ends after it begins.");
+    if (edited.end >= 0 && Number(to.value) <= Number(from.value)) return ctx.notice("A fault must end after it begins.");
     note(edited.end, Number(to.value), fault.to_us);
     close();
-    return Object.keys(times).length ? move(times) : ctx.notice("It stays where it is.");
+    return Object.keys(times).length ? move(times) : ctx.notice("The fault was not moved.");
   }
 
   /** Lay the buttons over `bars` [{fault, a, b, top}] of the branch on show, in px; they begin below its line at `y`. */

@@ -181,7 +181,7 @@ function createSpeedControl({ doc, store, spec }, choose) {
     if (menu.value !== value) menu.value = value;
   }
 
-  const title = "Speed, as a share of real time. Auto lingers at turning points and hurries through routine.";
+  const title = "Speed, as a fraction of real time. Auto slows down at turning points and speeds through routine events.";
   return { el: h(doc, "span", { class: "ds-speed", title }, icon(doc, "speed"), menu), update };
 }
 

@@ -5,7 +5,7 @@ import { conditionText } from "../shared/conditions.js";
 import { INTERESTING } from "./transport.js";
 
 const COMPARE = ["==", "!=", ">=", "<=", ">", "<"];
-const HINT = 'Such as: any(role == "leader") and n2.term > 3, count(log[0].term == 1) >= 3, delivered("Vote", "n1").';
+const HINT = 'Examples: any(role == "leader") and n2.term > 3, count(log[0].term == 1) >= 3, delivered("Vote", "n1").';
 
 /** The panel with this form, and with the kinds of event at which "next interesting" stops. */
 export function createUntilPanel(ctx, go) {

@@ -48,7 +48,7 @@ function createBucketsView(ctx) {
       h(doc, "ol", { class: "ds-buckets" }, buckets.map((bucket, number) => h(doc, "li", {}, h(doc, "span", { class: "ds-quiet" }, `bucket ${number}`), bucket.map(entry))))];
   }
 
-  const grown = ({ id, growth }) => growth && `When ${id}'s table grew from ${growth.from} to ${growth.to} buckets, ${growth.moved.length} of ${growth.keys} keys changed their bucket. `;
+  const grown = ({ id, growth }) => growth && `When ${id}'s table grew from ${growth.from} to ${growth.to} buckets, ${growth.moved.length} of ${growth.keys} keys moved to another bucket. `;
   const view = insetView(ctx, "ds-buckets-view", read, (tables) => [tables.flatMap(table), tables.map(grown)]);
   view.el.firstChild.tabIndex = 0;      // a large table scrolls
   return view;

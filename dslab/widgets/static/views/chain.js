@@ -35,14 +35,14 @@ export function chainSentence({ rows, head, tail, obstacle }) {
   if (obstacle) return `${obstacle}, so no new update can pass along this chain.`;
   const [at, done] = [head.updates.length, tail.updates.length];
   const stray = rows.find(({ place, updates }) => place && updates.some((update, i) => update !== head.updates[i]));
-  if (stray) return `${stray.id} has a history of updates that differs from that of the head, ${head.id}.`;
+  if (stray) return `${stray.id}'s update history differs from that of the head, ${head.id}.`;
   const behind = rows.find(({ place, updates }) => place && updates.length < done);
   if (behind) return `${behind.id} lacks an update that the tail has.`;
   const lacking = (update) => !rows.some(({ place, updates }) => place && updates.includes(update));
   const outsider = rows.find(({ updates }) => updates.some(lacking));
-  if (outsider && done >= at) return `${outsider.id} is outside the chain and ${outsider.status === "crashed" ? "had" : "has"} ${outsider.updates.find(lacking)}, which no server of the chain has.`;
-  if (!at) return `${head.id} puts the updates in order, and ${tail.id} answers the clients.`;
-  if (done >= at) return `${at === 1 ? "The update has" : `The ${at} updates have`} reached the tail, so every server of the chain has ${at === 1 ? "it" : "them"}.`;
+  if (outsider && done >= at) return `${outsider.id} is outside the chain and ${outsider.status === "crashed" ? "had" : "has"} ${outsider.updates.find(lacking)}, which no server in the chain has.`;
+  if (!at) return `${head.id} puts the updates in order, and ${tail.id} replies to the clients.`;
+  if (done >= at) return `${at === 1 ? "The update has" : `The ${at} updates have`} reached the tail, so every server in the chain has ${at === 1 ? "it" : "them"}.`;
   return `${at - done} ${at - done === 1 ? "update is" : "updates are"} on the way to the tail. Clients see an update only once ${tail.id} has it.`;
 }
 

@@ -27,14 +27,14 @@ function awaitedLines({ author, needs, has }, { id, fields }, frame, { messages,
   }
   const isIn = (name, text) => chatLines(fields[name]).some((line) => line.text === text);
   return [...flying].filter(([text]) => !isIn("window", text))
-    .map(([text, onItsWay]) => `${quotedLine(text)} ${isIn("held", text) ? "is held too" : onItsWay ? "is on its way" : "was lost"}.`);
+    .map(([text, onItsWay]) => `${quotedLine(text)} ${isIn("held", text) ? "is held too" : onItsWay ? "is in transit" : "was lost"}.`);
 }
 
 function heldRemark(line, peer, frame, trace) {
   const lacks = lacksFor(line, peer.fields.clock, trace.spec.servers);
   if (!lacks) return "held back";
-  if (!lacks.length) return "held back, but by its stamp nothing is missing";
-  const counts = lacks.map(({ author, needs, has }) => `needs ${needs} from ${author}, ${peer.id} has ${has}`);
+  if (!lacks.length) return "held back, but its stamp shows nothing missing";
+  const counts = lacks.map(({ author, needs, has }) => `needs ${needs} from ${author}, but ${peer.id} has ${has}`);
   return [`held back: ${counts.join("; ")}.`, ...lacks.flatMap((lack) => awaitedLines(lack, peer, frame, trace))].join(" ");
 }
 
@@ -65,7 +65,7 @@ function chatSentence(windows) {
   }
   const all = new Set(windows.flatMap(({ texts }) => texts));
   if (!all.size) return "All windows are empty.";
-  return windows.every(({ texts }) => texts.length === all.size) ? "All windows show the same." : "Some messages are not in every window.";
+  return windows.every(({ texts }) => texts.length === all.size) ? "All windows show the same messages." : "Some messages are not in every window.";
 }
 
 function createChatView(ctx) {

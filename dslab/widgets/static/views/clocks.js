@@ -140,7 +140,7 @@ function paintEstimates(pen, moment) {
 function paintTimeout(pen, moment) {
   const { trace, frame, now, client } = moment;
   const looks = charted(readingsUntil(trace, frame.event, client.id, "look"), now);
-  const doing = client.state.waiting === false ? "The client has stopped waiting" : "The client waits for a reply";
+  const doing = client.state.waiting === false ? "The client has stopped waiting" : "The client is waiting for a reply";
   pen.title(RULER.title, [client.status === "up" ? doing : whyNoSample(moment)], "ds-b");
   paintRuler(pen, moment, [client], []);
   if (client.status !== "crashed" && looks.length) pen.row(RULER.below, [[0, `counted: wall ${wholeMs(client.state.wall)}, monotonic ${wholeMs(client.state.monotonic)}`]]);

@@ -127,7 +127,7 @@ export function ballotSentence({ ballots, chosen, need, acceptors, learners }) {
     return { event: first.chosen.event, text: `\`${values[0]}\` is chosen: ${first.count} of ${acceptors.length} accepted it in ballot ${first.ballot.text}.` };
   }
   const best = ballots.reduce((most, row) => (row.count > (most?.count ?? 0) ? row : most), null);
-  return { text: best ? `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot, and so far ${best.count} did.` : `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot.` };
+  return { text: best ? `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot, and so far ${best.count} ${best.count === 1 ? "has" : "have"}.` : `Nothing is chosen yet: ${need} of ${acceptors.length} must accept one ballot.` };
 }
 
 // ---- slots of Multi-Paxos -------------------------------------------------------------------------------------------

@@ -162,7 +162,7 @@ export function createPhasesView(ctx) {
   function draw(model, frame) {
     followed = model.followed;
     drawStrip(model);
-    const empty = model.rows.some(({ low }) => low > 0) ? "No log holds a request after its checkpoint." : "No log holds a request with a sequence number.";
+    const empty = model.rows.some(({ low }) => low > 0) ? "No log contains a request after its checkpoint." : "No log contains a request with a sequence number.";
     if (model.number === null) return [[table(model, frame)], [h(doc, "span", { class: "ds-quiet" }, empty)]];
     return [[table(model, frame), digestKey(model)], sentence(model)];
   }
@@ -192,7 +192,7 @@ export function createPhasesView(ctx) {
   }
 
   function sizes({ n, faulty, need }) {
-    return `${n} replicas${store.asking ? "." : `, ${faulty} may be faulty, ${need} make a quorum`}`;
+    return `${n} replicas${store.asking ? "." : `, ${faulty} may be faulty, ${need} form a quorum`}`;
   }
 
   function table(model, frame) {

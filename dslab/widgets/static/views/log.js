@@ -65,7 +65,7 @@ export function createLogView(ctx) {
     const again = store.selection?.kind === "entry" && store.selection.id === name;
     ctx.select(again ? null : { kind: "entry", id: name });
     const words = note.wordsFor(logScene(store, frame, servers), { id, index: Number(index) });
-    ctx.say(again ? "No entry is chosen." : plainText(`${words.title} ${words.text}`));
+    ctx.say(again ? "No entry is selected." : plainText(`${words.title} ${words.text}`));
     draw();
     grid.focusCell(id, index);
   }

@@ -46,9 +46,9 @@ function createOutputView(ctx) {
     h(doc, "td", {}, clockText(store.trace.time(event))), h(doc, "td", {}, node), h(doc, "td", {}, mono(doc, lines.join("\n"))));
 
   const view = insetView(ctx, "ds-output", read, ({ only, older, rows }) => [
-    [rows.length ? insetTable(doc, "Standard error", ["Time, s", "Server", "Logged, newest first"], rows.map(rowOf))
+    [rows.length ? insetTable(doc, "Standard error", ["Time (s)", "Server", "Logged, newest first"], rows.map(rowOf))
       : h(doc, "p", { class: "ds-quiet" }, `${only ?? "A server"}’s lines appear here when it logs them.`)],
-    [only && `These are only the lines of ${only}. `, older && "For older lines, go back in time."],
+    [only && `Only ${only}’s lines are shown. `, older && "For older lines, go back in time."],
   ]);
   view.el.firstChild.tabIndex = 0;      // a long log scrolls
   return { ...view, idle: () => !store.trace || !logged().length };

@@ -39,9 +39,9 @@ export function pairSentence({ now, primary, backup, stale, obstacle }) {
   const waiting = backup && primary.tag === backup.tag ? backup.run - primary.run : 0;
   const said = primary.view?.number !== now.number ? `${primary.id} is its primary, but has not heard of this view yet.`
     : !backup ? `${primary.id} is primary and has no backup, so no server could take its place.`
-      : !primary.ready ? `${backup.id} has not confirmed that it has the data yet, so ${primary.id} answers no client.`
-        : waiting > 0 ? `${backup.id} has run ${countText(waiting, "operation")} ahead of ${primary.id}. ${primary.id} answers when it hears of that.`
-          : `${backup.id} runs each operation before ${primary.id} answers the client.`;
+      : !primary.ready ? `${backup.id} has not yet confirmed that it has the data, so ${primary.id} does not reply to clients.`
+        : waiting > 0 ? `${backup.id} has run ${countText(waiting, "operation")} ahead of ${primary.id}. ${primary.id} replies once it learns of this.`
+          : `${backup.id} runs each operation before ${primary.id} replies to the client.`;
   return `View ${now.number}: ${said}${late}`;
 }
 
@@ -70,7 +70,7 @@ export function createPairView(ctx) {
       model.rows.map((row) => h(doc, "tr", { class: row.status === "crashed" ? "is-down" : null }, rowHead(ctx, frame.nodes.get(row.id), frame),
         h(doc, "td", {}, roleWords(row, row.role)), h(doc, "td", {}, viewCell(row, model.now)), h(doc, "td", { class: "ds-runs" }, about(row)))), null, "ds-chain");
     const apart = model.primary && model.rows.find(({ run, data }) => run > 0 && run === model.primary.run && data !== model.primary.data);
-    return [[table], [pairSentence(model), apart && ` ${apart.id} and ${model.primary.id} have run equally many operations, but their data differ.`]];
+    return [[table], [pairSentence(model), apart && ` ${apart.id} and ${model.primary.id} have run the same number of operations, but their data differ.`]];
   }
 
   return insetView(ctx, "ds-pair-view", (frame) => pairModel(frame, spec), draw);

@@ -23,7 +23,7 @@ function queuesSentence(rows, frame) {
     { id, peer, head, highest: new Map(heard).get(peer), obstacle: obstacleAlong(frame, [peer, id]) })));
   if (!waits.length) return rows.some(({ queue }) => queue.length) ? "" : "No update is held back.";
   const { id, peer, head, highest, obstacle } = waits.find((wait) => wait.obstacle) ?? waits[0];
-  return `For ${head.text}, ${id} needs a timestamp of at least ${head.stamp} from ${peer}, and has ${highest || "none"}.${obstacle ? ` ${obstacle}.` : ""}`;
+  return `For ${head.text}, ${id} needs a timestamp of at least ${head.stamp} from ${peer}, but has ${highest || "none"}.${obstacle ? ` ${obstacle}.` : ""}`;
 }
 
 function createQueuesView(ctx) {
@@ -45,7 +45,7 @@ function createQueuesView(ctx) {
 
   function queuedItem({ text, name, unheard }) {
     return h(doc, "li", { class: "is-held" }, h(doc, "b", {}, text), ` ${name} `,
-      !store.asking && h(doc, "small", {}, unheard.length ? `waits for ${unheard.join(", ")}` : "all are heard from"));
+      !store.asking && h(doc, "small", {}, unheard.length ? `waits for ${unheard.join(", ")}` : "heard from all"));
   }
 
   function queueCell({ down, clock, heard, queue }) {

@@ -8,7 +8,7 @@ import { tintClasses, valueTint } from "../stage/tints.js";
 import { quorumModel, quorumSentence, storesOf } from "./quorumdata.js";
 
 const CALLS_SHOWN = { wide: 3, small: 2 };
-const CELL_WORDS = { accepted: "answered", promised: "asked, no answer yet", open: "not asked" };
+const CELL_WORDS = { accepted: "replied", promised: "asked, no reply yet", open: "not asked" };
 const STORED_WORDS = { accepted: "stored it", promised: "asked, not stored yet", open: "not asked" };
 const REPLICA_EM = 1.9;
 const SPLIT_EM = 3.25;
@@ -102,12 +102,12 @@ export function createQuorumView(ctx) {
     const enough = need !== null && count >= need;
     const words = state === "failed" ? "failed" : enough ? "quorum" : `${count} of ${need ?? n}`;
     return h(doc, "span", { class: "ds-count" }, h(doc, "span", { class: "ds-segs", "aria-hidden": "true" }, Array.from({ length: Math.max(n, asked.length, count) }, (_, k) => h(doc, "i", { class: `ds-sg is-${k < count ? "granted" : "pending"}${k + 1 === need ? " is-threshold" : ""}` }))),
-      h(doc, enough ? "b" : "span", {}, words), unseen(doc, `, ${count} of ${n} ${kind === "reads" ? "answered" : "stored it"}${store.asking ? "" : `, ${need ?? n} needed`}`));
+      h(doc, enough ? "b" : "span", {}, words), unseen(doc, `, ${count} of ${n} ${kind === "reads" ? "replied" : "stored it"}${store.asking ? "" : `, ${need ?? n} needed`}`));
   }
 
   function key() {
     return h(doc, "p", { class: "ds-log-key", "aria-hidden": "true" },
-      [["accepted", "answered"], ["promised", "asked"], ["open", "not asked"]].map(([state, words]) => h(doc, "span", {}, h(doc, "i", { class: `ds-vote is-${state}` }), words)),
+      [["accepted", "replied"], ["promised", "asked"], ["open", "not asked"]].map(([state, words]) => h(doc, "span", {}, h(doc, "i", { class: `ds-vote is-${state}` }), words)),
       h(doc, "span", {}, h(doc, "i", { class: "ds-version" }), "older"),
       !store.asking && h(doc, "span", {}, h(doc, "i", { class: "ds-shared-key" }), "in both quorums"));
   }

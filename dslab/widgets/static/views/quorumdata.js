@@ -142,23 +142,23 @@ export function quorumSentence({ key, replicas, read, write, shared, split }) {
   if (key === null) return "No client has written or read a key yet.";
   if (read?.state === "failed" || write?.state === "failed") {
     const call = read?.state === "failed" ? read : write;
-    return `The ${call.kind === "reads" ? "read" : "write"} failed: ${call.heard.length} of ${call.need ?? call.n} ${call.kind === "reads" ? "answered" : "confirmed it"} in time.${call.kind === "writes" && call.heard.length ? " The replicas that stored the value still keep it." : ""}`;
+    return `The ${call.kind === "reads" ? "read" : "write"} failed: ${call.heard.length} of ${call.need ?? call.n} ${call.kind === "reads" ? "replied" : "confirmed it"} in time.${call.kind === "writes" && call.heard.length ? " The replicas that stored the value still hold it." : ""}`;
   }
   const hasOlder = ({ held }) => held.some((one) => held.some((other) => one.version?.vector && versionOrder(one.version, other.version) === -1));
-  if (split && replicas.some(hasOlder)) return `${replicas.find(hasOlder).id} keeps a version although it has a newer one.`;
+  if (split && replicas.some(hasOlder)) return `${replicas.find(hasOlder).id} keeps an old version even though it has a newer one.`;
   if (split) return "These versions are siblings: neither is newer than the other. Both are kept until a client merges them.";
   if (read && write && read.state === "done" && write.state === "done") {
     if (write.end > read.start) return "The read began before the write was complete, so their quorums alone guarantee nothing.";
     const late = [read, write].some(({ heard, counted }) => heard.length > counted.length);
-    if (shared.length && late) return `${listText(shared)} ${shared.length === 1 ? "is" : "are"} in both quorums. Late answers don't count.`;
-    if (shared.length) return `${listText(shared)} stored the write of \`${valueText(write.value).slice(0, 40)}\` and answered the read.`;
+    if (shared.length && late) return `${listText(shared)} ${shared.length === 1 ? "is" : "are"} in both quorums. Late replies do not count.`;
+    if (shared.length) return `${listText(shared)} stored the write of \`${valueText(write.value).slice(0, 40)}\` and replied to the read.`;
     const sum = read.need !== null && write.need !== null && read.need + write.need <= read.n ? ` ${read.need} + ${write.need} is not more than ${read.n}.` : "";
-    if (late) return `No replica is in both quorums.${sum} Late answers don't count.`;
-    return `No replica that answered the read has confirmed the write.${sum}`;
+    if (late) return `No replica is in both quorums.${sum} Late replies do not count.`;
+    return `No replica that replied to the read has confirmed the write.${sum}`;
   }
   const going = [write, read].filter((call) => call?.state === "going").sort((a, b) => b.start - a.start)[0];
   if (going && going.status !== "up") return `The ${going.kind === "reads" ? "read" : "write"} has stopped, because ${going.at} is ${going.status === "crashed" ? "down" : going.status}.`;
-  if (going) return `The ${going.kind === "reads" ? "read" : "write"} waits: ${going.heard.length} of ${going.need ?? going.n} have ${going.kind === "reads" ? "answered" : "stored it"}.`;
+  if (going) return `The ${going.kind === "reads" ? "read" : "write"} is waiting: ${going.heard.length} of ${going.need ?? going.n} ${going.heard.length === 1 ? "has" : "have"} ${going.kind === "reads" ? "replied" : "stored it"}.`;
   const stale = replicas.filter(({ held }) => held.length > 0 && !held.some((item) => item.newest)).map(({ id }) => id);
   const someDown = replicas.some(({ id, status }) => status === "crashed" && stale.includes(id));
   if (stale.length) return `${listText(stale)} ${someDown ? "last held" : stale.length === 1 ? "holds" : "hold"} an older version.`;

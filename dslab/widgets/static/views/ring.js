@@ -17,7 +17,7 @@ parts.ring = {
   tabs: (spec) => (hasRing(spec) ? ringTabs() : []),
   views: (ctx) => (hasRing(ctx.spec) ? ringViews(ctx) : {}),
   stage: (ctx, handlers) => (hasRing(ctx.spec) ? createRing(ctx, handlers) : null),
-  keys: (spec) => (hasRing(spec) ? [["F", "follow the lookup: arrows walk its hops"], ["J O", "let the node join, leave"]] : []),
+  keys: (spec) => (hasRing(spec) ? [["F", "follow the lookup: arrows step through its hops"], ["J O", "make the node join, leave"]] : []),
 };
 
 /**
@@ -67,7 +67,7 @@ export function createRing(ctx, handlers) {
   }
 
   function startDraft() {
-    if (!cluster) return ctx.notice(`Partition unavailable: it is drawn for up to ${CLUSTER_UP_TO} nodes; cut single links in the table of links.`);
+    if (!cluster) return ctx.notice(`Partition unavailable: it can be drawn for at most ${CLUSTER_UP_TO} nodes; cut individual links in the table of links.`);
     return onShow().startDraft();
   }
 

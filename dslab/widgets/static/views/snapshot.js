@@ -26,7 +26,7 @@ function moneyBar(doc, { balances, onWay, sum, total }) {
   const share = (amount) => `${percent(amount)}%`;
   const fitting = (amount, text = String(amount)) => [text, String(amount)].find((one) => one.length * LETTER_PERCENT <= percent(amount));
   const moving = onWay.reduce((all, { amount }) => all + amount, 0);
-  const words = [...balances.map(({ id, amount }) => `${id} ${amount}`), `on its way ${moving}`, `together ${sum} of ${total}`];
+  const words = [...balances.map(({ id, amount }) => `${id} ${amount}`), `in transit ${moving}`, `total ${sum} of ${total}`];
   return h(doc, "div", { class: "ds-money", role: "img", "aria-label": words.join(", ") },
     balances.map(({ amount }, at) => h(doc, "span", { style: `width:${share(amount)}` }, fitting(amount, words[at]))),
     moving ? h(doc, "span", { class: "is-held", style: `width:${share(moving)}` }, fitting(moving)) : null,
@@ -43,7 +43,7 @@ function createSnapshotView(ctx) {
   });
   return insetView(ctx, "ds-snapshot-view", read, ({ money, rows }, frame) => {
     const coming = (id) => money.onWay.filter(({ to }) => to === id).map(({ from, amount }) => h(doc, "div", {}, `${amount} from ${from}`));
-    const table = insetTable(doc, "Snapshot", ["bank", "has now", "recorded", "recorded on its way"], rows.map(([id, ...amounts]) => h(doc, "tr", { class: frame.nodes.get(id).status === "crashed" ? "is-down" : null },
+    const table = insetTable(doc, "Snapshot", ["bank", "has now", "recorded", "recorded in transit"], rows.map(([id, ...amounts]) => h(doc, "tr", { class: frame.nodes.get(id).status === "crashed" ? "is-down" : null },
       rowHead(ctx, frame.nodes.get(id), frame), amounts.map((amount) => h(doc, "td", {}, valueText(amount))), h(doc, "td", {}, coming(id)))));
     return [[table, moneyBar(doc, money)], moneyWords(doc, money)];
   });

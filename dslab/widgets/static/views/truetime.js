@@ -32,10 +32,10 @@ function trueTimeLane(trace, frame, group, now) {
 
 /** What a group is doing, from long to short. */
 function laneTitles({ group, trouble, leader, interval: [earliest], open }) {
-  if (trouble) return [`Group ${group}: ${trouble}${open ? ", and its locks stay" : ""}`, `Group ${group}: ${trouble}`];
+  if (trouble) return [`Group ${group}: ${trouble}${open ? ", locks still held" : ""}`, `Group ${group}: ${trouble}`];
   if (!open) return [`${leader} holds no locks`];
   if (open.step === "locked") return [`${leader} holds locks, with no decision yet`];
-  if (open.step === "prepared") return [`${leader} has voted yes, and holds its locks`];
+  if (open.step === "prepared") return [`${leader} has voted yes and holds its locks`];
   if (open.waited) return [`${leader} is applying the writes`];
   if (earliest > open.timestamp) return [`${leader}: earliest has passed ${wholeMs(open.timestamp)}`];
   const waits = `${leader} waits until earliest passes ${wholeMs(open.timestamp)}`;

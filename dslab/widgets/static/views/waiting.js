@@ -56,8 +56,8 @@ function waitingSentence(doc, { rows, edges, cycle }) {
   if (wrong) return h(doc, "b", { class: "ds-wrong" }, wrong);
   const lost = edges.find(({ deferred }) => !deferred);
   if (!lost) return "The wait-for graph has no cycle.";
-  if (rows.some(({ id, down }) => down && id === lost.to)) return `${lost.from} waits for ${lost.to}, which is down.`;
-  return `${lost.from} waits for a reply from ${lost.to} that is neither deferred nor on its way.`;
+  if (rows.some(({ id, down }) => down && id === lost.to)) return `${lost.from} is waiting for ${lost.to}, which is down.`;
+  return `${lost.from} is waiting for a reply from ${lost.to} that is neither deferred nor in transit.`;
 }
 
 function createWaitingView(ctx) {

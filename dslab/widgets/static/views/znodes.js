@@ -216,6 +216,6 @@ function fileLine(ctx, [client, text, token = null, stored]) {
       unseen(doc, " with token "),
       h(doc, "small", {}, token > 9999 ? `…${String(token).slice(-2)}` : valueText(token)),
     ],
-    !stored && unseen(doc, ", refused"),
+    !stored && unseen(doc, ", rejected"),
   );
 }

@@ -91,7 +91,7 @@ export class Course {
         this.#unsaved.splice(0, count);
         this.problem = "";
       } catch {
-        this.problem = `Your place could not be saved in ${path}. Check that the server runs, and that you may write there.`;
+        this.problem = `Your place could not be saved in ${path}. Check that the server is running and that you have write access.`;
       }
     });
   }

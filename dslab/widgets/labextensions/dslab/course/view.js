@@ -32,7 +32,7 @@ export const STYLE = `
 .dslab-continue.dslab-continue { padding: 6px 12px; border: 1px solid transparent; border-radius: 6px; background: var(--jp-ui-font-color0);
   color: var(--jp-layout-color1); font: inherit; font-weight: 600; cursor: pointer; }`;
 
-const SQUARES = { done: ["✓", "right"], once: ["?", "was right once"], open: ["", "open"] };
+const SQUARES = { done: ["✓", "correct"], once: ["?", "passed earlier"], open: ["", "open"] };
 const small = (text) => element("small", {}, text);
 
 /** Arrange the course by weeks. Without weeks each section is a group. All workshops follow, under the course's headings. */
@@ -43,7 +43,7 @@ export function groupsOf({ notebooks, schedule }) {
     const parts = notebook.parts.filter(({ number }) => number), work = marked.find((work) => work.notebooks.includes(notebook.name));
     if (parts.length) return parts.map((part) => ({ ...part, notebook, part, key: part.number, note: part.elective ? "elective" : "" }));
     const kind = workshops.Guides?.includes(notebook.name) ? "optional guide" : "optional workshop";
-    const isWorkshop = notebook.place.includes("/"), note = work ? `counts for “${work.name}”` : kind;
+    const isWorkshop = notebook.place.includes("/"), note = work ? `counts towards “${work.name}”` : kind;
     return [{ notebook, key: notebook.name, title: notebook.title, exercises: notebook.parts.flatMap((part) => part.exercises),
       only: work?.only?.[notebook.name], elective: isWorkshop && !work, note: isWorkshop ? note : "" }];
   });
@@ -72,7 +72,7 @@ function describeHandIn(prepared, isEdited) {
   if (!prepared) return "Not downloaded yet.";
   const day = new Date(prepared.at).toLocaleDateString("en-GB", { day: "numeric", month: "long" });
   const points = prepared.of ? `, with ${prepared.points} of ${prepared.of} visible points` : "";
-  return `Downloaded on ${day}${points}. ${isEdited ? "You have changed the notebook since." : "You upload it yourself."}`;
+  return `Downloaded on ${day}${points}. ${isEdited ? "You have changed the notebook since then." : "You must upload it yourself."}`;
 }
 
 export class CourseView {
@@ -95,7 +95,7 @@ export class CourseView {
     const required = course.notebooks.filter(({ place }) => !place.includes("/")).flatMap(({ parts }) => parts);
     const onclick = () => openAt(this.app, continuation(this.course) ?? { path: this.course.pathOf(first), cells: [first.parts[0]?.cell] });
     const head = [element("button", { className: "dslab-continue", disabled: !first, onclick }, way?.label ?? "Start the course")];
-    if (this.#count(required)) head.push(small(`${this.#count(required)} exercises right`));
+    if (this.#count(required)) head.push(small(`${this.#count(required)} exercises correct`));
     if (course.problem) head.push(element("small", { role: "alert" }, course.problem));
     const folds = groups.map((group) => this.#group(group, here));
     const drawn = course.folder + [...head, ...folds].map((node) => node.outerHTML).join("");

@@ -23,7 +23,7 @@ export async function runFresh({ app, site }, { context, sessionContext }, code,
   try {
     const aborted = new Promise((resolve) => { signal.addEventListener("abort", () => resolve(null)); });
     const broken = new Promise((_, reject) => { // the reports that were lost would never come
-      session.connectionStatusChanged.connect((_session, now) => now === "connecting" && reject(new Error("the connection broke")));
+      session.connectionStatusChanged.connect((_session, now) => now === "connecting" && reject(new Error("the connection was lost")));
     });
     await Promise.race([signal.aborted || session.kernel.info, aborted, broken]);
     if (signal.aborted) return false;
@@ -67,5 +67,5 @@ export async function followChecks(run, view, onFiles) {
     if (told.timed || !told.cell) break;
     endless.push(told.cell);
   }
-  throw new Error("the kernel stopped before the checks had ended");
+  throw new Error("the kernel stopped before the checks had finished");
 }

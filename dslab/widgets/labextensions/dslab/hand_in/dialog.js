@@ -28,12 +28,12 @@ dialog.dslab-hand-in {
 .dslab-hand-in button[name] { border: 0; font-weight: 600; background: var(--jp-ui-font-color0); color: var(--jp-layout-color0); }
 .dslab-hand-in :is(a, button):focus-visible { outline: 2px solid var(--jp-brand-color1); outline-offset: 2px; }`;
 
-export const ONLY_NOTEBOOK = "So far, the download is only the notebook. If an answer uses files of your own, hand those in too.";
+export const ONLY_NOTEBOOK = "So far, the download contains only the notebook. If an answer uses files of your own, hand those in too.";
 export const zipName = (name) => name.replace(/(\.ipynb)?$/, ".zip");
 export const describeZip = (names, isDownloaded) =>
-  `The zip file holds this notebook and ${names.join(", ")}.${isDownloaded ? " Your first download lacks these files." : ""}`;
+  `The zip file contains this notebook and ${names.join(", ")}.${isDownloaded ? " Your first download did not include these files." : ""}`;
 export const notChecked = (error) =>
-  `Your work was not checked: ${String(error.message).replace(/\.$/, "")}. You can still download it, or close this and try again.`;
+  `Your work was not checked: ${String(error.message).replace(/\.$/, "")}. You can still download it, or close this dialog and try again.`;
 
 export const sum = (rows, key) => Number(rows.reduce((total, row) => total + (row[key] ?? 0), 0).toFixed(6));
 
@@ -69,7 +69,7 @@ async function saveFile(name, content) {
 export function openDialog(title, parent = null) {
   const closed = new AbortController(), status = element("p", { role: "status" }), bar = element("progress", { ariaLabel: "Checks" });
   const parts = element("section", { tabIndex: 0, ariaLabel: "Results" }), contents = element("p");
-  const upload = element("p", { ariaLive: "polite" }, "This uploads nothing. Download your work, and upload it where your lecturer asks.");
+  const upload = element("p", { ariaLive: "polite" }, "Nothing is uploaded from here. Download your work and upload it as your lecturer has instructed.");
   const cancel = element("button", { autofocus: true, onclick: () => dialog.close() }, "Cancel");
   const skip = element("button", { hidden: true }), footer = element("footer", {}, skip, cancel);
   const dialog = element("dialog", { className: "dslab-hand-in", ariaLabel: title, tabIndex: -1 },
@@ -98,7 +98,7 @@ export function openDialog(title, parent = null) {
       for (const button of earlier) button.remove();
       for (const [name, content] of downloads) {
         const onclick = () => saveFile(name, content).then((place) => {
-          upload.replaceChildren(element("strong", {}, `You have not handed in yet. Now upload ${place}, as it is, where your lecturer asks.`));
+          upload.replaceChildren(element("strong", {}, `You have not handed in yet. Now upload ${place}, unchanged, as your lecturer has instructed.`));
           onDownload();
         }, ({ message }) => upload.replaceChildren(element("strong", {}, `Nothing was downloaded: ${message}.`)));
         footer.append(element("button", { name, onclick }, `Download ${name}`));

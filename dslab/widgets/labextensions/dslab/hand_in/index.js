@@ -40,14 +40,14 @@ function handInExam({ view, name, cells, notebook, goTo, note }) {
     return empty.length ? [{ part: "Empty answers", title: `Question ${empty.join(", ")}`, text: "not answered yet", go: goTo(cell) }] : [];
   });
   view.offer([[name, new Blob([notebook])]], "", note);
-  view.finish(`${rows.length ? "Some answers are" : "No answer is"} empty. An exam shows no points, because only your lecturer has the solutions.`, rows);
+  view.finish(`${rows.length ? "Some answers are" : "No answer is"} empty. No points are shown for an exam, because only your lecturer has the solutions.`, rows);
 }
 
 async function handInProject({ lab, panel, view, folder, cells, note, unsaved, requireSaved }) {
   const { contents } = lab.app.serviceManager, downloads = [], rows = [];
   view.progress("Reading your project…");
   const projects = await findProjects(contents, folder, cells);
-  if (!projects.length) return view.finish("No folder beside this notebook has the file claims.toml. Move your project here, or start one with new_project.");
+  if (!projects.length) return view.finish("No folder beside this notebook contains claims.toml. Move your project here, or start one with new_project.");
   for (const part of projects) {
     const names = await projectFiles(contents, `${folder}${part}/`);
     downloads.push([`${part.split("/").at(-1)}.zip`, zip(await readFiles(contents, `${folder}${part}/`, names))]);
@@ -55,16 +55,16 @@ async function handInProject({ lab, panel, view, folder, cells, note, unsaved, r
     for (const title of ["tests.toml", "design.md"]) if (!names.includes(title)) rows.push({ part, title, text: "this file is missing" });
   }
   const warnings = unsaved.filter((path) => projects.some((part) => path.startsWith(`${folder}${part}/`)))
-    .map((path) => `The zip file lacks your latest changes to ${path}.`);
+    .map((path) => `The zip file does not include your latest changes to ${path}.`);
   if (projects.length > 1) warnings.push("You have several projects. Hand in only one.");
   view.offer(downloads, warnings.join(" "), note);
   requireSaved();
   for (const part of projects) {
     const code = `from dslab.project.team import read_team\nread_team(${python("pathlib", "Path", part)});`;
     await runFresh(lab, panel, code, view.signal).catch(({ message }) => rows.push({ part, title: "Your project could not be read", text: message }));
-    rows.push({ part, status: "not run", title: "For its points, run this in a terminal", text: `python -m dslab project ${part}` });
+    rows.push({ part, status: "not run", title: "To see its points, run this in a terminal", text: `python -m dslab project ${part}` });
   }
-  return view.finish("You hand in your project's folder, and not this notebook.", rows);
+  return view.finish("Hand in your project folder, not this notebook.", rows);
 }
 
 /** Returns the function that hands in this notebook, if it is the course's and has something to hand in. */

@@ -55,7 +55,7 @@ function showStops(NotebookActions, Notification) {
     if (!views.has(notebook)) return;
     readerMoved = false;
     if (isHidden(cell)) runsHidden.add(notebook);
-    if (!watched.has(cell)) cell.outputArea?.inputRequested.connect(() => isHidden(cell) && show(notebook, cell, "waits for your input"));
+    if (!watched.has(cell)) cell.outputArea?.inputRequested.connect(() => isHidden(cell) && show(notebook, cell, "is waiting for your input"));
     watched.add(cell);
   });
   NotebookActions.executed.connect((_, { notebook, cell, success }) => {

@@ -5,7 +5,7 @@ import { kernels } from "./kernel.js";
 
 const STYLE = `
 .dslab-starting .dslab-saved header > * { display: none; }
-.dslab-starting .dslab-saved header::before { content: "This lab starts by itself when Python is ready."; visibility: visible; font-weight: 600; }`;
+.dslab-starting .dslab-saved header::before { content: "This lab starts automatically when Python is ready."; visibility: visible; font-weight: 600; }`;
 
 /** Whether a cell shows a lab with a guide. A recording would lack the guide, which needs Python. */
 export const isGuided = (cell) => about(cell).role === "demo" && /\bguide=[\w.]*FIRST_MINUTE\b/.test(sourceOf(cell));

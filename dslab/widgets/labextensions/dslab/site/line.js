@@ -6,10 +6,10 @@ import { isOutdated, update } from "./update.js";
 
 const SAYS = {
   starting: "Python is starting in your browser. Meanwhile, you can read on.",
-  failed: "Python could not start. Check your connection, and reload the page.",
+  failed: "Python could not start. Check your connection and reload the page.",
   ready: "Your work is saved only in this browser. Download the notebook to keep a copy.",
   withoutFiles: "Your notebooks are saved only in this browser. Ticks and other files are not saved, but a reload may help.",
-  outdated: "The course has a newer version of this notebook. An update covers all your notebooks.",
+  outdated: "A newer version of this notebook is available. The update applies to all your notebooks.",
 };
 const PROGRESS_STYLE = `
 .dslab-site:not([data-state="starting"]) progress, .dslab-site:not([data-state="outdated"]) .dslab-update { display: none; }

@@ -105,8 +105,8 @@ export async function activate({ app, load }) {
   const files = new Map(), channel = new BroadcastChannel("dslab saved");
   // No dialog: the next key of somebody who is typing would close it unread.
   const tell = (path, copy) => {
-    if (!copy) return Notification.info(`${path} was changed outside this tab. You now see the newer version.`, { autoClose: NOTICE_MS });
-    return Notification.warning(`You now see newer work from outside this tab. This tab's version is kept as ${copy}.`,
+    if (!copy) return Notification.info(`${path} was changed outside this tab. You are now viewing the newer version.`, { autoClose: NOTICE_MS });
+    return Notification.warning(`You are now viewing newer work from outside this tab. This tab's version was saved as ${copy}.`,
       { autoClose: false, actions: [{ label: "Open the kept version", callback: () => app.commands.execute("docmanager:open", { path: copy }) }] });
   };
   const watch = async (widget, context) => {

@@ -14,10 +14,10 @@ export async function update({ app, load, panels, site }, panel) {
   const tell = (title, lines) => showDialog({ title, body: body(lines), buttons: [Dialog.okButton()] });
   const { kernel } = panel.sessionContext.session, contexts = [...new Set([...panels].map(({ context }) => context))];
   if ([...panel.content.model.cells].some(({ executionState }) => executionState === "running")) {
-    return tell("A cell is still running", ["Wait for it or press the stop button. Then update."]);
+    return tell("A cell is still running", ["Wait for it to finish or press the stop button, then update."]);
   }
   // While this is open, nobody can type into a notebook that is about to be replaced.
-  const waiting = new Dialog({ title: "Updating your notebooks", body: body(["This takes a moment."]), buttons: [], hasClose: false });
+  const waiting = new Dialog({ title: "Updating your notebooks", body: body(["This will take a moment."]), buttons: [], hasClose: false });
   try {
     await Promise.all(contexts.map((one) => one.model.dirty && one.save())); // first, since this may have a question of its own
     waiting.launch().catch(() => {});
@@ -30,9 +30,9 @@ export async function update({ app, load, panels, site }, panel) {
     }));
     await app.commands.execute("dslab:refresh-cards");
     waiting.dispose();
-    return await tell("Your notebooks are updated", content.user_expressions.told.data["application/json"]);
+    return await tell("Your notebooks have been updated", content.user_expressions.told.data["application/json"]);
   } catch (error) {
     waiting.dispose();
-    return tell("The update has stopped", [`${error.message}.`, "None of your work is lost. Reload the page, and try again."]);
+    return tell("The update has stopped", [`${error.message}.`, "None of your work is lost. Reload the page and try again."]);
   }
 }

@@ -116,10 +116,10 @@ export function moneyInSnapshot(trace, frame) {
   const flying = amountOf(onWay.filter(isFlying));
   const missed = amountOf(onWay) - flying - amountOf(noted);
   const reasons = [
-    twiceWords(crossing.twice), lostWords(lost), flying && `${flying} is still on its way.`,
-    missed > 0 && `${missed} was on its way, and nobody recorded it.`,
-    missed < 0 && `${-missed} too much is recorded as on its way.`,
+    twiceWords(crossing.twice), lostWords(lost), flying && `${flying} is still in transit.`,
+    missed > 0 && `${missed} was in transit, but no bank recorded it.`,
+    missed < 0 && `The amount recorded as in transit is ${-missed} too high.`,
   ].filter(Boolean).join(" ");
   const open = nodes.some(({ fields }) => fields.waiting?.length);
-  return { ...count, headline: `${open ? "So far the" : "The"} snapshot ${shows}`, reason: reasons || (onWay.length ? `Of that, ${amountOf(noted)} was on its way.` : "") };
+  return { ...count, headline: `${open ? "So far the" : "The"} snapshot ${shows}`, reason: reasons || (onWay.length ? `Of that, ${amountOf(noted)} was in transit.` : "") };
 }

@@ -31,8 +31,8 @@ export function createBankCutNote({ doc, store }) {
   }
 
   function stepWords(checkpoints) {
-    if (!checkpoints) return `${taken.node} went back to before the ${store.trace.messages.payload(taken.orphan).amount}.`;
-    return `${taken.node} went back to ${taken.counts.get(taken.node) === 1 ? "its start" : "a checkpoint"}.`;
+    if (!checkpoints) return `${taken.node} rolled back to before receiving ${store.trace.messages.payload(taken.orphan).amount}.`;
+    return `${taken.node} rolled back to ${taken.counts.get(taken.node) === 1 ? "its start" : "a checkpoint"}.`;
   }
 
   return (cut, button) => {

@@ -109,10 +109,10 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
   function conflictWords() {
     const rival = `\`${entryText(authority.entry)}\` of ${entryEra(entry)} {term:${authority.entry.term}}`;
     return {
-      title: `Entry ${index} of ${id} conflicts.`,
+      title: `${id}’s entry ${index} conflicts.`,
       text: authority.committed
         ? `The committed entry there is ${rival}, so this one will be removed.`
-        : `The leader ${authority.node} holds ${rival} there and will replace it, if it reaches ${id}.`,
+        : `The leader ${authority.node} holds ${rival} there and will replace this entry if it reaches ${id}.`,
     };
   }
 
@@ -135,10 +135,10 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     const title = k >= quorum ? `Entry ${index} is on ${k} of ${n} servers but not committed.` : `Entry ${index} is on ${k} of ${n} servers.`;
     // ZAB commits the entries of earlier epochs by another rule than Raft.
     if (entryEra(entry) === "epoch" && leader?.fields.epoch !== entry.epoch) {
-      return { title, text: "It survives only if the log that a new leader gives to a majority has it." };
+      return { title, text: "It survives only if it is in the log that a new leader copies to a majority." };
     }
     if (leader && !sameEntry(entryAt(leader, index), entry)) {
-      return { title, text: formerLeader(`${leader.id} leads term {term:${leader.fields.term}} without it and will replace it.`) };
+      return { title, text: formerLeader(`${leader.id} is leader in term {term:${leader.fields.term}}, lacks this entry and will replace it.`) };
     }
     const oldTerm = contender && entry.term !== undefined && contender.fields.term > entry.term;
     if (nodes.every((item) => item.fields.commit_index === undefined)) return { title, text: "" };
@@ -148,7 +148,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     }
     if (!leader) return { title, text: formerLeader("a later leader may commit it only together with a later entry of its own term.") };
     if (speaker.fields.configuration?.outgoing?.length) {
-      return { title, text: `${leader.id} may commit it when majorities of the old and of the new servers hold it.` };
+      return { title, text: `${leader.id} may commit it when majorities of both the old and the new servers hold it.` };
     }
     if (k >= quorum) return { title, text: `${leader.id} commits it when a majority has acknowledged it.` };
     const more = quorum - k;

@@ -422,7 +422,7 @@ export function explainHop(lookup, hop, history) {
   const left = there === null || bits === null ? null : arrived ? 0 : distance(metric, there, lookup.key, bits);
   const avoided = lookup.hops.filter((item) => item.event < hop.event && item.over <= hop.event && silent(lookup, item)).map((item) => item.name);
   if (isSpare(hop)) return { left, why: "the lookup ended without its answer" };
-  if (hop.role === "replica") return { left, why: "no value so far, so the search goes on for a replica" };
+  if (hop.role === "replica") return { left, why: "no value so far, so the search for a replica continues" };
   if (hop.role === "again") return { left, why: avoided.length ? `asked again, because ${avoided.at(-1)} did not answer` : "asked again" };
   if (lookup.joins && hop === lookup.hops[0]) return { left, why: `${lookup.node} joins through it` };
   const known = contactsOf(teller, hop.parent).map((item) => ({ ...item, position: where(item.name) })).filter((item) => item.position !== null);
@@ -448,7 +448,7 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
   if (hop.role === "owner" && way(there) < toKey) return `${hop.parent} names it as the owner`;
   if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
   if (passes(there)) return `${word} lies past the key`;
-  if (better) return `${word} was taken, though ${linkWords(better)} is nearer and not past the key`;
+  if (better) return `${word} was chosen, though ${linkWords(better)} is nearer and not past the key`;
   return `${word} goes furthest without passing the key`;
 }
 
@@ -552,7 +552,7 @@ export function race(model, from, key) {
     return [...found.values()];
   }
 
-  const basis = (part) => (shows(part) ? "the tables shown" : "made from the positions");
+  const basis = (part) => (shows(part) ? "the tables shown" : "derived from positions");
   return [
     { name: "successors only", basis: basis("successors"), ...follow(from, owner, next, order.length) },
     { name: "fingers", basis: basis("fingers"), ...follow(from, owner, byFinger, order.length) },

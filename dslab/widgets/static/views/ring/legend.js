@@ -58,8 +58,8 @@ function legendEntries(scene) {
     cuts.length && { words: cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}` },
     stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its replicas" : "key", "M12 1V11"),
     stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", room.shape === "rows" ? "moved here" : "moved key", "M12 0V12"),
-    several && !many && sample("ds-dn", "point of a server", "M9 6a3 3 0 1 0 0 -.01"),
-    laned && sample("ds-token-arc", "what the server of this circle owns"),
+    several && !many && sample("ds-dn", "a server's point", "M9 6a3 3 0 1 0 0 -.01"),
+    laned && sample("ds-token-arc", "owned by this circle's server"),
     several && !laned && { words: "Select a server to see its arcs." },
     (many || (stored && !several && !room.disc && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
     room.shape === "trie" && !many && { words: "The bits above a server spell its position." },
@@ -70,7 +70,7 @@ function legendEntries(scene) {
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
     room.shape === "ring" && !choice && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
-    contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "contact that is gone"),
+    contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "stale contact"),
   ].filter(Boolean);
   if (race) race.racers.forEach((racer, n) => items.push(sample(`ds-hop is-racer${n + 1}`, racer.name)));
   return items;

@@ -164,8 +164,8 @@ function ringNodeName({ model, health, sides, planned, frame }, id) {
   const dht = model.nodes.get(id);
   const state = model.states.get(id);
   const words = [id];
-  if (!dht || !dht.positions.length) words.push(state === "gone" ? "not a member" : "no place on the ring");
-  else words.push(dht.positions.length > 1 ? `${dht.positions.length} places` : `at ${keyText(dht.positions[0], model.bits)}`);
+  if (!dht || !dht.positions.length) words.push(state === "gone" ? "not a member" : "no position on the ring");
+  else words.push(dht.positions.length > 1 ? `${dht.positions.length} positions` : `at ${keyText(dht.positions[0], model.bits)}`);
   if (state === "down" || state === "joining") words.push(state);
   const arc = dht?.positions.length === 1 && model.metric !== "xor" ? health.claims.find((claim) => claim.id === id) : null;
   if (arc && state === "up") words.push(`owns ${keyText(arc.from, model.bits)} to ${keyText(arc.position, model.bits)}`);
@@ -179,7 +179,7 @@ function ringNodeName({ model, health, sides, planned, frame }, id) {
 function sideWords(model, sides, id) {
   const peers = (sides.find(({ ids }) => ids.includes(id))?.ids ?? []).filter((other) => other !== id && model.nodes.has(other) && model.states.get(other) !== "gone");
   if (!peers.length) return "alone on its side";
-  return `on a side with ${peers.length > MOST_NAMED_PEERS ? `${peers.length} others` : listText(peers)}`;
+  return `on the same side as ${peers.length > MOST_NAMED_PEERS ? `${peers.length} others` : listText(peers)}`;
 }
 
 /**

@@ -21,7 +21,7 @@ const entryServer = ({ store, spec }, { members }) => [store.entry, ...spec.serv
  */
 export async function askRing(ctx, frame, health, command) {
   const [to, client] = [entryServer(ctx, health), freeClient(ctx.spec, frame)];
-  if (!to) return ctx.notice("No server of the ring is running.");
+  if (!to) return ctx.notice("No server on the ring is running.");
   const reply = await ctx.send("request", { command, to, exact: true, ...fromClient(client) });
   if (!reply.ok) return undefined;
   ctx.store.lookup = null;
@@ -57,13 +57,13 @@ export function createRequestsView(ctx) {
 
   function withKey(rest) {
     const name = key.value.trim();
-    if (/^$|^#|=/.test(name)) ctx.notice("A key needs a name that has no = and does not begin with #.");
+    if (/^$|^#|=/.test(name)) ctx.notice("A key needs a name that does not contain = or begin with #.");
     else askRing(ctx, frame, health, name + rest);
   }
 
   function lookUp() {
     if (/^\d+$/.test(position.value) && Number(position.value) < model.size) askRing(ctx, frame, health, `#${position.value}`);
-    else ctx.notice(`A position is a whole number from 0 to ${model.size - 1}.`);
+    else ctx.notice(`A position must be a whole number from 0 to ${model.size - 1}.`);
   }
 
   function addServer() {
@@ -150,12 +150,12 @@ function ringStatus(model, health) {
   const { rings, links, members } = health;
   const wrong = links.filter(({ fault }) => fault);
   const joining = [...model.states].find(([, state]) => state === "joining");
-  if (!members.size) return "No server of the ring runs.";
+  if (!members.size) return "No server on the ring is running.";
   const deadEnd = links.find(({ to, fault }) => !fault && model.nodes.get(to).alone);
-  if (rings.length > 1 && deadEnd) return `${deadEnd.to} knows no successor.`;
+  if (rings.length > 1 && deadEnd) return `${deadEnd.to} has no known successor.`;
   if (rings.length > 1) return `There are ${rings.length} separate rings.`;
   if (wrong.length) return wrong.length > 1 ? `${wrong.length} successors are wrong.` : `${wrong[0].from}'s successor is wrong.`;
   if (joining) return `${joining[0]} is not in the ring yet.`;
   const agreed = links.every(({ from, to }) => model.nodes.get(to).predecessor === from);
-  return agreed && !hasUnservedKeys(model, health) ? "The ring is whole." : "A predecessor is wrong.";
+  return agreed && !hasUnservedKeys(model, health) ? "The ring is intact." : "A predecessor is wrong.";
 }

@@ -102,7 +102,7 @@ export function createLookupView(ctx) {
     }
     const text = (item) => `key ${keyText(item.key, bits)} by ${item.node}, ${lookupOutcome(item, store.trace)}`;
     choice.replaceChildren(...lookups.slice(-MOST_LOOKUPS).map((item) => h(doc, "option", { value: item.id, selected: item.id === lookup.id }, text(item))));
-    head.replaceChildren(...(lookups.length > 1 ? [choice] : [h(doc, "span", {}, text(lookup))]), h(doc, "span", { class: "ds-quiet" }, store.asking ? "" : "A bar is the distance to the key (log scale)."));
+    head.replaceChildren(...(lookups.length > 1 ? [choice] : [h(doc, "span", {}, text(lookup))]), h(doc, "span", { class: "ds-quiet" }, store.asking ? "" : "Bars show the distance to the key (log scale)."));
     scale.hidden = Boolean(store.asking);
     if (store.asking) {
       rows.replaceChildren(...lookup.hops.map((item) => h(doc, "li", { class: "ds-hop-end" }, `${lookup.node} has asked ${item.name}.`)));
@@ -117,7 +117,7 @@ export function createLookupView(ctx) {
     }));
     const doubt = doubtWhenNamed(lookup);
     if (lookup.state === "found" && isUnanswered(lookup)) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `No server has answered ${lookup.node}.`));
-    else if (doubt) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `${lookup.owner} was named as the owner, but ${doubt} then.`));
+    else if (doubt) rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, `${lookup.owner} was named as the owner, but ${doubt} at the time.`));
     else if (lookup.owner === lookup.node) rows.append(h(doc, "li", { class: "ds-hop-end" }, `${lookup.node} owns the key itself.`));
     if (lookup.state === "failed") rows.append(h(doc, "li", { class: "ds-hop-end ds-wrong" }, "The lookup failed."));
     scale.replaceChildren(...gridOf(bits).map((power) => h(doc, "span", { style: `left:${(85 * power) / bits}%` }, power <= 19 ? String(2 ** power) : h(doc, "span", {}, "2", h(doc, "sup", {}, String(power))))));
@@ -287,7 +287,7 @@ export function createChurnView(ctx) {
   const waiting = h(doc, "div", { class: "ds-churn-absent", role: "group", "aria-label": "Nodes that can join" });
   const list = h(doc, "ol", { class: "ds-churn" });
   const rate = h(doc, "p", { class: "ds-quiet ds-churn-rate" });
-  const el = h(doc, "div", { class: "ds-inset" }, waiting, rate, h(doc, "div", { class: "ds-inset-scroll", tabindex: "0", role: "region", "aria-label": "Changes of members" }, list));
+  const el = h(doc, "div", { class: "ds-inset" }, waiting, rate, h(doc, "div", { class: "ds-inset-scroll", tabindex: "0", role: "region", "aria-label": "Membership changes" }, list));
   const redraw = redrawn(el, draw);
   let model = null;
 
@@ -348,7 +348,7 @@ export function createRaceView(ctx) {
     event.stopPropagation();
     to(state.step + step);
   } });
-  const note = h(doc, "p", { class: "ds-inset-note" }, "The race follows the servers' tables and sends no messages. The mark on each bar is log2 n.");
+  const note = h(doc, "p", { class: "ds-inset-note" }, "The race follows the servers' tables without sending messages. The mark on each bar is log2 n.");
   const el = h(doc, "div", { class: "ds-inset" }, h(doc, "form", { class: "ds-race-ask", onsubmit: (event) => event.preventDefault() }, h(doc, "label", {}, "from ", from), h(doc, "label", {}, "key ", key), steps), rows, note);
   let model = null;
   let state = { from: null, key: null, step: 0 };
@@ -392,7 +392,7 @@ export function createRaceView(ctx) {
 
   function standing({ hops, end }) {
     if (state.step < hops.length) return `at ${state.step ? hops[state.step - 1] : state.from}`;
-    return end === "found" ? `found in ${countText(hops.length, "hop")}` : end === "loop" ? `goes round after ${countText(hops.length, "hop")}` : `stuck after ${countText(hops.length, "hop")}`;
+    return end === "found" ? `found in ${countText(hops.length, "hop")}` : end === "loop" ? `loops after ${countText(hops.length, "hop")}` : `stuck after ${countText(hops.length, "hop")}`;
   }
 
   function racerRow(racer, n, most) {

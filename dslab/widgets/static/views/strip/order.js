@@ -63,7 +63,7 @@ export function createOrdering(session, { shown, seek, pause, notice, fixed }) {
   }
 
   async function move(by, step = shown().step) {
-    if (step === 0) return notice("Click the step that you want to move first.");
+    if (step === 0) return notice("First click the step that you want to move.");
     const before = threadOrder(shown().strip);
     const { order, at, rank } = movedOrder(before, step - 1, step - 1 + by);
     if (at === step - 1 && !fixed()) return notice(`No step of another thread comes ${by < 0 ? "before" : "after"} step ${step}.`);

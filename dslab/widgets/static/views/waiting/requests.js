@@ -78,7 +78,7 @@ export function createServerQueuesView(ctx) {
       const head = rowHead(ctx, frame.nodes.get(row.id), frame);
       return h(doc, "tr", {}, head, markCell(row), queueCell(row), h(doc, "td", {}, String(row.lost)));
     });
-    return [[insetTable(doc, "Queues of requests", ["server", "marked", "queue", "lost"], lines)], []];
+    return [[insetTable(doc, "Request queues", ["server", "marked", "queue", "lost"], lines)], []];
   }
 
   return insetView(ctx, "ds-waits ds-request-queues", (frame) => balancedServerRows(store.trace, frame), draw);
