@@ -87,7 +87,7 @@ class Tickets(Brief):
         asked = {(other["client"], other["command"]) for other in history if other["invoked"] < one["completed"]}
         for seat, owner in owners.items():
             if (owner, f"buy {seat}") not in asked:
-                return f"gives {seat} to {owner}, who has not asked for it"
+                return f"assigns {seat} to {owner}, who did not ask for it"
         for other in history:
             if other["completed"] is not None and other["completed"] < one["completed"]:
                 theirs = self._owners(other)
@@ -95,11 +95,11 @@ class Tickets(Brief):
                     continue
                 for seat in owners:
                     if theirs.get(seat, owners[seat]) != owners[seat]:
-                        return f"gives {seat} to {owners[seat]}, but {told(other)} has shown {theirs[seat]}"
+                        return f"assigns {seat} to {owners[seat]}, but {told(other)} showed {theirs[seat]}"
         return ""
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
-        return next((f"lacks {seat}, which {told(one)} had shown as sold" for one in earlier
+        return next((f"is missing {seat}, which {told(one)} had shown as sold" for one in earlier
                      for seat in self._owners(one) if seat not in read["result"]), "")
 
 
@@ -160,21 +160,22 @@ class Stock(Poll):
             if wrong := super().untrue(one, history):
                 return wrong
             oversold = [product for product, sold in one["result"].items() if sold > IN_STOCK]
-            return f"counts more than {IN_STOCK} pieces of {oversold[0]}" if oversold else ""
+            return f"counts more than {IN_STOCK} units of {oversold[0]}" if oversold else ""
         if type(one["result"]) is not bool:
             return "is neither True nor False"
         takes = _begun(history, one, one["command"])
         if one["result"]:
             sold = sum(take["result"] is True and take["completed"] <= one["completed"] for take in takes)
-            return f"sells piece {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
-        return "says sold out, but a piece is left" * (sum(take["result"] is not False for take in takes) < IN_STOCK)
+            return f"sells unit {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
+        return "says sold out, but a unit is left" * (sum(take["result"] is not False for take in takes) < IN_STOCK)
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
         if why := super().missed(read, earlier, history):
             return why
         for take in earlier:
             if take["result"] is False and (found := read["result"].get(_about(take), 0)) < IN_STOCK:
-                return f"counts {found} for {_about(take)}, but the answer to {told(take)} had said that it is sold out"
+                return (f"counts {found} for {_about(take)}, but the answer to {told(take)} had said that it was sold "
+                        "out")
         return ""
 
 
@@ -199,9 +200,9 @@ class ShoppingList(Brief):
             return "" if one["result"] == "ok" else 'is not "ok"'
         items = one["result"]
         if not (isinstance(items, list) and all(type(item) is str for item in items) and len(set(items)) == len(items)):
-            return "is not a list with each item once"
+            return "is not a list of distinct strings"
         added = {other["command"] for other in history if other["invoked"] < one["completed"]}
-        return next((f"has {item}, which nobody has added" for item in items if f"add {item}" not in added), "")
+        return next((f"contains {item}, which no client added" for item in items if f"add {item}" not in added), "")
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
         may_be_gone = {_about(one) for one in history
@@ -209,11 +210,11 @@ class ShoppingList(Brief):
         for one in earlier:
             if one["command"].startswith("remove"):
                 if _about(one) in read["result"]:
-                    return f"still has {_about(one)}, after {told(one)}"
+                    return f"still contains {_about(one)} after {told(one)}"
                 continue
             for item in one["result"] if one["command"] == READ else [_about(one)]:
                 if item not in read["result"] and item not in may_be_gone:
-                    return f"lacks {item}, which was there after {told(one)}"
+                    return f"is missing {item}, which was present after {told(one)}"
         return ""
 
 
@@ -239,11 +240,11 @@ class Numbers(Brief):
         least, most = int(one["command"] != READ), FOR_A_DRAW * (len(draws) + 1)
         if type(number) is not int or not least <= number <= most:
             return f"is not a whole number from {least} to {most}"
-        return next((f"is {number}, which {told(other)} has got already" for other in draws if one["command"] != READ
+        return next((f"is {number}, which {told(other)} already received" for other in draws if one["command"] != READ
                      and other["result"] == number and other["completed"] < one["completed"]), "")
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
-        return next((f"is {read['result']}, but {told(one)} had got {one['result']}" for one in earlier
+        return next((f"is {read['result']}, but {told(one)} had already received {one['result']}" for one in earlier
                      if one["command"] != READ and one["result"] > read["result"]), "")
 
 

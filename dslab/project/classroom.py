@@ -58,11 +58,11 @@ def default_marking(teams: Mapping[str, Place]) -> int:
         with suppress(Exception), bounded():  # its report will say why
             asked.append(marking_in_form(project_in(place)))
     if 2 * (count := asked.count(THIRD.number)) > len(asked):
-        print(f"This is marking 3, as {count} of {len(asked)} forms say. Give --marking 2 if that is what you have "
+        print(f"Using marking 3, which {count} of {len(asked)} forms specify. Pass --marking 2 if that is what you "
               "announced.", file=sys.stderr)
         return THIRD.number
-    print("This is marking 2. Its faults never overlap and are not aimed, so it misses most unsafe designs, and they "
-          "can outrank safe ones. --marking 3 searches for them; announce it to a class first.", file=sys.stderr)
+    print("Using marking 2. Its faults never overlap and are not targeted, so it misses most unsafe designs, which can "
+          "then outrank safe ones. --marking 3 searches for them; announce it to your class first.", file=sys.stderr)
     return DEFAULT.number
 
 
@@ -117,7 +117,7 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
         return result
     alias = "team " + hashlib.sha256(ascii((seed, name)).encode()).hexdigest()[:6]
     result["json"]["alias"] = alias
-    result["json"]["findings"].append(f"On the page of the class, this is {alias}.")
+    result["json"]["findings"].append(f"On the class page, this project appears as {alias}.")
     return journal.keep(file, key, result, 0).result
 
 
@@ -160,7 +160,7 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
 
     def with_its_runs(one: Entry) -> Result:
         if (kept := kept_result(out.path / FOLDER, files[one["name"]], one["name"])) is None:
-            raise OutputError(f"{out.path / FOLDER}: the result of {one['name']} is gone; run the command again")
+            raise OutputError(f"{out.path / FOLDER}: the result for {one['name']} is missing; run the command again")
         return _with_sketches(kept, teams[one["name"]]) | {"json": one, "dossier": dossiers[one["name"]]}
 
     write_reports(assignment, map(with_its_runs, hand_ins), out, isolation=isolation, hand_ins=hand_ins)
@@ -178,5 +178,6 @@ def class_page(teams: Sequence[Entry], names: bool, marking: int) -> str:
              *(form.format(one["measures"][name]) for name, (_, _, form) in MEASURES.items())]
             for one in sorted(teams, key=lambda one: (-one["points"], one["alias"]))]
     most = MARKINGS[marking].automatic
-    return table_page("The design project", f"Points are for the automatic half, of {most}, by marking {marking}. "
-                      "Figures from different services or platforms can't be compared.", head, rows)
+    return table_page("The design project", f"Points are for the automatically marked half, out of {most}, under "
+                                            f"marking {marking}. Figures from different services or platforms cannot "
+                                            "be compared.", head, rows)

@@ -47,24 +47,27 @@ _IS_A_REPORT = marked(f"<title>{NAME}: ".encode(), b"Content-Security-Policy")
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab project", description="Runs a design project, and says what broke.")
-    parser.add_argument("folder", type=Path, metavar="FOLDER", help="of one team, or with --teams of all")
+    parser = Parser(prog="python -m dslab project", description="Runs a design project and reports which guarantees it "
+                                                                "violates.")
+    parser.add_argument("folder", type=Path, metavar="FOLDER", help="one team's project, or all projects with --teams")
     what = parser.add_mutually_exclusive_group()
-    what.add_argument("--new", metavar="SERVICE", help="write the skeleton of tickets, stock, list, or a --service")
-    what.add_argument("--processes", action="store_true", help="run your own code on TCP and disks, without a sandbox")
+    what.add_argument("--new", metavar="SERVICE", help="create a skeleton for tickets, stock, list or a --service")
+    what.add_argument("--processes", action="store_true", help="run your own code with real TCP and disks, unsandboxed")
     what.add_argument("--search", action="store_true", help="quickly find one failing safety run, without a sandbox")
     what.add_argument("--figures", action="store_true", help="stop after the figures; safety is not judged")
-    what.add_argument("--teams", action="store_true", help="FOLDER has a folder or zip for each; needs --seed, --out")
-    parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: your build-raft.ipynb, to build on")
+    what.add_argument("--teams", action="store_true", help="judge each folder or zip in FOLDER; needs --seed and --out")
+    parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: build on your build-raft.ipynb")
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
                         help="the lecturer's own service; its code runs without a sandbox")
-    parser.add_argument("--seed", metavar="S", help="draw other faults and bugs than the published ones")
-    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the rules for points (default: "
-                        f"what claims.toml says, or 1; with --teams, 3 if most forms say so, else {DEFAULT.number})")
-    parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: the server is a program, not a Node")
-    parser.add_argument("--out", type=Path, metavar="FOLDER", help="for the reports (default: the project's folder)")
-    parser.add_argument("--names", action="store_true", help="with --teams: name those that allow it on class.html")
-    parser.add_argument("--allow-reduced", action="store_true", help="with --teams: also without full isolation")
+    parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
+    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the marking rules (default: as in "
+                                                                            "claims.toml, or 1; with --teams, 3 if "
+                                                                            "most forms specify it, otherwise "
+                                                                            f"{DEFAULT.number})")
+    parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
+    parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
+    parser.add_argument("--names", action="store_true", help="with --teams: name consenting teams in class.html")
+    parser.add_argument("--allow-reduced", action="store_true", help="with --teams: run even without full isolation")
     return parser
 
 
@@ -97,7 +100,7 @@ def _explain(team: Team, scenario: Scenario, options: argparse.Namespace, sandbo
         print(f'\nIn the run "{scenario.name}":', visible(text, LONGEST_DIAGNOSIS, keep="\n"), sep="\n")
     arguments = [repr(str(options.folder.resolve())), repr(scenario.name)]
     arguments += [f"service_file={str(file.resolve())!r}" for file in options.service if file.stem == team.brief.name]
-    advice = "If this is your own code, follow it line by line in a notebook"
+    advice = "If this is your own code, step through it line by line in a notebook"
     if scenario not in (RUSH, *PUBLISHED):
         arguments.append("seed=...")
         advice += ", with the same seed"
@@ -143,8 +146,8 @@ def _own(options: argparse.Namespace) -> int:
             print("Safety was not judged. Run the command without --figures to get your points and a report.")
             return int(bool(failures(judged)))
         if search := examiner.begin_search(team):  # only now, so that it does not delay the figures
-            print(f"The points need up to {MARKINGS[team.marking].safety_runs} safety runs. While you work, --figures "
-                  "stops here, and --search finds a failing run sooner.", file=sys.stderr)
+            print(f"Scoring takes up to {MARKINGS[team.marking].safety_runs} safety runs. While you work, pass "
+                  "--figures to stop here, or --search to find a failing run sooner.", file=sys.stderr)
         judged = examiner.with_warnings(judged)
         if search:
             judged = examiner.with_safety(judged, search)
@@ -174,29 +177,29 @@ def _as_processes(options: argparse.Namespace) -> int:
         broken = {name: ones for name in team.stated if (ones := [run[name] for run in runs if name in run])}
         print(f"{scenario.name}: {'BROKEN' if broken else f'survived {REPEATS} of {REPEATS} runs'}", flush=True)
         for name, ones in broken.items():
-            print(f'  "{name}" broke in {len(ones)} of {REPEATS} runs: {visible(ones[0].why)}')
+            print(f'  "{name}" was violated in {len(ones)} of {REPEATS} runs: {visible(ones[0].why)}')
         failed |= bool(broken)
     return int(failed)
 
 
 def _class(options: argparse.Namespace) -> int:
     if not options.seed or not options.out:
-        raise ProjectError("--teams needs --seed S, which you choose after the hand-in, and --out FOLDER")
+        raise ProjectError("--teams needs --out FOLDER and --seed S; choose the seed after the teams have handed in")
     if not (isolation := _isolation()):
-        raise ProjectError(f"projects cannot be isolated here: {NO_ISOLATION}. So judging a class needs Linux, even "
+        raise ProjectError(f"projects cannot be isolated here: {NO_ISOLATION}. Judging a class requires Linux, even "
                            f"with --allow-reduced: {USE_LINUX}")
     working = [layer.name for layer in confinement.probe() if layer.works]
     if why := confinement.why_too_reduced(working) or why_exposed([options.folder, options.out]):
         raise ProjectError(why)
     if isolation != "full" and not options.allow_reduced:
-        raise ProjectError(f"isolation is reduced: {confinement.why_reduced(confinement.probe())}. "
-                           "Or give --allow-reduced")
+        raise ProjectError(f"isolation is reduced: {confinement.why_reduced(confinement.probe())}. Alternatively, pass "
+                           "--allow-reduced")
     if not (teams := find_teams(options.folder, options.out)):
-        raise ProjectError("there is no folder in it: give each team's project a folder or a zip file of its own")
+        raise ProjectError("no projects found: put each team's project in its own folder or zip file")
 
     for file in options.service:
         if any(file.resolve().is_relative_to(one.path.resolve()) for one in teams.values()):
-            raise ProjectError(f"{file} is a team's file, and would run without a sandbox; give your own copy")
+            raise ProjectError(f"{file} belongs to a team and would run without a sandbox; pass your own copy")
     marking = options.marking or default_marking(teams)
     briefs, copied = services(options.service), list[str]()
 
@@ -216,7 +219,8 @@ def _class(options: argparse.Namespace) -> int:
         print(f"Decide before you publish: {', '.join(copied)} chose a service that worked examples solve.",
               file=sys.stderr)
     if unmarked:
-        print(f"Mend this machine, and the same command judges {', '.join(unmarked)}.", file=sys.stderr)
+        print("Fix the problem on this machine, then rerun the command to judge "
+              f"{', '.join(unmarked)}.", file=sys.stderr)
     return int(bool(unmarked))
 
 
@@ -229,7 +233,7 @@ def main(argv: Sequence[str]) -> int:
         if options.language and not options.new:
             raise ProjectError("--language needs --new")
         if options.figures and options.out:
-            raise ProjectError("--figures writes no report; leave out --out")
+            raise ProjectError("--figures does not write a report; leave out --out")
         if options.new:
             file = _service_file(options, options.new)
             new_project(options.folder, options.new, options.raft, options.language, service_file=file)
@@ -248,5 +252,5 @@ def main(argv: Sequence[str]) -> int:
         raise
     except OSError as error:
         place = error.filename or options.folder
-        print(why_no_room(error, place) or f"{place}: {error.strerror}; give another folder", file=sys.stderr)
+        print(why_no_room(error, place) or f"{place}: {error.strerror}; choose another folder", file=sys.stderr)
     return 2

@@ -100,14 +100,14 @@ def _describe_requests(trace: Trace, broken: Broken) -> Iterator[str]:
             fate = " (lost)" if sent.fate == "dropped" else ""
             tries[sent.source, sent.fields.get("number")].append(f"{sent.target} at {sent.sent_us // 1000} ms{fate}")
     part = f"last {MOST_REQUESTS} of {len(requests)} " if len(requests) > MOST_REQUESTS else ""
-    yield f"The {part}requests for {key} until then:"
+    yield f"The {part}requests for {key} up to that point:"
     for request in requests[-MOST_REQUESTS:]:
-        outcome = "had no answer yet"
+        outcome = "was still unanswered"
         if request["completed"] is not None and request["completed"] <= end:
             outcome = f"got {_abbreviate(request['result'], broken.why)} at {request['completed_us'] // 1000} ms"
         targets = tries[request["client"], request["number"]]
         if len(targets) > MOST_TRIES:
-            targets[1 : 2 - MOST_TRIES] = [f"... ({len(targets)} tries in all)"]
+            targets[1 : 2 - MOST_TRIES] = [f"... ({len(targets)} attempts in all)"]
         route = f" It was sent to {listed(targets)}." if targets else ""
         yield f"  {told(request)} {outcome}.{route}"
 

@@ -81,7 +81,7 @@ def _senders(recording: Recording, answers: Sequence[Operation]) -> Iterator[tup
         if answer["completed"] < len(recording.trace):
             reply = reply_to(answer, recording.trace)
             if step := recording.senders.get(reply.id):
-                yield f"This code of {reply.source} sent the answer to {told(answer)}.", step
+                yield f"This code on {reply.source} sent the answer to {told(answer)}.", step
 
 
 def _last_handler(recording: Recording, run: Run, guarantee: str, broken: Broken) -> Iterator[tuple[str, Step]]:

@@ -50,7 +50,7 @@ def _replay(candidate: _Candidate, team: Team) -> Replay:
     if scenario.calm > _LATEST_MS or scenario.patience not in (0, *PATIENCE_MS):
         raise ProjectError("it is longer than any run that the search saves")
     if any(action["do"] not in _VERBS or action.get("disk") is False for action in scenario.more):
-        raise ProjectError("it has a fault that the search never makes")
+        raise ProjectError("it contains a fault that the search never injects")
     code = "the code saved with it" if version else "the handed-in code"
     with Host(version or team, sandbox=True) as host:
         run = host.run(Node, team.brief, team.as_marked(scenario))
@@ -58,12 +58,18 @@ def _replay(candidate: _Candidate, team: Team) -> Replay:
         # The repair may have been to state less, so the saved guarantee counts even if the form now lacks it.
         name = next((name for name in (guarantee, *team.stated) if name in broken), None)
         if name is None:
-            advice = "" if version else " No earlier code was saved with it, so go by the lines that the team quotes."
-            return Replay(title=visible(title), text=f"This run breaks no stated guarantee in {code}.{advice}")
+            advice = "" if version else " No earlier code was saved with it, so rely on the lines that the team quotes."
+            return Replay(
+                title=visible(title), text=f"This run does not violate any stated guarantee in {code}.{advice}"
+            )
         failing = FailingRun(0, name, run.scenario, broken[name])
         if scenario.patience > failing.to_play().patience:
             run = host.run(Node, team.brief, failing.to_play())
-    lines = [f'This run breaks "{name}" in {code}. {failing.broken.why}', *map(str, scenario.faults), *failing.steps()]
+    lines = [
+        f'This run violates "{name}" in {code}. {failing.broken.why}',
+        *map(str, scenario.faults),
+        *failing.steps(),
+    ]
     difference = visible(_difference(version, team), LONGEST_PAGE) if version else ""
     return Replay(title=visible(title), text=visible("\n".join(lines)), diff=difference, page=_page(run, broken[name]))
 
@@ -79,7 +85,7 @@ def replay_explained(team: Team, files: Mapping[str, Place]) -> Iterator[Replay]
             scenarios, version = saved.read_handed_in(files[path].read(SAVED_RUN_BYTES), team)
             candidates += [_Candidate(f"{path}: {name}", run, name, version) for name, run in scenarios.items()]
         except Exception:  # the file can hold anything
-            text = f"This file is damaged, holds no saved run, or is larger than {SAVED_RUN_BYTES // MB} MB."
+            text = f"This file is damaged, does not contain a saved run, or is larger than {SAVED_RUN_BYTES // MB} MB."
             yield Replay(title=visible(path), text=text)
     candidates.sort(key=lambda run: (run.scenario.name not in section, run.guarantee not in section))
     quoted = [

@@ -99,16 +99,18 @@ class _Packed(Place):
 
     def read(self, most: int) -> bytes:
         if not archives.is_plain(entry := self._below[0][1]):
-            raise ProjectError(f"{self.name} is a link, has a password or is packed unusually; make a plain zip file")
+            raise ProjectError(f"{self.name} is a link, is password-protected or uses unusual compression; create a "
+                               "plain zip file")
         try:
             with self._archive.open(entry) as file:
                 return file.read(most)
         except Exception:  # a broken zip raises a dozen kinds
-            raise ProjectError(f"{self.name} is broken in the zip file; hand it in again") from None
+            raise ProjectError(f"{self.name} is corrupt in the zip file; hand it in again") from None
 
     def _source(self) -> Path | bytes:
         if self._below[0][1].file_size > HAND_IN_BYTES:
-            raise ProjectError(f"{self.name} has more than {HAND_IN_BYTES // MB} MB; pack only the project's own files")
+            raise ProjectError(f"{self.name} is larger than {HAND_IN_BYTES // MB} MB; include only the project's own "
+                               "files")
         return self.read(HAND_IN_BYTES)
 
     def found(self, name: str) -> Found:
@@ -174,7 +176,7 @@ def find_teams(path: Path, out: Path | None = None) -> dict[str, Place]:
         ProjectError: it can't be read.
     """
     if not (top := Place(path, follow=True)).is_folder and not _is_zip(top):
-        raise ProjectError("this is neither a folder nor a zip file; give the one that holds the teams")
+        raise ProjectError("this is neither a folder nor a zip file; pass the one that contains the teams' projects")
     teams = _teams_in(top if top.is_folder else top.opened(), out)
     while len(teams) == 1 and not _by_a_platform(list(teams)):  # one folder or zip file around all teams
         (only,) = teams.values()
@@ -242,9 +244,9 @@ def project_in(team: Place) -> Place:
     if 1 < len(found) <= PROJECT_ZIPS:
         found = list({_digest(project): project for project in found}.values())
     if len(found) > 1:
-        raise ProjectError(f"both {found[0].name} and {found[1].name} hold a project; remove one")
+        raise ProjectError(f"both {found[0].name} and {found[1].name} contain a project; remove one")
     if not found:
-        raise ProjectError(f"there is no {FORM}; if the project is in an archive that is no zip file, unpack it")
+        raise ProjectError(f"there is no {FORM}; if the project is in an archive other than a zip file, unpack it")
     return found[0]
 
 
@@ -257,4 +259,5 @@ def notes_on_zips(team: Place, project: Place) -> Iterator[str]:
     for archive in zips[:PROJECT_ZIPS]:
         with suppress(ProjectError):  # it holds something else
             if _digest(project_in(archive)) != _digest(project):
-                yield f"{visible(archive.name, 80)} seems to hold another version. The unpacked project counts."
+                yield (f"{visible(archive.name, 80)} seems to contain a different version. The unpacked project is the "
+                       "one that counts.")

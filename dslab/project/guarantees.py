@@ -142,7 +142,8 @@ def silences(run: Run) -> Iterator[tuple[str, Broken]]:
                 yield claim, Broken(f"{str(fault).capitalize()}. {_nobody(clients)} during its last "
                                     f"{fault.end - fault.start - FAILOVER_MS} ms.", fault.end)
             elif asked and not any(one["completed"] and one["completed_us"] / 1000 <= fault.end for one in asked):
-                yield claim, Broken(f"{str(fault).capitalize()}. No write is answered then, not even {told(asked[0])}.",
+                yield claim, Broken(f"{str(fault).capitalize()}. No write is answered during that time, not even "
+                                    f"{told(asked[0])}.",
                                     fault.end)
 
 

@@ -36,7 +36,7 @@ def _stopped(error: BaseException) -> ProjectError:
         error.args = (f"{error}, because servers run without your folder; keep data in a Python file and import it",)
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.endswith(".py>")]
     line = getattr(error, "answer_line", None) or ((frames[-1].lineno, frames[-1].line) if frames else None)
-    return ProjectError(f"the code stops with {getattr(error, 'answer_name', type(error).__name__)}: {error}"
+    return ProjectError(f"the code raised {getattr(error, 'answer_name', type(error).__name__)}: {error}"
                         + (f" (line {line[0]}: {line[1]})" if line and not str(line[1]).startswith(_LOADING) else ""))
 
 
@@ -84,7 +84,7 @@ def built(source: Source, runner: Runner, sandbox: bool,
         MachineError: this machine lacks virtual time, the sandbox or the language, or has failed.
     """
     if why := why_not_virtual():
-        raise MachineError(f"a program is judged only in virtual time, and {why}")
+        raise MachineError(f"a program can be judged only in virtual time, but {why}")
     account = Account(SECONDS, spend=spend) if spend else Account(SECONDS, TEAM_SECONDS)
 
     def run(server: type[Node], brief: Brief, scenario: Scenario) -> Run:
@@ -141,8 +141,8 @@ def sandboxed(team: Team, runner: Runner, quiet: bool,
                 raise ProjectError(f"the class Server can't be run: {server!r}")
             yield server, run
     except StudentGone as gone:
-        why = f"needs more than {SECONDS:g} s for one run" if session.gone == "timeout" else f"has ended ({gone})"
-        raise ProjectError(f"a server's process {why}; look for an endless loop, or a state that grows") from None
+        why = f"needs more than {SECONDS:g} s for one run" if session.gone == "timeout" else f"exited ({gone})"
+        raise ProjectError(f"a server's process {why}; look for an infinite loop or state that keeps growing") from None
     except DslabError as error:
         raise ProjectError(str(error)) from None
     finally:

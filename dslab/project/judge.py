@@ -96,7 +96,8 @@ def why_it_blocks(trial: Trial) -> str:
     if starved := trial.broken.get(RUSH.name, {}).get(MAJORITY):
         return f"it leaves {starved.customer} waiting forever, even though nothing fails"
     if trial.write_share < LEAST_AVAILABLE:
-        return f"it answers writes in only {int(100 * trial.write_share)}% of the half-seconds, which is less than half"
+        return (f"it answers writes in only {int(100 * trial.write_share)}% of the half-second intervals, which is "
+                "less than half")
     return ""
 
 

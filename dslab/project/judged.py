@@ -86,11 +86,14 @@ def points_by_safety(judged: Judged, earned: float) -> tuple[float, str]:
         cost = cost_of_failure(counts.searched)
         points = round(max(0, IF_UNSAFE - cost * (counts.unsafe - 1)), 2)
         further = f"each further one costs {cost:.3g}" if points else f"these {counts.unsafe} leave none"
-        return points, f"One unsafe run leaves {IF_UNSAFE} automatic points, and {further}."
+        return points, f"One unsafe run leaves you {IF_UNSAFE} automatic points, and {further}."
     if flood_in(judged):
-        return IF_UNAVAILABLE, f"A service whose flood leaves a safety run undecided gets {IF_UNAVAILABLE} points."
+        return (
+            IF_UNAVAILABLE,
+            f"A service gets {IF_UNAVAILABLE} points if its flood of events leaves a safety run undecided.",
+        )
     if failures(judged):
         return IF_UNAVAILABLE, f"A safe service that is less available than it states gets {IF_UNAVAILABLE} points."
     if earned < IF_ALL_HOLDS:
-        return IF_ALL_HOLDS, f"A service that keeps all that it states gets at least {IF_ALL_HOLDS} points."
+        return IF_ALL_HOLDS, f"A service that meets all its stated guarantees gets at least {IF_ALL_HOLDS} points."
     return earned, ""

@@ -67,7 +67,7 @@ class Keyed(Brief):
         if not isinstance(one["result"], dict):
             return "is not a dict of keys and values"
         keys = {other["command"].split()[1] for other in history if other["command"] != READ}
-        return next((f"has {key}, which no command names" for key in one["result"] if key not in keys), "")
+        return next((f"contains {key}, which no command mentions" for key in one["result"] if key not in keys), "")
 
     def unexplained(self, history: Sequence[Operation],
                     is_last: Callable[[Operation], bool]) -> Iterator[tuple[str, Operation, str]]:
@@ -121,8 +121,8 @@ class Keyed(Brief):
         """None if there is an order."""
         search = self._search(part, applied)
         if search.run(STEPS) is None:
-            raise UndecidedError(f"{STEPS:,} steps did not decide whether the answers for {part[0].key} are right; "
-                                 f"the service {self.name} must spread its commands over more keys")
+            raise UndecidedError(f"{STEPS:,} steps were not enough to decide whether the answers for {part[0].key} are "
+                                 f"right; the service {self.name} must spread its commands over more keys")
         return None if search.legal else part[search.stuck()]
 
 
@@ -156,11 +156,11 @@ def _held_to(guarantee: str, client: str, part: _Part, last_reads: Sequence[bool
 
 
 def _why(guarantee: str, stuck: checked.Operation) -> str:
-    what = f"has {stuck.result[:100]} for {stuck.key}" if stuck.do == READ else f"is {stuck.result[:100]}"
+    what = f"shows {stuck.result[:100]} for {stuck.key}" if stuck.do == READ else f"is {stuck.result[:100]}"
     if guarantee == "true answers":
-        return f"{what}, which no order of the commands for {stuck.key} explains together with the other answers"
+        return f"{what}, but no order of the commands for {stuck.key} explains both this and the other answers"
     if stuck.do != READ:
-        return f"{what}, which does not fit the earlier reads of {stuck.key}"
+        return f"{what}, which is inconsistent with the earlier reads of {stuck.key}"
     return f"{what}, which is older than what {stuck.process if guarantee == 'session' else 'a client'} had been told"
 
 

@@ -40,11 +40,11 @@ def read_tests(tests: Any, brief: Brief, marking: Marking = FIRST) -> list[Scena
         DslabError: they are not what they must be.
     """
     if not isinstance(tests, Mapping) or len(tests) > marking.most_tests:
-        raise DslabError(f"there are more than {marking.most_tests} tests; keep those that find the most")
+        raise DslabError(f"there are more than {marking.most_tests} tests; keep those that find the most bugs")
     system, scenarios = system_of(serving(Reference, brief), brief, RUSH), []
     for name, test in tests.items():
         if not isinstance(test, Mapping) or set(test) != {"seed", "schedule"} or type(test["seed"]) is not int:
-            raise DslabError(f"[{name}] needs a whole number as `seed`, a `schedule`, and nothing else")
+            raise DslabError(f"[{name}] must contain an integer `seed`, a `schedule` and nothing else")
         if test["seed"].bit_length() > 10_000:
             raise DslabError(f"[{name}] has a seed with too many digits; make it shorter")
         try:
@@ -54,7 +54,8 @@ def read_tests(tests: Any, brief: Brief, marking: Marking = FIRST) -> list[Scena
         if not 0 < len(actions) <= marking.most_actions or actions[-1]["at"] > LATEST_MS:
             raise DslabError(f"[{name}] needs 1 to {marking.most_actions} actions within the first {LATEST_MS} ms")
         if any(one["do"] not in VERBS or one.get("node", "n")[0] != "n" or one.get("disk") is False for one in actions):
-            raise DslabError(f"[{name}] may use only {', '.join(VERBS)}, may stop only servers, and loses no disk")
+            raise DslabError(f"[{name}] may use only {', '.join(VERBS)}, may stop only servers, and must not erase a "
+                             "disk")
         if any("*" in (action.get("source"), action.get("target")) for action in actions):
             raise DslabError(f'[{name}] may not use "*", because each link counts as an action; name both of its ends')
         end = actions[-1]["at"] + 1

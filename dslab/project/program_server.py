@@ -50,8 +50,8 @@ class Account:
         self._seconds += seconds
         for used, most, what in zip((spent.seconds, self._seconds), self._most, ("one run", "all runs")):
             if used > most:
-                self.stopped = (f"the servers need more than {most:g} s of processor time for {what}; look for a loop "
-                                "that polls, or a state that grows")
+                self.stopped = (f"the servers need more than {most:g} s of CPU time for {what}; look for a polling "
+                                "loop or state that keeps growing")
                 raise NodeError(self.stopped)
 
 
@@ -89,13 +89,13 @@ class ProgramServer(ProgramNode):
         spent = kept(self, "spent", _Spent)
         spent.messages += 1
         if spent.messages > MOST_MESSAGES:
-            raise NodeError(f"the servers have sent more than {MOST_MESSAGES:,} messages in one run; look for a loop "
-                            "that sends, or for messages that answer each other forever")
+            raise NodeError(f"the servers have sent more than {MOST_MESSAGES:,} messages in one run; look for a send "
+                            "loop, or for messages that trigger each other forever")
         if to not in CLIENTS:
             return super()._as_message(source, to, body)
         if body.get("type") not in ("request_ok", "error") or type(body.get("in_reply_to")) is not int:
-            raise NodeError(f"the program sent {to} the body {body!r:.100}; a client takes only the type request_ok or "
-                            "error, with the request's msg_id as in_reply_to")
+            raise NodeError(f"the program sent {to} the body {body!r:.100}; a client accepts only the type request_ok "
+                            "or error, with the request's msg_id as in_reply_to")
         return ClientReply(body["in_reply_to"], body["type"] == "request_ok", body.get("result"), body.get("leader"))
 
     def _run(self, running: Running, steady: int, offset: int) -> int | None:

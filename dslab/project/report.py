@@ -96,7 +96,7 @@ def _story(judged: Judged, name: str) -> str:
     scenario = failure.run.scenario
     faults = "; ".join(map(str, scenario.faults)) or "nothing fails"
     clocks = " Clocks jump, too." * bool(scenario.more)
-    often = f"It broke in {failure.times} of {runs} runs with faults. " * bool(failure.times)
+    often = f"It was violated in {failure.times} of {runs} runs with faults. " * bool(failure.times)
     conflict = describe_conflict(failure.run, judged.team.brief, name, failure.broken)
     return f'{often}In the run "{scenario.name}": {faults}.{clocks}\n\n{failure.broken.why}\n\n{conflict}'
 
@@ -114,7 +114,7 @@ def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
         if name in broken:
             yield _check(cells[name], 0, False, _story(judged, name))
         elif name not in stated:
-            yield _check(cells[name], 0, False, "You have not stated it.") | {"status": "not stated"}
+            yield _check(cells[name], 0, False, "You have not stated this guarantee.") | {"status": "not stated"}
         elif name != "no errors" and broken & {"no errors", "true answers"}:
             yield _check(cells[name], 0, False, "A run is judged only up to an error or a false answer.") | {
                 "status": "not judged"}
@@ -123,7 +123,7 @@ def _guarantees(judged: Judged, cells: Cells) -> Iterator[Check]:
         else:
             said = "" if name == AVAILABLE[0] else _why_nothing(judged)
             if tests := [test for test, warned in judged.warnings.items() if name in warned]:
-                said += f' It held in the runs that count, but your own test "{tests[0]}" breaks it.'
+                said += f' It held in the runs that count, but your own test "{tests[0]}" violates it.'
             yield _check(cells[name], points.get(name, 0), True, said)
 
 
@@ -160,7 +160,7 @@ def _how_it_is_marked(judged: Judged) -> Iterator[str]:
     yield f"{_MARKED_BY} {marking.number}."
     trial = _for_rows(judged)
     if judge.is_sound(trial) and (counts := judge.weight(trial, judged.team.stated, marking)) < 1:
-        yield f"Without fresh reads, {counts:.0%} of the points for speed and cost count."
+        yield f"Without fresh reads, you earn only {counts:.0%} of your points for speed and cost."
     if graded := [test for bug, test in found.items() if bug in _FAMILY]:
         yield (f"Your tests find {sum(map(bool, graded))} of the {len(graded)} bugs from which your lecturer's seed "
                f"draws {len(marking.draw(''))}.")
@@ -181,8 +181,8 @@ def findings(judged: Judged) -> list[str]:
     why = judge.why_it_blocks(judged.trial)
     said = [f"The service blocks: {why}."] if why else []
     if judged.team.brief.for_examples and judged.team.marking != FIRST.number:
-        said.insert(0, f'"{judged.team.brief.name}" is only for worked examples, which solve it. Teams may not choose '
-                       "it, so the lecturer decides whether these points count.")
+        said.insert(0, f'"{judged.team.brief.name}" is reserved for the worked examples, which solve it. Teams may not '
+                       "choose it, so the lecturer decides whether these points count.")
     said += [f'The form states "{name}", which does not hold.' for name in failures(judged)]
     if stop := _first_stop(judged):
         said.append(plain(stop))
@@ -220,10 +220,10 @@ def _automatic_points(judged: Judged, earned: float, for_tests: float) -> tuple[
     marking = MARKINGS[judged.team.marking]
     if marking.safety_runs:
         points, rule = points_by_safety(judged, earned)
-        note = f"{rule} So {points:g} points count, in place of the {earned} in the report's rows."
+        note = f"{rule} The score is therefore {points:g} points instead of the {earned} in the report's rows."
         return number(points), [note] if rule else []
     if judged.trial.failures and (points := marking.if_broken(for_tests)) < earned:
-        return points, [f"A stated guarantee broke, so {points} of your {earned} points count."]
+        return points, [f"A stated guarantee was violated, so only {points} of your {earned} points count."]
     return earned, []
 
 

@@ -27,7 +27,7 @@ def describe_search(judged: Judged) -> str:
     elif counts.searched < marking.safety_runs and counts.searched_unsafe >= marking.enough_failures:
         sentences.append("The search stopped early, because no points were left.")
     if not counts.unsafe:
-        sentences.append("That is no proof of safety: other runs may fail.")
+        sentences.append("This does not prove safety: other runs may fail.")
     return " ".join(sentences)
 
 
@@ -35,8 +35,8 @@ def describe_failure(judged: Judged, safety: Safety, guarantee: str) -> str:
     """Say how often the search broke a guarantee, and tell its short failing run."""
     measured = [guarantee in broken for broken in judged.trial.broken.values()]
     paragraphs = [
-        f"It broke in {len(safety.failing[guarantee])} of {safety.runs} searched runs, "
-        f"and {sum(measured)} of {len(measured)} measured runs."
+        f"It was violated in {len(safety.failing[guarantee])} of {safety.runs} searched runs and {sum(measured)} of "
+        f"{len(measured)} measured runs."
     ]
     if guarantee == MAJORITY:
         paragraphs = ["It held in the measured runs, but the search found a request that is never answered."]
@@ -57,7 +57,10 @@ def describe_warnings(judged: Judged) -> Iterator[str]:
         yield from judged.safety.warnings()
     for test, broken in judged.warnings.items():
         for name, violation in broken.items():
-            yield f'Warning: your own test "{test}" breaks "{name}". {violation.why} A test costs no points.'
+            yield (
+                f'Warning: your own test "{test}" violates "{name}". {violation.why} Your own tests never cost you '
+                "points."
+            )
 
 
 def safety_csv(hand_ins: Sequence[Entry]) -> str:

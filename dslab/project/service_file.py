@@ -41,13 +41,13 @@ class FromFile(Keyed):
     def __init__(self, path: Path, text: str | None = None) -> None:
         self.name, self._file = path.stem, str(path)
         if path.suffix != ".py" or not self.name.isidentifier() or keyword.iskeyword(self.name):
-            raise self.error("the file's name is the service's, and teams import it; use one such as auction.py")
+            raise self.error("teams import the service by its file name, so use a valid module name such as auction.py")
         if self.name in (*BRIEFS, "service", "dslab", "my_raft", *sys.stdlib_module_names):
-            raise self.error(f"a service or a module is called {self.name} already; rename the file")
+            raise self.error(f"a service or module called {self.name} already exists; rename the file")
         try:
             self.text = path.read_text("utf-8-sig") if text is None else text
         except OSError as error:
-            raise self.error(f"it can't be read ({error.strerror}); give the path of the service's file") from None
+            raise self.error(f"it can't be read ({error.strerror}); pass the path of the service file") from None
         except UnicodeDecodeError:
             raise self.error("it can't be read; save it as UTF-8 text") from None
         self.version = hashlib.sha256(self.text.encode()).hexdigest()
@@ -56,7 +56,8 @@ class FromFile(Keyed):
         self._command, self._their_apply = (self._function(module, name) for name in ("command", "apply"))
         self._wanted = tuple(inspect.signature(self._command).parameters)
         if unknown := [name for name in self._wanted if name not in _OFFERED]:
-            raise self.error(f"`command` can't get {unknown[0]}; it may take any of {', '.join(_OFFERED)}", "command")
+            raise self.error(f"`command` has an unknown parameter, {unknown[0]}; it may take any of "
+                             f"{', '.join(_OFFERED)}", "command")
         try:
             inspect.signature(self._their_apply).bind(None, "", "")
         except TypeError:
@@ -68,8 +69,8 @@ class FromFile(Keyed):
 
     def _function(self, module: ModuleType, name: str) -> Callable[..., Any]:
         if not inspect.isfunction(function := getattr(module, name, None)):
-            raise self.error("it needs the functions `command(now, random)` and `apply(value, client, command)`, "
-                             f"and has no `{name}`")
+            raise self.error("it needs the functions `command(now, random)` and `apply(value, client, command)`, but "
+                             f"`{name}` is missing")
         return function
 
     def error(self, why: str, function: str = "", line: int | None = None) -> ServiceFileError:
@@ -93,14 +94,14 @@ class FromFile(Keyed):
                 raise self.error(f"{what} must depend only on its arguments; `command` can take `random` and `now`",
                                  line=line) from None
             why = error.msg if isinstance(error, SyntaxError) else error
-            raise self.error(f"{what} stops with {type(error).__name__}: {why}", line=line) from None
+            raise self.error(f"{what} raised {type(error).__name__}: {why}", line=line) from None
 
     def command(self, client: str, number: int, now: float, random: Random, seen: Any) -> str:
         offered = dict(zip(_OFFERED, (client, number, now, random, seen if isinstance(seen, dict) else {})))
         command = self._call("`command`", lambda: self._command(**{name: offered[name] for name in self._wanted}))
         if not isinstance(command, str) or len(command.split()) < 2 or command.split()[0] == READ:
             raise self.error(f'`command` returns {command!r:.100}; return a verb other than "read", a key and any '
-                             'more words, as in "bid lot3 40"', "command")
+                             'further words, as in "bid lot3 40"', "command")
         return command
 
     def _checked_apply(self, value: Any, client: str, command: str) -> tuple[Any, Any]:
@@ -109,8 +110,8 @@ class FromFile(Keyed):
         if not (isinstance(pair, tuple) and len(pair) == 2):
             raise self.error(f"{call} returns {pair!r:.100}; return the key's next value and the answer", "apply")
         if not _is_plain(list(pair)):
-            raise self.error(f"{call} returns {pair!r:.100}; use only None, True, False, numbers, text, lists, and "
-                             "dicts whose keys are text", "apply")
+            raise self.error(f"{call} returns {pair!r:.100}; use only None, True, False, numbers, strings, lists, and "
+                             "dicts with string keys", "apply")
         return pair
 
 
@@ -144,11 +145,11 @@ def _try(service: FromFile) -> None:
         service.raise_own((run := simulated(serving(Reference, service), service, scenario)).error)
         broken = broken_in(run, service)
         for name in (one for one in (*FLOOR, *OPTIONAL) if one in broken):
-            raise service.error(f'the reference design breaks "{name}" in the run "{scenario.name}". Both functions '
+            raise service.error(f'the reference design violates "{name}" in the run "{scenario.name}". Both functions '
                                 f"must depend only on their arguments. {broken[name].why}")
     if not any(broken_in(simulated(serving(_Alone, service), service, one), service).keys() & set(FLOOR)
                for one in PUBLISHED):
-        raise service.error("servers that send each other nothing pass it; let commands change a value", "apply")
+        raise service.error("even servers that never communicate would pass; make commands change a value", "apply")
 
 
 def services(files: Iterable[str | Path] = ()) -> dict[str, Brief]:

@@ -46,7 +46,7 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
         DslabError: there is no such service or language, or the notebook can't be read.
     """
     if service not in (briefs := services([service_file] if service_file else [])):
-        raise ProjectError(f"there is no service {service!r}: choose {offered(briefs)}, or give its file")
+        raise ProjectError(f"there is no service {service!r}: choose {offered(briefs)}, or pass its file")
     files = {file.name: file.read_text("utf-8").replace('"tickets"', f'"{service}"')
              for file in sorted(SKELETON.iterdir()) if file.is_file()}
     if isinstance(own := briefs[service], FromFile):  # the team's server gets a copy; no judge loads that one
@@ -62,11 +62,11 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
     files |= {"my_raft.py": own_raft.source(raft)} if raft else {}
     for name, text in files.items():
         if (path := Path(folder, name)).exists() or path.is_symlink():
-            print(f"{path} is there already, and stays as it is.")
+            print(f"{path} already exists and was left unchanged.")
         else:
             path.parent.mkdir(parents=True, exist_ok=True)
             replace_file(path, text)
-            print(f"{path} is new.")
+            print(f"Created {path}")
 
 
 def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None) -> None:
@@ -106,18 +106,18 @@ def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str
         verdict = f"BROKEN in {len({*safety.failed, *safety.failing.get(MAJORITY, ())})} of"
     print(f"safety runs: {verdict} {safety.runs}", *map(visible, safety.warnings()), sep="\n  ")
     if not (runs := saved.short_runs(safety)):
-        print("  That is no proof, and your lecturer's seed draws other runs. So try other seeds, too.")
+        print("  This does not prove safety, and your lecturer's seed draws different runs, so try other seeds too.")
         return
     files = f"report={str(saved.save(runs, out, team).resolve())!r}"
     if service_file:
         files += f", service_file={str(Path(service_file).resolve())!r}"
     for run in runs:
         steps = run.steps() or ["No fault is needed."]
-        print(f'\n"{run.guarantee}" breaks in the run "{run.scenario.name}":', *steps,
+        print(f'\n"{run.guarantee}" is violated in the run "{run.scenario.name}":', *steps,
               visible(run.broken.why), sep="\n  ")
         print("If this is your own code, open the run in a notebook:")
         print(f"  dslab.watch_project({str(folder.resolve())!r}, {run.guarantee!r}, {files})")
-    print("After a repair, the same call tries the same faults again. Then search again, too.\n")
+    print("After a fix, the same call replays the same faults. Then run the search again as well.\n")
 
 
 def _find_run(team: Team, run: str, seed: str | int | None, report: str | Path | None) -> Scenario:
@@ -139,11 +139,12 @@ def _find_run(team: Team, run: str, seed: str | int | None, report: str | Path |
 def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: list[str]) -> None:
     """Prints what breaks, and the details."""
     if not broken:
-        print(f"Undecided: {visible(ran.flood)}." if ran.flood else "All that you have stated holds.")
+        print(f"Undecided: {visible(ran.flood)}." if ran.flood else "All your stated guarantees hold.")
         if ran.scenario.patience:
-            print("A change of timing alone can make these faults miss, so search again with dslab.search_project.")
+            print("A mere change in timing can hide the bug from these faults, so search again with "
+                  "dslab.search_project.")
         return
-    verdict = "\n".join(f'"{name}" breaks. {violation.why}' for name, violation in broken.items())
+    verdict = "\n".join(f'"{name}" is violated. {violation.why}' for name, violation in broken.items())
     conflicts = [describe_conflict(ran, team.brief, name, violation) for name, violation in broken.items()]
     details = [conflict for conflict in dict.fromkeys(conflicts) if conflict] + diagnosis
     print_above_lab(verdict, details)
@@ -168,7 +169,7 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     """
     team = read_team(Path(folder or SKELETON), briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
-        raise ProjectError(f"a lab can't run a real cluster: in the course's folder, use `{command_line('project')}`, "
+        raise ProjectError(f"a lab can't run a real cluster: in the course folder, run `{command_line('project')}`, "
                            "whose report plays the runs")
     scenario = _find_run(team, run, seed, report)
     system = system_of(loaded_here(team), team.brief, scenario)
@@ -197,5 +198,5 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
         lab = open_lab()
     if hint:
         with suppress(Exception):  # the lab is of use without it
-            lab._show_hint(" ".join(hint.observations), hint.suspects, label="The failure shows here:")
+            lab._show_hint(" ".join(hint.observations), hint.suspects, label="The failure appears here:")
     return lab

@@ -60,7 +60,7 @@ class Team(NamedTuple):
 
 def _bytes(file: Place | None, name: str, most: int) -> bytes:
     if file is None or not file.is_file:
-        raise ProjectError(f"there is no ordinary file {name}; put it into the project's folder")
+        raise ProjectError(f"{name} is missing or is not a regular file; put it in the project folder")
     try:
         return file.read(most)
     except OSError as error:
@@ -73,7 +73,7 @@ def _lines(text: str) -> str:
 
 def _text(file: Place | None, name: str) -> str:
     if len(data := _bytes(file, name, LARGEST + 1)) > LARGEST:
-        raise ProjectError(f"{name} has more than {LARGEST // 1000} kB; make it smaller")
+        raise ProjectError(f"{name} is larger than {LARGEST // 1000} kB; make it smaller")
     try:
         return _lines(data.decode("utf-8-sig"))
     except UnicodeDecodeError:
@@ -88,7 +88,8 @@ def _table(folder: Place, name: str) -> dict[str, Any]:
     try:
         return parse_toml(text)
     except (tomllib.TOMLDecodeError, RecursionError) as error:
-        raise ProjectError(f"{name} has a mistake, such as missing quotes: {error}{pasted_hint(text, error)}") from None
+        raise ProjectError(f"{name} has a syntax error, such as missing quotes: "
+                           f"{error}{pasted_hint(text, error)}") from None
     except ValueError:
         raise ProjectError(f"{name} has a number with too many digits; make it shorter") from None
 
@@ -102,13 +103,14 @@ def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
     except ProjectError as error:
         return "", (f"The written half was not read: {error}.",)
     if len(data) > DESIGN_BYTES:
-        note = f"design.md has more than {DESIGN_BYTES // MB} MB; keep pictures in files of their own."
+        note = f"design.md is larger than {DESIGN_BYTES // MB} MB; keep pictures in separate files."
         return data.decode("utf-8", "replace"), (note,)
     try:
         return _lines(data.decode("utf-8-sig")), ()
     except UnicodeDecodeError:
         encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "cp1252"
-        return _lines(data.decode(encoding, "replace")), ("design.md is not UTF-8 text, so some letters may look odd.",)
+        return _lines(data.decode(encoding, "replace")), ("design.md is not UTF-8 text, so some characters may look "
+                                                          "odd.",)
 
 
 def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:
@@ -157,7 +159,7 @@ def _source(project: Place, named: object) -> Source:
                 folders += [(path, one)] * (is_source(path / "any") and "pyvenv.cfg" not in one.inside)
             elif folder is not project or one.name not in _NO_SOURCE:
                 if not one.is_file:
-                    raise ProjectError(f"{place / path} is a link, or no ordinary file; put a copy in its place")
+                    raise ProjectError(f"{place / path} is a link or a special file; replace it with a copy")
                 files[str(path)] = _bytes(one, str(place / path), room + 1)
                 room -= len(files[str(path)])
             if room < 0 or max(len(files), len(folders)) > MOST_SOURCES:
@@ -187,7 +189,7 @@ def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[
     form = _table(folder, FORM)
     if isinstance(asked_for := form.get("service"), str) and asked_for not in briefs:
         raise ProjectError(f"in {FORM}, set service to one of {offered(briefs)}; if {asked_for[:40]!r} is the "
-                           "lecturer's own, give its file with --service, or to watch_project as service_file")
+                           "lecturer's own, pass its file with --service, or to watch_project as service_file")
     brief, platform = briefs[_chosen(form, "service", list(briefs))], _chosen(form, "platform", PLATFORMS)
     reads = ["any", *OPTIONAL].index(_chosen(form, "reads", ["any", *OPTIONAL]))
     available = AVAILABLE.index(_chosen(form, "available", AVAILABLE)) + 1
@@ -196,7 +198,7 @@ def read_team(folder: Path | Place, marking: int | None = None, briefs: Mapping[
     marking = marking or _chosen(asked, "marking", list(MARKINGS))
     named = form.pop("program", None)
     if form:
-        raise ProjectError(f"{FORM} has the unknown field {next(iter(form))[:40]!r}; remove it")
+        raise ProjectError(f"{FORM} has an unknown field {next(iter(form))[:40]!r}; remove it")
     if named is not None and platform != "simulator":
         raise ProjectError(f'a program can\'t use {platform}; in {FORM}, set platform to "simulator", or write a Node')
     modules, program = (_modules(folder), None) if named is None else ({}, _source(folder, named))

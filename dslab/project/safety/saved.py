@@ -42,7 +42,7 @@ def _to_json(runs: list[FailingRun], **more: object) -> str:
 def _scenarios(stored: Any) -> dict[str, Scenario]:
     runs = {name: {"beat": 0, **run} for name, run in stored.items() if name != "code"}  # older files have no beat
     if not runs or any({field: type(value) for field, value in run.items()} != _FIELDS for run in runs.values()):
-        raise ValueError("these are no saved runs")
+        raise ValueError("these are not saved runs")
     return {guarantee: Scenario(**run) for guarantee, run in runs.items()}
 
 
@@ -61,7 +61,7 @@ def attach(runs: list[FailingRun], result: Result) -> None:
     if runs:
         result["failing_runs"] = _to_json(runs)
         result["json"]["findings"].append(
-            "To repeat a short run in a lab, also after a repair, give your folder and the file of this report: "
+            "To replay a short run in a lab, even after a fix, pass your folder and the path of this report: "
             f'dslab.watch_project("my-project", "{runs[0].guarantee}", report="report.html").'
         )
 
@@ -74,10 +74,12 @@ def read(path: Path) -> dict[str, Scenario]:
         embedded = re.search(r'<div data-failing-runs="([^"]*)"', text)
         return _scenarios(json.loads(html.unescape(embedded[1]) if embedded else text))
     except OSError as error:
-        raise ProjectError(f"{path} can't be read ({error.strerror}); give the path of your report") from None
+        raise ProjectError(f"{path} can't be read ({error.strerror}); pass the path of your report") from None
     except (ValueError, TypeError, AttributeError, RecursionError):
         pass
-    raise ProjectError(f"{path} has no failing safety run; give a report that shows one, or a file in failing-runs")
+    raise ProjectError(
+        f"{path} does not contain a failing safety run; pass a report that shows one, or a file in failing-runs"
+    )
 
 
 def read_handed_in(data: bytes, team: Team) -> tuple[dict[str, Scenario], Team | None]:

@@ -77,8 +77,8 @@ class Safety(NamedTuple):
     def warnings(self) -> list[str]:
         """Says how many runs are undecided, if any are."""
         sentence = (
-            f"Warning: {self.undecided} of {self.runs} searched runs had too many events or overlapping requests "
-            "to be judged to their end."
+            f"Warning: {self.undecided} of {self.runs} searched runs had too many events or overlapping requests to be "
+            "judged in full."
         )
         consequence = self.flood or "That costs no points, but it can hide a bug."
         return [f"{sentence} {consequence}"] if self.undecided else []
@@ -133,7 +133,7 @@ class SafetySearch:
             is_open = LOST in broken or unanswered_viewers(run)
             if run.flood and is_open:
                 where = f'In "{scenario.name}", at {run.trace.until_us // 1000} ms'
-                self.floods[number] = f'So "{LOST}" is undecided. {where}, {run.flood}.'
+                self.floods[number] = f'This leaves "{LOST}" undecided. {where}, {run.flood}.'
             may_be_slow = run.is_complete and is_open
             if LOST not in wanted or LOST in found or "true answers" in broken or not may_be_slow:
                 break

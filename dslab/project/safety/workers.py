@@ -100,8 +100,8 @@ class SharedSearch:
                 while self._step(lambda task: _ask(process, task, self._awaits)):
                     pass
         except Exception as error:
-            advice = "free some memory and try again" if self._sandbox else "does the code exit, or fill the memory?"
-            self.stop(MachineError(f"a process of the search was lost ({type(error).__name__}); {advice}"))
+            advice = "free some memory and try again" if self._sandbox else "does the code exit or run out of memory?"
+            self.stop(MachineError(f"a search process died ({type(error).__name__}); {advice}"))
 
     def _step(self, perform: Callable[[Task], Outcome | Exception]) -> bool:
         """Performs the next task, and returns whether there was one."""
@@ -147,7 +147,7 @@ class SharedSearch:
         if self._failed >= self._enough or (failing and self._enough == 1):
             self._runs = number
         elif self._seconds > SEARCH_SECONDS + number * allowed:
-            advice = "look for an endless loop, a flood of messages or a state that grows"
+            advice = "look for an infinite loop, a flood of messages or state that keeps growing"
             self.stop(ProjectError(f"its safety runs need more than {allowed} s each on average; {advice}"))
 
 
