@@ -98,7 +98,7 @@ class Calm:
         self.faulty = [server for server in trace.servers if server in down or server in traitors]
         self.obstacle = next((LASTING[repair["do"]].format(**repair) for repair in repairs(actions, system)), None)
         if len(self.faulty) > system.tolerates:
-            self.obstacle = f"{self.faulty_text}, and the system has tolerates={system.tolerates}"
+            self.obstacle = f"{self.faulty_text}, but the system has tolerates={system.tolerates}"
         is_lossy = system.network.loss or (system.client_network or system.network).loss
         self.losses = sum(
             kind == "drop" and detail == "loss" and time_us > self.from_us

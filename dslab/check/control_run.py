@@ -63,7 +63,7 @@ def find_unanswered(system: System, case: Case, when: str) -> Failure | None:
     client, number, command, invoked_us = (overdue[0][key] for key in ("client", "number", "command", "invoked_us"))
     replies = [m for _, target, m, *_ in trace._messages if target == client and isinstance(m, ClientReply)]
     refused = any(m.number == number and not m.ok for m in replies)
-    outcome = "was only ever refused (ok=False)" if refused else "was never answered"
+    outcome = "was rejected every time (ok=False)" if refused else "was never answered"
     if cause:
         outcome += f", because a handler raised {type(cause).__name__}"
     case = case._replace(until=max(case.until, whole_ms(invoked_us / 1000)))

@@ -16,7 +16,7 @@ from .truth import note_examined, warn_if_failed
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"
-FLICKERS = "The goal comes and goes"
+FLICKERS = "The goal holds only intermittently"
 RELAPSES = 3        # a goal that is lost so often after the system's patience has run out is violated
 LASTING_SHARE = 5   # a goal must have held for at least this fraction of the patience
 
@@ -112,7 +112,8 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
         after_faults = trace.source.after_faults if trace.source else ()
         if not always and not eventually and not after_faults:
             raise ScheduleError("there is nothing to judge: the system had no properties, or the trace was read from a "
-                                "file, which does not keep them; name them, as in check_trace(trace, system.always)")
+                                "file, which does not store them; pass them explicitly, as in check_trace(trace, "
+                                "system.always)")
     always, eventually, after_faults = named_apart(always or (), eventually or (), after_faults or ())
     verdicts = _judge_states(trace, always, eventually, to_first)
     if after_faults:
@@ -204,7 +205,7 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
     late = [relapse for relapse in relapses if relapse.time_us > due_us]
     if not is_decided and (len(late) < RELAPSES or trace.until_us < calm.deadline_us(calm.from_us)):
         return Verdict(*words, NOT_YET, violation=Violation(
-            f"the run is too short to tell; let it go on until {ceil(needed_us / 1000):,} ms or later"))
+            f"the run is too short to tell; extend it to {ceil(needed_us / 1000):,} ms or later"))
     if (is_decided and holds) or (not is_decided and recurs):
         return Verdict(*words, HELD, event, time_us)
     if calm.final:
@@ -213,12 +214,12 @@ def _judge_recovery(trace: Trace, goal: Callable[..., Any], calm: Calm) -> Verdi
         ending = f" after {(trace.until_us - since_us) // 1000:,} ms without a new fault"
     else:
         event, time_us, found, _ = late[-1]
-        ending = (f". {FLICKERS}: it was lost {len(relapses):,} times in "
+        ending = (f". {FLICKERS}: it stopped holding {len(relapses):,} times in "
                   f"{(trace.until_us - calm.from_us) // 1000:,} ms without a new fault")
     why = _as_violation(_asserted(found) if isinstance(found, AssertionError) else found, "the goal does not hold")
     text = why.text.rstrip(".") + ending
     if calm.faulty:
-        text += f" ({calm.faulty_text}; if the system need not survive that, give it tolerates={len(calm.faulty) - 1})"
+        text += f" ({calm.faulty_text}; if the system need not survive that, set tolerates={len(calm.faulty) - 1})"
     return Verdict(*words, VIOLATED, event, time_us, why._replace(text=text))
 
 
@@ -326,7 +327,7 @@ def _broken(prop: Callable[..., Any], found: Any) -> tuple[str, Violation] | Non
     if type(found).__name__ in ("bool", "bool_"):       # NumPy has its own
         return None if found else (VIOLATED, Violation(text))
     what = repr(found) if isinstance(found, str | int) else f"a {type(found).__name__}"
-    text += f", because it returns {what}. Let it return None where it holds, and else a sentence"
+    text += f", because it returns {what}. Make it return None if it holds, and an explanatory string otherwise"
     return VIOLATED, Violation(text) if what == "''" else _as_violation(found, text)
 
 
@@ -341,8 +342,8 @@ def has_recovered(found: Any) -> bool:
         return False
     if type(found).__name__ not in ("bool", "bool_"):       # NumPy has its own
         what = repr(found) if isinstance(found, str | int | None) else f"a {type(found).__name__}"
-        raise NotRecorded(f"it returns {what}, which could mean yes or no; let it return True where its goal holds, "
-                          "and else False or a sentence")
+        raise NotRecorded(f"it returns {what}, which could mean yes or no; make it return True if its goal holds, and "
+                          "False or an explanatory string otherwise")
     return True
 
 
@@ -382,7 +383,7 @@ def _why(prop: Callable[..., Any], error: BaseException) -> str:
                 "world.servers to get the nodes themselves")
     if isinstance(error, AttributeError) and isinstance(error.obj, World):
         return (f"{prop.__name__} reads world.{error.name}, but a World has only the state of its `nodes`, `servers` "
-                "and `clients`, and the `history`; to judge messages, let the nodes note them in an attribute, or "
+                "and `clients`, and the `history`. To check messages, make the nodes record them in an attribute, or "
                 "read trace.messages after a run")
     if isinstance(error, AttributeError) and error.name:
         return f"{prop.__name__} needs the attribute {error.name!r}, which a node does not show"

@@ -55,8 +55,8 @@ def _numbered(action: Action, trace: Trace) -> str:
         message = trace.messages[int(action["message"])]
         example = f'source="{message.source}", target="{message.target}", type="{message.type}"'
     return (
-        "names a message by its number, which differs from one answer to the next. Build the case in a lab and call "
-        f"`lab.case(...)`, or use drop_next, delay_next or duplicate_next with {example}."
+        "identifies a message by its number, which differs from one answer to the next. Build the case in a lab and "
+        f"call `lab.case(...)`, or use drop_next, delay_next or duplicate_next with {example}."
     )
 
 
@@ -71,7 +71,7 @@ def _no_message(action: Action, trace: Trace) -> str:
     sent = listed(count(types.count(name), f"{name} message") for name in dict.fromkeys(types))
     hint = spelling_hint(wanted, types) if wanted and wanted not in types else ""
     return (
-        f"waits in vain for {message_phrase(action)}: from then on, {source} sends {target} "
+        f"waits for {message_phrase(action)}, which is never sent: from then on, {source} sends {target} "
         f"{f'only {sent}' if sent else 'nothing'}.{hint or ' Correct its time, link, type or rank, or remove it.'}"
     )
 

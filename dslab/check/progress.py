@@ -14,12 +14,12 @@ from .calm import repairs
 from .invariants import NOT_YET, VIOLATED, Verdict, check_trace
 
 TITLE = "Requests are answered"
-SENTENCE = "While enough servers are running and can reach each other, every request gets a reply."
+SENTENCE = "While enough servers are running and can reach each other, every request receives a reply."
 BENEFIT_OF_DOUBT = 3        # so many times its patience more for a system that seems stuck: it may only be slow
 
 
 def every_request_is_answered(world: World) -> bool | Violation:
-    """Every request of a client that has not crashed gets its answer.
+    """Every request from a client that has not crashed receives a reply.
 
     Example:
         >>> from dslab import at, check_trace, every_request_is_answered, raft, simulate
@@ -38,7 +38,7 @@ def every_request_is_answered(world: World) -> bool | Violation:
         if world.nodes[client].status == "crashed":
             del waiting[client, number]
     for (client, _), command in waiting.items():
-        return Violation(f"{client} has no answer to `{command}`", (client,))
+        return Violation(f"{client} has not received a reply to `{command}`", (client,))
     return True
 
 
@@ -95,10 +95,10 @@ def unanswered(trace: Trace) -> Verdict | None:
     first = waiting[0]
     waited = (trace.until_us - first["invoked_us"]) / 1000
     found = Violation(
-        f"{first['client']} has waited {waited:.0f} ms for its answer to `{first['command']}`{_leaders(trace)}",
+        f"{first['client']} has waited {waited:.0f} ms for a reply to `{first['command']}`{_leaders(trace)}",
         (first["client"],),
         None,
-        "an answer",
+        "a reply",
         "none",
     )
     return Verdict(
@@ -111,7 +111,8 @@ def _leaders(trace: Trace) -> str:
     if not any(states[name].get("role") in ("follower", "candidate", "leader") for name in trace.servers):
         return ""
     leading = [name for name in states if states[name].get("role") == "leader" and status_in(states[name]) == "up"]
-    return f", and {listed(leading)} lead{'s' * (len(leading) == 1)}" if leading else ", and no server leads"
+    return (f", and {listed(leading)} "
+            f"{'is leader' if len(leading) == 1 else 'are leaders'}") if leading else ", and there is no leader"
 
 
 def settled(schedule: Sequence[dict[str, Any]], system: System, at: float) -> list[dict[str, Any]]:

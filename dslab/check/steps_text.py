@@ -57,7 +57,7 @@ def action_text(action: Mapping[str, Any], trace: Trace | None = None) -> str:
     verb = action["do"]
     given = {name: action.get(name, default) for name, (default, _) in VERBS[verb].items()}
     if verb == "timeout" and given["timer"] is None:
-        return f"{given['node']}'s oldest timer runs out"
+        return f"{given['node']}'s oldest timer expires"
     if "message" in given:
         given["message"] = _message_text(int(given["message"]), trace)
     elif verb in PLANS:
@@ -101,12 +101,12 @@ def _details(verb: str, given: Mapping[str, Any]) -> str:
     if verb in ("request", "join") and given["to"]:
         return f" to {given['to']}" if verb == "request" else f" through {given['to']}"
     if verb == "partition" and given["in_flight"] == "held":
-        return ", and messages between them wait"
+        return ", and messages between them are held"
     if verb in ("delay_next", "duplicate_next") and given["latency"] is not None:
         copy = f", and the copy will take {given['latency']:g} ms" if verb == "duplicate_next" else ""
-        return copy + (", regardless of cuts and of the link's order" if given["hold"] else "")
+        return copy + (", regardless of cuts and FIFO order" if given["hold"] else "")
     if verb == "link":
-        return " " + _link_text(given) + (", even for what is sent at that moment" if given["early"] else "")
+        return " " + _link_text(given) + (", even for messages sent at that moment" if given["early"] else "")
     if verb == "turn_traitor":
         receivers = listed(given["to"] or ["the others"])
         if given["fields"]:
@@ -121,12 +121,12 @@ def _details(verb: str, given: Mapping[str, Any]) -> str:
 def _link_text(given: Mapping[str, Any]) -> str:
     changes = []
     if isinstance(given["latency"], (list, tuple)):
-        changes.append("takes {:g} to {:g} ms".format(*given["latency"]))
+        changes.append("has a latency of {:g} to {:g} ms".format(*given["latency"]))
     elif given["latency"] is not None:
-        changes.append(f"takes {given['latency']:g} ms")
+        changes.append(f"has a latency of {given['latency']:g} ms")
     for name, does in (("loss", "loses"), ("duplicate", "duplicates")):
         if given[name] is not None:
-            changes.append(f"{does} {100 * given[name]:g}% of its messages" if given[name] else f"{does} nothing")
+            changes.append(f"{does} {100 * given[name]:g}% of its messages" if given[name] else f"{does} no messages")
     if given["fifo"] is not None:
         changes.append("keeps messages in order" if given["fifo"] else "may reorder messages")
-    return listed(changes) or "stays as it is"
+    return listed(changes) or "is unchanged"

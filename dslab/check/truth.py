@@ -30,8 +30,8 @@ def warn_if_failed(failed: bool, call: str, attribute: str, result: Any = None) 
             _taken_as_true.append((call, test, result))
         warn_at(
             caller,
-            f"this result of {call} has not passed, but every such result is true; test "
-            f"`{test}`, or `result is not None` to ask whether there is one",
+            f"this result of {call} has not passed, but such results always evaluate to True; test `{test}`, or "
+            "`result is not None` to see whether a result exists",
         )
     return True
 

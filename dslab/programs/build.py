@@ -68,7 +68,7 @@ def run_here(command: Sequence[str], place: Path) -> tuple[int, str]:
             compiler = subprocess.Popen(command, cwd=place, stdin=subprocess.DEVNULL, stdout=said, stderr=said,
                                         start_new_session=True)
         except OSError as error:
-            return 127, f"{command[0]} can't be started: {error.strerror}"
+            return 127, f"{command[0]} cannot be started: {error.strerror}"
         try:
             status = compiler.wait(BUILD_SECONDS)
         except subprocess.TimeoutExpired:
@@ -95,7 +95,7 @@ def build(source: Source, home: Path | None = None, run: Runner = run_here) -> B
     for tool in how.tools:
         if not shutil.which(tool):
             raise BuildError(f"{source.name} needs the command `{tool}`, which was not found. Install "
-                             f"{_PACKAGE.get(tool, 'it')} and start Jupyter again, or write the program in Python.")
+                             f"{_PACKAGE.get(tool, 'it')} and restart Jupyter, or write the program in Python.")
     identity = source.name, dict(source.files), how, [_version(tool) for tool in how.tools]
     key = hashlib.sha256(repr(identity).encode()).hexdigest()[:20]
     home = Path(home or os.environ.get("DSLAB_BUILDS") or cache_path("programs", key).parent).absolute()
@@ -106,8 +106,8 @@ def build(source: Source, home: Path | None = None, run: Runner = run_here) -> B
             _tidy(home)
         os.utime(place)
     except OSError as error:
-        raise BuildError(f"{source.name} can't be built in {home}: {error.strerror}. "
-                         "The environment variable DSLAB_BUILDS chooses another folder.") from None
+        raise BuildError(f"{source.name} cannot be built in {home}: {error.strerror}. Set the environment variable "
+                         "DSLAB_BUILDS to use another folder.") from None
     first = how.run[0] if how.run[0] in how.tools else str(place / how.run[0])
     return Built((first, *[_absolute(word, place) for word in how.run[1:]]), source, place)
 
@@ -142,7 +142,7 @@ def _make(source: Source, how: Recipe, place: Path, run: Runner) -> None:
         if status:
             raise BuildError(f"{source.name} could not be built. {_complaint(how.build[0], status, said, draft)}")
         if how.run[0] not in how.tools and not (draft / how.run[0]).is_file():
-            raise BuildError(f"{source.name} is started with {how.run[0]}, but after the build there is no such file.")
+            raise BuildError(f"{source.name} is started with {how.run[0]}, but the build did not produce that file.")
         try:
             draft.rename(place)
         except OSError:
@@ -158,9 +158,9 @@ def _complaint(tool: str, status: int, said: str, draft: Path) -> str:
     lines = [line[:300] for line in said.rstrip().splitlines()
              if not re.match(r"\s+at .*\bnode:|Node\.js v|# command-line-arguments", line)]
     if not lines:
-        return f"{Path(tool).name} ended with status {status}, and printed nothing."
+        return f"{Path(tool).name} exited with status {status} without printing anything."
     more = [f"… and {len(lines) - MOST_LINES} more lines"] * (len(lines) > MOST_LINES)
-    return "\n".join([f"{Path(tool).name} says:", *lines[:MOST_LINES], *more]).rstrip()
+    return "\n".join([f"{Path(tool).name} reported:", *lines[:MOST_LINES], *more]).rstrip()
 
 
 def _absolute(word: str, place: Path) -> str:

@@ -18,7 +18,7 @@ from dslab.sim import NodeError
 
 from .limits import DISK_BYTES, FILES, FOLDER_DEPTH, MIB
 
-TOO_LARGE = f"the program's files hold more than {DISK_BYTES // MIB} MiB, with their unwritten parts; make them smaller"
+TOO_LARGE = f"the program's files exceed {DISK_BYTES // MIB} MiB, including unwritten regions; make them smaller"
 SECTOR = 512                      # bytes that a disk overwrites completely or not at all
 MOST_STRAYS = 16
 Inode = tuple[int, int]           # with its device
@@ -43,7 +43,8 @@ def walk(folder: int) -> Iterator[tuple[str, os.stat_result, int]]:
     for count, (path, about, parent) in enumerate(_entries(folder, ".", ""), 1):
         size += about.st_size if stat.S_ISREG(about.st_mode) else 0
         if count > FILES or path.count("/") > FOLDER_DEPTH:
-            raise NodeError(f"the program has more than {FILES:,} files, or folders more than {FOLDER_DEPTH} deep")
+            raise NodeError(f"the program has more than {FILES:,} files, or folders nested more than {FOLDER_DEPTH} "
+                            "deep")
         if size > DISK_BYTES:
             raise NodeError(TOO_LARGE)
         if stat.S_ISREG(about.st_mode) or stat.S_ISDIR(about.st_mode):

@@ -71,11 +71,11 @@ class Reader:
     def _admit(self, kind: tuple[str, ...]) -> None:
         self.kinds.add(kind)
         if len(kind) - 1 > limits.KEYS or max(map(len, kind)) > limits.KEY_LENGTH:
-            raise NodeError(f"a body may have {limits.KEYS} keys, and its type and each key {limits.KEY_LENGTH} "
-                            "characters; put larger data into the value of one key")
+            raise NodeError(f"a body may have at most {limits.KEYS} keys, and its type and each key at most "
+                            f"{limits.KEY_LENGTH} characters; put larger data in the value of a single key")
         if len(self.kinds) > limits.KINDS:
             raise NodeError(f"the program sent bodies with more than {limits.KINDS} different types or lists of keys; "
-                            "put data into the values, and keep the keys of a type the same")
+                            "put data into the values, and use the same keys in every message of a type")
 
 
 class Log:

@@ -45,7 +45,7 @@ def recipe(source: Source) -> Recipe:
     if len(suffixes) > 1:
         suffixes = {path.suffix for path in map(PurePosixPath, source.files) if path.stem.lower() == "main"} & found
     if len(suffixes) != 1:
-        has = f"files that end in {' and '.join(sorted(found))}" if found else "no source in a known language"
+        has = f"files that end in {' and '.join(sorted(found))}" if found else "no source files in a known language"
         raise BuildError(f"{source.name} has {has}. {_ADVICE}")
     suffix = suffixes.pop()
     files = [path for path in source.files if path.endswith(suffix)]
@@ -80,14 +80,14 @@ def _main_file(source: Source, files: list[str]) -> str:
         if named := [path for path in files if path.rpartition(".")[0] == stem]:
             return named[0]
     outer = [path for path in files if "/" not in path] or files
-    return _only(source, outer, f"Call the one to start main{PurePosixPath(files[0]).suffix}.")
+    return _only(source, outer, f"Name the entry point main{PurePosixPath(files[0]).suffix}.")
 
 
 def _only(source: Source, starts: list[str], remedy: str = _ADVICE) -> str:
     if not starts:
-        raise BuildError(f"{source.name} has no main function, so it can't be started.")
+        raise BuildError(f"{source.name} has no main function, so it cannot be started.")
     if len(starts) > 1:
-        raise BuildError(f"{source.name} could start at {' or '.join(starts[:4])}. {remedy}")
+        raise BuildError(f"{source.name} has more than one possible entry point: {' or '.join(starts[:4])}. {remedy}")
     return starts[0]
 
 
@@ -95,7 +95,8 @@ def _go(source: Source, files: list[str]) -> Recipe:
     mains = sorted({str(PurePosixPath(path).parent) for path in files if not path.startswith("vendor/")
                     and re.search(rb"(?m)^package\s+main\b", source.files[path])})
     if files and not mains:
-        raise BuildError(f"{source.name} lacks the line `package main`, so Go would not make a program of it.")
+        raise BuildError(f"{source.name} is missing the line `package main`, so Go would not build an executable from "
+                         "it.")
     place = "." if "." in mains else _only(source, mains)
     what = [f"./{place}"] if "go.mod" in source.files else [
         _word(path) for path in files if str(PurePosixPath(path).parent) == place]
@@ -115,7 +116,7 @@ def _table(source: Source, file: str) -> dict[str, Any]:
     try:
         return tomllib.loads(source.files[file].decode("utf-8-sig"))
     except (ValueError, RecursionError) as error:
-        raise BuildError(f"{file} in {source.name} can't be read: {error}.") from None
+        raise BuildError(f"{file} in {source.name} cannot be read: {error}.") from None
 
 
 def _cargo(source: Source) -> Recipe:
@@ -125,7 +126,7 @@ def _cargo(source: Source) -> Recipe:
         names = [one["name"] for one in table.get("bin", [])] or [package["name"]] * ("src/main.rs" in source.files)
         names = [package["default-run"]] if "default-run" in package else names
     except (KeyError, TypeError):
-        raise BuildError(f"Cargo.toml in {source.name} names no program. {_ADVICE}") from None
+        raise BuildError(f"Cargo.toml in {source.name} does not name a program. {_ADVICE}") from None
     names = names or [PurePosixPath(path).stem for path in source.files if re.fullmatch(r"src/bin/[^/]+\.rs", path)]
     name = _only(source, list(map(str, names)), "Choose one with default-run in Cargo.toml.")
     return Recipe(["cargo", "build", "--release", "--quiet", "--target-dir=target", f"--bin={name}"],
@@ -135,8 +136,9 @@ def _cargo(source: Source) -> Recipe:
 def _own(source: Source) -> Recipe:
     table = _table(source, OWN)
     if (unknown := set(table) - {"build", "run"}) or not table.get("run"):
-        raise BuildError(f"{OWN} in {source.name} has {f'the key {min(unknown)!r}' if unknown else 'no line run'}. "
-                         'It takes run = "./node", and build = "make" if there is something to build.')
+        raise BuildError(f"{OWN} in {source.name} has "
+                         f"{f'the unknown key {min(unknown)!r}' if unknown else 'no `run` line'}. It needs a line such "
+                         'as run = "./node", plus build = "make" if there is something to build.')
     return Recipe(_command(source, "build", table.get("build", [])), _command(source, "run", table["run"]))
 
 
@@ -147,6 +149,6 @@ def _command(source: Source, key: str, given: Any) -> list[str]:
         words = None
     if (not isinstance(words, list) or not all(isinstance(word, str) and "\0" not in word for word in words)
             or {"&&", "|", ";", ">"} & set(words) or (key == "run" and not words)):
-        raise BuildError(f"{key} in {OWN} of {source.name} must be one command, as a text or a list of texts. "
-                         "No shell reads it, so put several commands into a script.")
+        raise BuildError(f"{key} in {source.name}'s {OWN} must be a single command, as a string or a list of strings. "
+                         "It is not run by a shell, so put multiple commands in a script.")
     return [PYTHON, *words[1:]] if words[:1] in (["python"], ["python3"]) else words

@@ -48,8 +48,8 @@ class Source:
         """The cell `%%program name`, with `text` below that line. The file's line numbers are those of the cell."""
         name = name.strip()
         if not re.fullmatch(r"[A-Za-z][\w-]{0,60}\.\w+", name, re.ASCII) or PurePosixPath(name).suffix not in SUFFIXES:
-            raise BuildError(f"Write one file name after {MAGIC}, such as gossip.py. It begins with a letter, and it "
-                             f"ends in {', '.join(SUFFIXES[:-1])} or {SUFFIXES[-1]}.")
+            raise BuildError(f"Write one file name after {MAGIC}, such as gossip.py. It must begin with a letter and "
+                             f"end in {', '.join(SUFFIXES[:-1])} or {SUFFIXES[-1]}.")
         text = "\n" + re.sub(r"\A(\s*)#! ?/.*", r"\1", text)    # in the second line, a shebang would be an error
         file = f"{public_class(text) or name[:-5]}.java" if name.endswith(".java") else name
         return cls(name, {file: text.encode(errors="replace")})
@@ -59,13 +59,14 @@ class Source:
         """All files of a folder, except hidden ones and what earlier builds have left."""
         root, files, size = Path(path).expanduser(), dict[str, bytes](), 0
         if not root.is_dir():
-            raise BuildError(f"There is no folder {root.absolute()}. Give the folder that holds the program's source.")
+            raise BuildError(f"There is no folder {root.absolute()}. Pass the folder that contains the program's "
+                             "source.")
         for seen, (here, folders, names) in enumerate(os.walk(root)):
             _bounded(str(path), seen, size)
             folders[:] = [name for name in folders if name[0] != "." and name not in _NOT_SOURCE]
             for file in [Path(here, name) for name in folders + names if name[0] != "."]:
                 if file.is_symlink():
-                    raise BuildError(f"{file} is a link. Put a copy in its place.")
+                    raise BuildError(f"{file} is a symbolic link. Replace it with a copy.")
                 if file.is_file():
                     _bounded(str(path), len(files) + 1, size := size + file.stat().st_size)
                     files[file.relative_to(root).as_posix()] = _read(file)
@@ -81,10 +82,10 @@ def _read(file: Path) -> bytes:
     try:
         return file.read_bytes()
     except OSError as error:
-        raise BuildError(f"{file} can't be read: {error.strerror}.") from None
+        raise BuildError(f"{file} cannot be read: {error.strerror}.") from None
 
 
 def _bounded(name: str, files: int, size: int) -> None:
     if files > MOST_FILES or size > MOST_BYTES:
-        raise BuildError(f"{name} is too large: a program has at most {MOST_FILES:,} files and "
+        raise BuildError(f"{name} is too large: a program may have at most {MOST_FILES:,} files and "
                          f"{MOST_BYTES // 10**6} MB. Keep only its source there.")

@@ -13,7 +13,7 @@ from dslab.system_calls import why_python_lacks
 
 from .pipes import Start
 
-NEEDS_WSL = "programs as nodes need Linux or macOS; on Windows run the course in WSL"
+NEEDS_WSL = "running programs as nodes requires Linux or macOS; on Windows, run the course in WSL"
 _REFUSED = "this machine does not let dslab trace a program"
 _REMEDY = ("in Docker, start the container with `--cap-add SYS_PTRACE`; elsewhere, use Linux 5.6 or later"
            " with kernel.yama.ptrace_scope at 0 or 1")
@@ -27,9 +27,9 @@ def why_not_virtual() -> str | None:
 def why_never_virtual() -> str | None:
     """Why no permission would bring virtual time here; None if tracing is worth a try."""
     if os.environ.get("DSLAB_NO_TRACING", "") not in ("", "0"):
-        return "DSLAB_NO_TRACING switches tracing off"
+        return "tracing is disabled by DSLAB_NO_TRACING"
     if sys.platform != "linux" or platform.machine() != "x86_64":
-        return f"virtual time needs Linux on x86-64, and this is {platform.system()} on {platform.machine()}"
+        return f"virtual time requires Linux on x86-64, but this is {platform.system()} on {platform.machine()}"
     return None
 
 
@@ -62,5 +62,5 @@ def describe_time() -> str:
     if os.name != "posix":
         return NEEDS_WSL.replace("programs", "Programs", 1)
     if why := why_not_virtual():
-        return f"Programs as nodes run in real time, so a seed does not repeat a run: {why}"
-    return "Programs as nodes run in virtual time, so a seed repeats a run"
+        return f"Programs used as nodes run in real time, so a seed does not reproduce a run: {why}"
+    return "Programs used as nodes run in virtual time, so a seed reproduces a run"

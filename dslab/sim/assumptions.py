@@ -65,9 +65,9 @@ def under_a_third(trace: Trace, faults: list[Event]) -> bool:
 
 CONNECTED = Assumption("the running servers can reach each other", ("partition", "cut"))
 RELIABLE = Assumption("no message is lost", ("partition", "cut", "drop", "link"), _links_leave("loss"))
-TIMELY = Assumption("a running server answers in time",
+TIMELY = Assumption("a running server replies in time",
                     ("pause", "delay", "delay_next", "hold", "link", "timeout", "skew"), _links_leave("latency"))
-FIFO = Assumption("each link keeps its messages in order", ("delay", "delay_next", "hold", "deliver_now", "link"),
+FIFO = Assumption("each link delivers messages in order", ("delay", "delay_next", "hold", "deliver_now", "link"),
                   _order_is_kept)
 ONCE = Assumption("no message arrives twice", ("duplicate", "link"), _links_leave("duplicate"))
 NO_CRASH = Assumption("no server crashes or leaves", ("crash", "leave"))

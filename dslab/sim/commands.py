@@ -131,7 +131,7 @@ def _tidied(command: str, forms: Sequence[str], system: System) -> str:
             return fitted
     *others, last = (f'"{example}"' for example in examples(system))
     listed = f"{', '.join(others)} or {last}" if others else last
-    raise ScheduleError(f'"{command:.40}" is no command here. Write one like {listed}.')
+    raise ScheduleError(f'"{command:.40}" is not a valid command here. Use a command such as {listed}.')
 
 
 def _rewritten(text: str, verbs: dict[str, str]) -> list[str]:
@@ -168,7 +168,7 @@ def _loosely(words: str) -> str:
 def _servers(text: str, system: System) -> str:
     names = text.replace(",", " ").split()
     if not names or not set(names) <= set(system.servers):
-        raise ScheduleError(f'"{text:.40}" must name servers among {", ".join(system.servers)}.')
+        raise ScheduleError(f'"{text:.40}" must name servers from {", ".join(system.servers)}.')
     return " ".join(names)
 
 
@@ -177,13 +177,13 @@ def misread(requests: Iterable[Any], system: System) -> str | None:
     commands = [request["command"] for request in requests if request.get("command") is not None]
     forms = binding_forms(system) if commands else ()
     if forms and (others := [command for command in commands if not isinstance(command, str)]):
-        return f'{others[0]!r:.40} is sent as it is, but a command here is a text such as "{examples(system)[0]}".'
+        return f'{others[0]!r:.40} is sent unchanged, but commands here are strings such as "{examples(system)[0]}".'
     for command in dict.fromkeys(commands) if forms else ():
         try:
             if (meant := _tidied(command, forms, system)) != command:
-                return f'"{command:.40}" is sent as it is written. Did you mean "{meant:.40}"?'
+                return f'"{command:.40}" is sent exactly as written. Did you mean "{meant:.40}"?'
         except ScheduleError as error:
-            return f"{error} It is sent as it is written."
+            return f"{error} Your command is sent exactly as written."
     return None
 
 

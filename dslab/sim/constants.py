@@ -57,7 +57,7 @@ class Constants:
             if value != before if self._exact else not same(value, before):
                 _put_back(value, copy_of(before, helper=lambda helper: helper))
                 raise DeterminismError(f"it changes {what}, a {type(value).__name__} that all nodes share; give each "
-                                       f"node its own in on_start, as self.{name}")
+                                       f"node its own copy in on_start, as self.{name}")
 
 
 def _put_back(value: Any, before: Any) -> None:

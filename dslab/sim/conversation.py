@@ -175,4 +175,5 @@ class Conversation:
 def _among(where: str, given: Iterable[str], known: Sequence[str]) -> None:
     for name in given:
         if name not in known:
-            raise ConversationError(f"{where} names {name!r}; use one of {', '.join(map(repr, known))}")
+            raise ConversationError(f"{where} refers to the unknown name {name!r}; use one of "
+                                    f"{', '.join(map(repr, known))}")

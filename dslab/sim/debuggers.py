@@ -17,7 +17,7 @@ DEBUGGERS = ("bdb.", "pdb.", "IPython.core.debugger", "debugpy.", "pydevd", "_py
 PROMPTS = ("interaction", "do_wait_suspend")        # the functions in which pdb and debugpy wait for a command
 ABOVE_A_PROMPT = ("write", "flush", "tick")          # our functions that can run while a debugger has control
 COURSE_CODE = ("dslab.protocols.", "dslab.lessons.", "dslab.sim.client")
-HELP = "`p NAME` prints a value, `n` runs a line, `s` enters a call, `c` continues, and `q` leaves."
+HELP = "`p NAME` prints a value, `n` runs a line, `s` steps into a call, `c` continues, and `q` quits."
 
 
 class DebuggerQuit(KeyboardInterrupt):
@@ -142,7 +142,7 @@ class _Session:
             self.heading = ""
         type(self.debugger).interaction(self.debugger, frame, traceback)
         if self.debugger.quitting:
-            raise DebuggerQuit("You have left the debugger, so the run has ended without a result.")
+            raise DebuggerQuit("You quit the debugger, so the run ended without a result.")
 
 
 def open_pdb(frame: FrameType, is_shown: Callable[[FrameType], bool]) -> None:

@@ -39,7 +39,7 @@ def explained(sim: Engine, error: DslabError, origin: BaseException | None = Non
     if calls:
         told.add_note("\n".join(calls))
     if told.trace is not None and len(told.trace):
-        told.add_note("To see whether a property broke before this error, call check_trace(error.trace).")
+        told.add_note("To see whether a property was violated before this error, call check_trace(error.trace).")
     return told
 
 
@@ -124,9 +124,9 @@ def what_goes_round(sim: Budgeted) -> str:
     stopped = f"the run was stopped after {min(sim.budget, sim.events_done):,} events"
     if cycle := _message_cycle(sim):
         return "\n".join([f"{stopped}. These messages keep repeating:", *cycle,
-                          "  Each causes the next. Look for the value that should change to end this exchange"])
-    return (f"{stopped}. These keep repeating: {top}. "
-            "Look for two handlers that answer each other forever, or a timer that is set to 0 ms")
+                          "  Each one triggers the next. Look for the value that should change to end this exchange"])
+    return (f"{stopped}. These keep repeating: {top}. Look for two handlers that reply to each other forever, or a "
+            "timer that is set to 0 ms")
 
 
 def _message_cycle(sim: Engine) -> list[str]:

@@ -9,7 +9,7 @@ from typing import Any
 
 Fact = str | tuple[str, str]  # a line as it stands, or a row with a label and a value
 QUESTION = "Question: "
-ADVICE = "This advice costs no points."
+ADVICE = "This advice does not affect your points."
 _LABEL = len("Your server")  # the narrowest column of labels
 
 

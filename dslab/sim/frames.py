@@ -94,7 +94,7 @@ def stack_lines(error: BaseException | None) -> list[str]:
     origin, entries = own_stack(error)
     if not entries or is_graded():
         return []
-    lines = ["  Your calls, with the innermost last:"]
+    lines = ["  Your calls, innermost last:"]
     left_out = len(entries) - MOST_FRAMES
     if left_out > 0:
         del entries[1:1 + left_out]
@@ -108,7 +108,7 @@ def stack_lines(error: BaseException | None) -> list[str]:
         if left_out > 0 and entry is entries[0]:
             lines.append("    ... more calls ...")
     if (loop := getattr(origin, "endless_loop", None)) and loop.unchanged:
-        lines += _rows([f"In every round: {loop.unchanged[0]}", *loop.unchanged[1:]])
+        lines += _rows([f"In every iteration: {loop.unchanged[0]}", *loop.unchanged[1:]])
     return lines
 
 

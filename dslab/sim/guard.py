@@ -37,24 +37,24 @@ from .user_warnings import warn_user
 from .values import IMMUTABLE_AS_IS, Sealed, is_record, parts
 
 REMEDIES = {
-    "random": "use self.random, which the run seeds",
-    "secrets": "use self.random, which the run seeds",
-    "uuid": "make names from self.id and a counter",
+    "random": "use self.random, which is seeded by the run",
+    "secrets": "use self.random, which is seeded by the run",
+    "uuid": "build names from self.id and a counter",
     "time": "use self.now for this node's clock and self.set_timer(...) to wait",
     "datetime": "use self.now for this node's clock",
     "threading": "handlers run one at a time; use self.set_timer(...) for later work",
     "asyncio": "handlers never wait; use self.set_timer(...) for later work",
-    "multiprocessing": "each node is a Node of its own; send it a message",
+    "multiprocessing": "each node is a separate Node; send it a message",
     "concurrent": "handlers run one at a time; use self.set_timer(...) for later work",
     "socket": "use self.send(...)",
     "subprocess": "a node may only send messages and set timers",
-    "os": "a node may only use its own attributes; put what must survive a crash into `durable`",
+    "os": "a node may only use its own attributes; put anything that must survive a crash in `durable`",
 }
 FORBIDDEN_BUILTINS = {
-    "open": "put what must survive a crash into `durable`",
-    "input": "a node hears only messages and timers",
+    "open": "put anything that must survive a crash in `durable`",
+    "input": "a node's only inputs are messages and timers",
     "id": "memory addresses differ from run to run; use self.id for a node's name",
-    "hash": "hashes of text differ from run to run; use zlib.crc32(text.encode())",
+    "hash": "string hashes differ from run to run; use zlib.crc32(text.encode())",
 }
 LOGGING = (logging.Logger, logging.LoggerAdapter, logging.Handler, logging.Formatter)   # no run depends on them
 
@@ -63,7 +63,7 @@ def check_portable(classes: Mapping[str, type[Node]], runtime: str) -> None:
     """Refuses a class that says in `simulator_only` why no other runtime can run it."""
     for node, cls in classes.items():
         if why := getattr(cls, "simulator_only", None):
-            raise NodeError(f"{runtime} can't run {node}: {why}")
+            raise NodeError(f"{runtime} cannot run {node}: {why}")
 
 
 @lru_cache(maxsize=512)
@@ -113,8 +113,8 @@ def _check_kind(function: types.FunctionType, owner: str, name: str) -> None:
         raise NodeError(f"{owner}.{name} is an `async def`, so it would never run: write `def`, and use "
                         "self.set_timer(...) for later work")
     if name.startswith("on_") and inspect.isgeneratorfunction(function):
-        raise NodeError(f"{owner}.{name} has a `yield`, so it would never run: use self.send(...) for messages, and "
-                        "self.set_timer(...) for later work")
+        raise NodeError(f"{owner}.{name} contains a `yield`, so it would never run: use self.send(...) for messages, "
+                        "and self.set_timer(...) for later work")
 
 
 def _check_function(function: types.FunctionType, owner: str, handler: str, seen: set[types.CodeType]) -> None:
@@ -135,7 +135,7 @@ def _check_value(name: str, value: Any, owner: str, handler: str) -> None:
             raise DeterminismError(f"{owner} calls {builtin}() in {handler}: {remedy}")
     root = module_of(value).partition(".")[0]
     if root in REMEDIES and not name.startswith("__"):
-        raise DeterminismError(f"{owner} uses {name} in {handler}, so two runs with one seed would differ: "
+        raise DeterminismError(f"{owner} uses {name} in {handler}, so two runs with the same seed would differ: "
                                f"{REMEDIES[root]}")
 
 
@@ -178,8 +178,8 @@ def _forbid(original: Callable[..., Any], owner: Any, name: str, topic: str) -> 
     def call(*args: Any, **kwargs: Any) -> Any:
         for simulation in reversed(_running.get(threading.get_ident(), ())):
             if simulation.handling is not None and not _is_exempt(sys._getframe(1)):
-                raise DeterminismError(f"called {owner.__name__}.{name}(), so two runs with one seed would differ: "
-                                       f"{REMEDIES[topic]}")
+                raise DeterminismError(f"called {owner.__name__}.{name}(), so two runs with the same seed would "
+                                       f"differ: {REMEDIES[topic]}")
         return original(*args, **kwargs)
     return call
 

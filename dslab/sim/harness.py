@@ -84,7 +84,7 @@ class Harness:
             if inspect.getattr_static(self.node, attribute, self) is self:
                 near = difflib.get_close_matches(attribute, vars(self.node), n=1)
                 advice = f"did you mean {near[0]!r}?" if near else f"to add it, assign to `.node.{attribute}`"
-                raise NodeError(f"`state` names {attribute!r}, which the server lacks after on_start: {advice}")
+                raise NodeError(f"`state` names {attribute!r}, which the server does not have after on_start: {advice}")
             setattr(self.node, attribute, value)
 
     @property

@@ -56,8 +56,8 @@ T = TypeVar("T")
 
 def _refuse(self: Any, *args: Any, **kwargs: Any) -> Any:
     kind = "list" if isinstance(self, list) else "dict"
-    raise MessageError(f"a {kind} inside a message cannot be changed, because the sender and other receivers hold it "
-                       f"too; copy it first: {kind}(...)")
+    raise MessageError(f"a {kind} inside a message cannot be changed, because the sender and other receivers share it; "
+                       f"copy it first: {kind}(...)")
 
 
 class FrozenList(list, Sealed):
@@ -160,7 +160,7 @@ def freeze(value: Any, owner: str, field: str) -> Any:
     try:
         return own(refuse(value) if isinstance(value, dict) and type(value) not in DICTS else value)
     except HelperError as error:
-        raise MessageError(f"{owner}.{field} holds an object of class {error.kind}, which cannot be sent; "
+        raise MessageError(f"{owner}.{field} contains an object of class {error.kind}, which cannot be sent; "
                            f"{REMEDY}") from None
 
 

@@ -36,10 +36,10 @@ def find_misspellings(cls: type[Node], reached: Iterable[Any]) -> Iterator[str]:
         alike = [known for known in inherited - {*members} if callable(getattr(cls, known, None)) == is_method]
         place = f"{members[name].__name__}.{name}"
         if meant := _nearest(name, alike):
-            yield f"nothing uses {place}; did you mean {meant}?"
+            yield f"{place} is never used; did you mean {meant}?"
         elif is_method and name.startswith("on_") and not name.endswith("_timeout"):
             yield (
-                f"nothing calls {place}, because no message has that name. Handlers are on_<message>, "
+                f"{place} is never called, because no message has that name. Handlers are on_<message>, "
                 "on_<timer>_timeout, and on_start, which also runs after a crash"
             )
 

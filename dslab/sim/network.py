@@ -144,7 +144,7 @@ class Network:
         _drop_numpy(self)
         for name, chance in (("loss", self.loss), ("duplicate", self.duplicate)):
             if not 0 <= chance <= 1:
-                raise ScheduleError(f"{name} is a probability from 0 to 1, not {chance!r}")
+                raise ScheduleError(f"{name} must be a probability from 0 to 1, not {chance!r}")
         shaped = isinstance(self.latency, (Exponential, LogNormal))
         vars(self).update(shape=self.latency if shaped else None,
                           range_us=(0, 0) if shaped else latency_range_us(self.latency, "network"),

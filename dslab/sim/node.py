@@ -191,7 +191,7 @@ class Node:
         parameters = ", argument" if count == 1 else "".join(f", argument{k + 1}" for k in range(count))
         remedy = f"write `def {method}(self{parameters}):` in class {cls.__name__}"
         if callable(handler):
-            raise NodeError(f"timer {(name, *arguments)!r} does not fit the parameters of its handler: {remedy}")
+            raise NodeError(f"timer {(name, *arguments)!r} does not match the parameters of its handler: {remedy}")
         timers = [m[3:-8] for m in dir(cls) if m.startswith("on_") and m.endswith("_timeout")]
         near = difflib.get_close_matches(str(name), timers, n=1)
         raise NodeError(f"timer {name!r} has no handler: " + (f"did you mean {near[0]!r}?" if near else remedy))
@@ -235,7 +235,7 @@ def _takes(method: Callable[..., object], count: int) -> bool:
 def _purpose(method: str) -> str:
     event = method.removeprefix("on_")
     if event.endswith("_timeout"):
-        return f"`{method}` runs when the timer {event.removesuffix('_timeout')!r} runs out"
+        return f"`{method}` runs when the timer {event.removesuffix('_timeout')!r} expires"
     return f"`{method}` runs when the node {event}s"
 
 
@@ -250,14 +250,14 @@ def remedy_for(error: BaseException) -> str | None:
         return _usual_call(str(error))
     given = "the timer's arguments, as in set_timer((name, argument), ...)"
     given = {"on_start": "`self`", "on_leave": "`self`", "on_join": "`self` and `contact`"}.get(call[1], given)
-    return f"{_purpose(call[1])}, and gets only {given}. If a message has the same name, rename the message"
+    return f"{_purpose(call[1])}, and receives only {given}. If a message has the same name, rename the message"
 
 
 def _usual_call(error: str) -> str | None:
     if "set_timer() takes" in error:
-        return 'Name the length, as in self.set_timer("tick", after=100)'
+        return 'Pass the duration by keyword, as in self.set_timer("tick", after=100)'
     handler = re.search(r"\b(on_\w+)\(\) takes [12] positional arguments? but 3", error)
-    return f"A message's handler is written `def {handler[1]}(self, sender, m)`" if handler else None
+    return f"Define a message handler as `def {handler[1]}(self, sender, m)`" if handler else None
 
 
 def _replaced_durable(cls: type[Node], attribute: str | None) -> str | None:
@@ -265,8 +265,8 @@ def _replaced_durable(cls: type[Node], attribute: str | None) -> str | None:
     parent = next((base.__name__ for base in owners if attribute in vars(base)["durable"]), None)
     if parent is None or attribute in cls.durable:
         return None
-    return (f"{owners[0].__name__}.durable replaces {parent}.durable, which has {attribute!r}. To keep both, write "
-            f"`durable = {{**{parent}.durable, ...}}`")
+    return (f"{owners[0].__name__}.durable replaces {parent}.durable, which contains {attribute!r}. To keep both, "
+            f"write `durable = {{**{parent}.durable, ...}}`")
 
 
 @lru_cache(maxsize=16)

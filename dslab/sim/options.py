@@ -24,7 +24,7 @@ _ELSEWHERE = {
     "latency": "add .replace(network=Network(latency=20)) to the system",
     "network": "add .replace(network=Network(...)) to the system",
     "disk": "add .replace(disk=2) to the system",
-    **dict.fromkeys(("seed", "schedule", "until"), "give it to Lab or simulate"),
+    **dict.fromkeys(("seed", "schedule", "until"), "pass it to Lab or simulate"),
 }
 
 
@@ -42,9 +42,9 @@ def compare(name: str, value: Any, default: Any, *, has_failed: bool = False) ->
     if name in _LATENCIES or default is None or callable(value) or callable(default) and not given:
         return None
     if callable(default):
-        return f"{name} takes a function or a class, not {value!r}"
+        return f"{name} must be a function or a class, not {value!r}"
     if _has_other_shape(value, default) or _is_out_of_range(given, usual) or has_failed and _differs(value, default):
-        return f"{name} takes a value like its default, {default!r:.80}, not {value!r:.80}"
+        return f"{name} expects a value similar to its default, {default!r:.80}, not {value!r:.80}"
     return None
 
 
@@ -105,7 +105,7 @@ def check_options(options: Mapping[str, Any], classes: Sequence[type[Node]]) -> 
             raise unknown_option(classes[0].__name__, name, _option_names(classes), _is_ours(classes[0]))
         default = getattr(cls, name)
         if isinstance(default, property) and default.fset is None:
-            raise NodeError(f"{cls.__name__} computes {name} itself, so it is no option; leave it out")
+            raise NodeError(f"{cls.__name__} computes {name} itself, so it is not an option; remove it")
         if not _is_ordinary(value, default) and (doubt := _compare_with_class(name, value, cls)):
             warn_user(doubt)
 
@@ -149,6 +149,6 @@ def unknown_option(owner: str, name: str, known: Sequence[str], is_ours: bool = 
         text += f"; did you mean {by_lower_case[near[0]] if near else longer[0]!r}?"
     else:
         text += "." if is_ours else "; define it in the class first."
-    error = NodeError(f"{text} Its options: {', '.join(known) or 'none'}")
+    error = NodeError(f"{text} Available options: {', '.join(known) or 'none'}")
     error.unknown = name, known  # type: ignore[attr-defined]
     return error

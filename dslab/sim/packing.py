@@ -120,7 +120,7 @@ def class_named(kind: str, name: str) -> Any:
     found = [one for one in subclasses(object) if one.__qualname__ == inside and one.__module__ == module]
     if not (found := list(filter(OF_A_CLASS[kind], found))):
         raise MessageError(f"a {inside.rpartition('.')[2]} arrived, but this process has no such class; define the "
-                           "class beside its node, not inside a handler")
+                           "class next to the node class, not inside a handler")
     return found[-1]
 
 

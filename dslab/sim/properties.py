@@ -83,7 +83,7 @@ class PartlyRecorded(Judged):
         if name == "__dict__" and OWN + "status" in state and not is_course_code(sys._getframe(1)):
             warn_at(sys._getframe(1), _ambiguity("status"))
         if why := state["_unrecorded"].get(name):
-            raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} holds a {why}")
+            raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} contains a {why}")
         return super().__getattribute__(name)
 
 
@@ -127,8 +127,8 @@ def _names_up(constant: Any) -> bool:
 
 def _ambiguity(name: str) -> str:
     way = {"status": "world.status_of(node)", "traitor": "world.is_traitor(node)", "id": "the keys of world.nodes"}
-    return (f"`{name}` is ambiguous: a node has an attribute of that name too; use {way[name]} for what "
-            f'the simulator says, and world.own(node, "{name}") for the attribute')
+    return (f"`{name}` is ambiguous: a node has an attribute of that name too; use {way[name]} for the simulator's "
+            f'value, and world.own(node, "{name}") for the attribute')
 
 
 def set_own(node: NodeState, name: str, value: Any = ...) -> None:
@@ -142,7 +142,7 @@ def set_own(node: NodeState, name: str, value: Any = ...) -> None:
 
 def not_recorded(node: NodeState, field: str, kind: str, saved: bool = False) -> None:
     """From now on, reading this attribute raises NotRecorded; `saved`: the run had it, but its file has not."""
-    why = ("a saved trace does not keep; run the system again" if saved else
+    why = ("a saved trace does not store; run the system again" if saved else
            "cannot be recorded; keep what the property needs in a dataclass, a list or a dict")
     if field in RESERVED:
         set_own(node, field)
@@ -259,7 +259,8 @@ def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..
     found = []
     for group in groups:
         if not isinstance(group, (tuple, list, Iterable)) or isinstance(group, str):        # the last type is slow
-            raise ScheduleError(f"properties come in a list: write [{getattr(group, '__name__', 'one_leader')}]")
+            raise ScheduleError("properties must be passed as a list: write "
+                                f"[{getattr(group, '__name__', 'one_leader')}]")
         named: dict[int, Any] = {}
         renamed = []
         for prop in list(group):
@@ -272,7 +273,8 @@ def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..
 
 def _named(prop: Any, taken: set[str]) -> Any:
     if not callable(prop):
-        raise ScheduleError(f"a property is a function of a World, not {prop!r}; pass the function without calling it")
+        raise ScheduleError(f"a property must be a function that takes a World, not {prop!r}; pass the function "
+                            "without calling it")
     if type(prop) is FunctionType and prop.__name__ not in taken:       # the usual case, and quick
         taken.add(prop.__name__)
         return prop

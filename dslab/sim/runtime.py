@@ -87,4 +87,4 @@ def timer_range_us(name: str, between: Any) -> tuple[int, int]:
             return round(low * 1000), round(high * 1000)
     except (TypeError, ValueError):
         pass
-    raise NodeError(f"set_timer({name!r}, between={between!r}) needs a pair (lowest, highest) of ms")
+    raise NodeError(f"set_timer({name!r}, between={between!r}) needs a pair (lowest, highest) in ms")

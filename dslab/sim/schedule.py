@@ -43,7 +43,8 @@ def action(do: str, *args: Any, at: float, **kwargs: Any) -> Action:
     given = dict(zip(spec, args))
     for name, value in kwargs.items():
         if name not in spec or name in given:
-            raise ScheduleError(f"{do} takes {', '.join(spec) or 'no arguments'} and at=, not another {name!r}")
+            raise ScheduleError(f"{do} takes {', '.join(spec) or 'no arguments'} and at=, but got an unexpected or "
+                                f"repeated argument {name!r}")
         given[name] = value
     return _canonical(at, do, given)
 
@@ -81,7 +82,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
         ScheduleError: says which action (counted from 1), what is wrong and what is accepted.
     """
     if isinstance(schedule, (str, bytes, Mapping)) or not isinstance(schedule, Iterable):
-        raise ScheduleError(f"a schedule is a list of actions such as {{'at': 1200, 'do': 'crash', 'node': 'n1'}}, "
+        raise ScheduleError("a schedule must be a list of actions such as {'at': 1200, 'do': 'crash', 'node': 'n1'}, "
                             f"not a {type(schedule).__name__}")
     checked = []
     for number, item in enumerate(map(without_numpy, schedule), start=1):
@@ -100,7 +101,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
             raise ScheduleError(f"{where} has no argument {extra[0]!r}; it takes {', '.join(spec) or 'none'}")
         for name, (default, check) in spec.items():
             if name not in item and default is REQUIRED:
-                raise ScheduleError(f"{where} lacks {name!r}: {check(REQUIRED, system)}")
+                raise ScheduleError(f"{where} is missing {name!r}: expected {check(REQUIRED, system)}")
             wanted = check(item.get(name, default), system) if name in item else None
             if wanted:
                 raise ScheduleError(f"{where}: {name} must be {wanted}, not {item[name]!r}")
@@ -149,9 +150,9 @@ def loads(text: str, system: Any = None) -> list[Action]:
         data = json.loads(text)
     except json.JSONDecodeError as error:
         where = f"line {error.lineno}, column {error.colno}"
-        raise ScheduleError(f"the schedule is not JSON: {where}: {error.msg}") from None
+        raise ScheduleError(f"the schedule is not valid JSON: {where}: {error.msg}") from None
     except ValueError:
-        raise ScheduleError("the schedule holds a number with thousands of digits; write a smaller one") from None
+        raise ScheduleError("the schedule contains a number with thousands of digits; use a smaller one") from None
     except RecursionError:
         raise ScheduleError("the schedule is nested too deeply; write a flat list of actions") from None
     return check_schedule(data, system)

@@ -60,8 +60,8 @@ def _check(staging: Staging, owner: str) -> None:
     for name, table in (("labels", staging.labels or {}), ("tints", staging.tints or {})):
         if not isinstance(table, Mapping) or not all(isinstance(kind, str) for kind in table):
             raise NodeError(
-                f"{owner}.staging has {name}={table!r}; give a dict whose keys are the names of messages, "
-                "such as {'ClientReply': '{result}'}"
+                f"{owner}.staging has {name}={table!r}; use a dict whose keys are message names, such as "
+                "{'ClientReply': '{result}'}"
             )
 
 

@@ -32,7 +32,8 @@ class Encrypted:
 def encrypt(owner: str, *parts: Any) -> Encrypted:
     """Encrypts the parts together with the public key of `owner`, which everybody knows."""
     if not isinstance(owner, str) or not parts:
-        raise NodeError("encrypt needs a name and then the parts, as in `encrypt(self.partner, self.nonce)`")
+        raise NodeError("encrypt needs a name followed by the parts to encrypt, as in `encrypt(self.partner, "
+                        "self.nonce)`")
     return Encrypted(owner, list(parts))
 
 
@@ -65,7 +66,7 @@ class Handshake(Node):
     def decrypt(self, content: Any) -> list[Any]:
         """The list of the parts that were encrypted for this node."""
         if not isinstance(content, Encrypted) or content.owner != self.id:
-            raise NodeError(f'{self.id} can decrypt only a value that was made with `encrypt("{self.id}", ...)`')
+            raise NodeError(f'{self.id} can decrypt only a value created with `encrypt("{self.id}", ...)`')
         return list(content.parts)
 
     def accept(self, partner: str, nonce: Nonce) -> None:

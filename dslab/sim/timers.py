@@ -24,19 +24,19 @@ def timer_name(timer: Timer | list[Any]) -> str:
     if not isinstance(timer, (tuple, list)):
         return timer
     if not timer or not isinstance(timer[0], str):
-        raise NodeError(f"a timer begins with its name, as in ('retry', peer), but this is {brief(timer)}")
+        raise NodeError(f"a timer must begin with its name, as in ('retry', peer); got {brief(timer)}")
     name, *arguments = without_numpy(timer)
     for argument in arguments:
         if not _is_literal(argument):
             raise NodeError(
-                f"timer {name!r} cannot carry {brief(argument)}: give it text, a number, None or a plain "
-                "tuple of these. Keep the rest in a dict of the node under that key"
+                f"timer {name!r} cannot carry {brief(argument)}: pass a string, a number, None or a plain tuple of "
+                "these. Store other data under that key in a dict on the node"
             )
     text = f"{name}({', '.join(map(repr, arguments))})" if arguments else name
     if len(text) > LONGEST_NAME:
         raise NodeError(
-            f"timer {name!r} with its arguments has more than {LONGEST_NAME} characters: give it a short "
-            "key, and keep the rest in a dict of the node"
+            f"timer {name!r} and its arguments exceed {LONGEST_NAME} characters: pass a short key, and store other "
+            "data in a dict on the node"
         )
     return text
 

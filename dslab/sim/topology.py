@@ -55,7 +55,7 @@ def _server_name(label: Any) -> str:
         return str(label)
     parts = label if isinstance(label, tuple) else (label,)
     if not parts or not all(hasattr(part, "__index__") for part in parts):
-        raise ScheduleError(f"topology: {reprlib.repr(label)} can't name a server; use words or whole numbers, "
+        raise ScheduleError(f"topology: {reprlib.repr(label)} is not a valid server name; use words or whole numbers, "
                             "for example with nx.convert_node_labels_to_integers(graph)")
     return "n" + "-".join(str(int(part)) for part in parts)
 

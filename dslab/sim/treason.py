@@ -40,12 +40,12 @@ def needs(behaviour: Any, given: Any) -> str | None:
     wanted = BEHAVIOURS.get(behaviour, ())
     for name in wanted:
         if given.get(name) is None:
-            return f"{behaviour} needs {' and '.join(wanted)}, and {name!r} is missing"
+            return f"{behaviour} needs {' and '.join(wanted)}, but {name!r} is missing"
     for name in ("fields", "by"):
         if given.get(name) is not None and name not in wanted:
-            return f"{behaviour} takes no {name!r}"
+            return f"{behaviour} does not accept {name!r}"
     if behaviour == "corrupt" and given.get("to") is not None:
-        return "corrupt lies to everybody; 'equivocate' lies to the nodes in 'to' only"
+        return "'corrupt' lies to every node; use 'equivocate' to lie only to the nodes in 'to'"
     if given.get("to") is not None and given.get("node") in given["to"]:
         return f"{given['node']} cannot be faulty towards itself; name other nodes in 'to'"
     return None
@@ -77,7 +77,7 @@ def forged(m: Message, lies: dict[str, Any], sender: str) -> tuple[Message, dict
             lie = lies[field]
             if not _alike(value, lie):
                 raise ScheduleError(f"turn_traitor: {sender} cannot send a {type(m).__name__} with {field}={lie!r}, "
-                                    f"because the real value is {_kind(value)}; give its 'fields' values of that kind")
+                                    f"because the real value is {_kind(value)}; use a value of that type in 'fields'")
             if lie != plain(value):
                 truth[field] = plain(value)
                 value = freeze(lie, type(m).__name__, field)
@@ -97,10 +97,10 @@ def _alike(value: Any, lie: Any) -> bool:
 
 def _kind(value: Any) -> str:
     if isinstance(value, Message):
-        return f"a {type(value).__name__}, which only its maker can sign"
+        return f"a {type(value).__name__}, which only its author can sign"
     if isinstance(value, (list, tuple)):
-        return f"a list, each item {_kind(value[0])}" if value else "a list"
-    names = ((bool, "True or False"), (int, "a whole number"), (float, "a number"), (str, "text"), (dict, "a dict"))
+        return f"a list in which each item is {_kind(value[0])}" if value else "a list"
+    names = ((bool, "True or False"), (int, "a whole number"), (float, "a number"), (str, "a string"), (dict, "a dict"))
     for kind, name in names:
         if isinstance(value, kind):
             return name

@@ -26,9 +26,9 @@ def read_unshown(node: str, name: str, unshown: Unshown) -> tuple[Any, ...]:
     if name[:1] == "_" and name[-1] != "_" and not name.startswith("_own_"):
         raise NotRecorded(f"{node}.{name} is private, so it is not recorded; give it a name without the underscore")
     if unshown.get(name) == ():
-        raise NotRecorded(f"{node}.{name} is not recorded; keep it in an attribute that holds a value, and name that "
-                          "in `shows` if the class has one. A property sees values only, so write a method as a "
-                          "function of the node")
+        raise NotRecorded(f"{node}.{name} is not recorded; store it in a plain attribute, and list that in `shows` if "
+                          "the class has one. A property sees only values, so rewrite any method as a function that "
+                          "takes the node")
     return unshown.get(name, ())
 
 

@@ -21,8 +21,8 @@ IMMUTABLE_AS_IS = frozenset({int, str, bool, type(None)})
 ATOMS = IMMUTABLE_AS_IS | {float, bytes}
 LISTS: set[type] = {list}       # and the class that `long_lists` puts in its place
 DICTS = frozenset({dict, defaultdict, Counter, OrderedDict})
-ALLOWED = "numbers, text, bytes, None, enums, lists, tuples, dicts, sets, deques, dataclasses and messages"
-REMEDY = f"use {ALLOWED}. If the class is yours, add `@dataclass` above it, and don't let it inherit from list or set"
+ALLOWED = "numbers, strings, bytes, None, enums, lists, tuples, dicts, sets, deques, dataclasses and messages"
+REMEDY = f"use {ALLOWED}. If the class is yours, add `@dataclass` above it, and do not let it inherit from list or set"
 
 
 class Sealed:

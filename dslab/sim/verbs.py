@@ -64,7 +64,7 @@ def _client(value: Any, system: Any) -> str | None:
     if isinstance(value, str) and (system is None or value in system.clients):
         return None
     known = ", ".join(system.clients) if system is not None else ""
-    return f"one of {known}" if known else "a client, and this system has none (System(..., clients=1) adds one)"
+    return f"one of {known}" if known else "a client, but this system has none (System(..., clients=1) adds one)"
 
 
 def _groups(value: Any, system: Any) -> str | None:
@@ -106,7 +106,7 @@ def _plain(value: Any, system: Any) -> str | None:
             return None
     except (MessageError, RecursionError):
         pass
-    return "plain data: numbers, text, lists and dicts"
+    return "plain data: numbers, strings, lists and dicts"
 
 
 def _name_or_none(value: Any, system: Any) -> str | None:
@@ -120,13 +120,13 @@ def _receivers(value: Any, system: Any) -> str | None:
     known = isinstance(value, (list, tuple)) and value and not any(_node(node, system) for node in value)
     if known and len(set(value)) == len(value):
         return None
-    names = f" among {', '.join(system.nodes)}" if system is not None else ""
+    names = f" from {', '.join(system.nodes)}" if system is not None else ""
     return f'a list of node names{names}, such as ["n3"], each at most once'
 
 
 def _lies(value: Any, system: Any) -> str | None:
     if not isinstance(value, Mapping) or not value or not all(isinstance(field, str) for field in value):
-        return 'a dict {field of a message: what to say instead}, such as {"term": 9}'
+        return 'a dict {message field: value to send instead}, such as {"term": 9}'
     known = known_fields() if system is not None else set(value)
     wrong = next((field for field in value if field not in known), None)
     if wrong is not None:
@@ -138,7 +138,7 @@ def _lies(value: Any, system: Any) -> str | None:
 def _outcomes(value: Any, system: Any) -> str | None:
     known = isinstance(value, (list, tuple)) and value and all(
         isinstance(number, int) and not isinstance(number, bool) and 0 <= number < 2**31 for number in value)
-    return None if known else "a list of numbers of outcomes, counted from 0, such as [1, 0]"
+    return None if known else "a list of outcome indices, counted from 0, such as [1, 0]"
 
 
 def _count(value: Any, system: Any) -> str | None:
@@ -214,43 +214,43 @@ VERB_TABLE = {
         {"node": (REQUIRED, _node)},
         statuses=("up", "paused"), happened="{node} crashed"),
     "restart": Verb(
-        "Starts a crashed node again, with its disk or (disk=False) without.",
+        "Restarts a crashed node, keeping its disk unless disk=False.",
         "restarted {node}",
         "{node} restarts",
         {"node": (REQUIRED, _node), "disk": (True, _choice(True, False))},
         positional=1, statuses=("crashed",), happened="{node} restarted"),
     "join": Verb(
-        "Starts a server that is absent; it asks the server `to`, or the first that runs, to let it in.",
-        "let {node} join",
+        "Starts an absent server, which joins through the server `to` (by default, the first running server).",
+        "made {node} join",
         "{node} joins",
         {"node": (REQUIRED, _server), "to": (None, _optional(_server))},
         positional=1, statuses=("absent",), happened="{node} joined with an empty disk"),
     "leave": Verb(
-        "Lets a server go in order: it hands over what it has and is absent.",
-        "let {node} leave",
+        "Shuts a server down gracefully: it hands over its data and becomes absent.",
+        "made {node} leave",
         "{node} leaves",
         {"node": (REQUIRED, _server)},
         statuses=("up",), happened="{node} left"),
     "pause": Verb(
-        "Freezes a node; what reaches it waits.",
+        "Freezes a node; incoming messages wait until it resumes.",
         "paused {node}",
         "{node} is paused",
         {"node": (REQUIRED, _node)},
-        statuses=("up",), happened="{node} paused", lasts=Lasting("{node} is paused", "resume")),
+        statuses=("up",), happened="{node} was paused", lasts=Lasting("{node} is paused", "resume")),
     "resume": Verb(
-        "Lets a paused node go on.",
+        "Resumes a paused node.",
         "resumed {node}",
         "{node} resumes",
         {"node": (REQUIRED, _node)},
         statuses=("paused",)),
     "lose_disk": Verb(
         "Wipes a node's disk; a running node keeps its memory.",
-        "took {node}'s disk",
+        "wiped {node}'s disk",
         "{node} loses its disk",
         {"node": (REQUIRED, _node)},
         happened="{node} lost its disk"),
     "skew": Verb(
-        "Sets a node's clock off by `offset` ms, or lets it run `rate` times as fast.",
+        "Shifts a node's clock by `offset` ms, or makes it run `rate` times as fast.",
         "changed {node}'s clock",
         "{node}'s clock is off by {offset:g} ms and runs at {rate:g} times the true speed",
         {"node": (REQUIRED, _node), "offset": (0, _number(-86_400_000, 86_400_000, "ms")),
@@ -258,18 +258,18 @@ VERB_TABLE = {
         positional=1, statuses=("up", "paused"), happened="{node}'s clock changed",
         lasts=Lasting("{node}'s clock is wrong", "skew")),
     "timeout": Verb(
-        "Makes a node's timer run out now; without a name, the one that was set first.",
-        "made {node}'s timer run out",
-        "{node}'s timer `{timer}` runs out",
+        "Makes a node's timer expire now (by default, the timer that was set first).",
+        "made {node}'s timer expire",
+        "{node}'s `{timer}` timer expires",
         {"node": (REQUIRED, _node), "timer": (None, _name_or_none)},
-        statuses=("up",), happened="{node}'s timer ran out early"),
+        statuses=("up",), happened="{node}'s timer expired early"),
     "load_dice": Verb(
-        "Decides what a node draws next from self.random: numbers of outcomes, counted from 0.",
-        "loaded {node}'s dice",
+        "Fixes a node's next draws from self.random, given as outcome indices counted from 0.",
+        "fixed {node}'s next random draws",
         "{node} will draw the outcomes {outcomes}",
         {"node": (REQUIRED, _node), "outcomes": (REQUIRED, _outcomes)}),
     "turn_traitor": Verb(
-        "Makes a node lie: silent, equivocate (to some, in `fields`), corrupt (to all) or delay (by ms).",
+        "Makes a node Byzantine: silent, equivocate (lie to some in `fields`), corrupt (lie to all) or delay (by ms).",
         "made {node} faulty",
         "{node} becomes Byzantine",
         {"node": (REQUIRED, _node), "behaviour": (REQUIRED, _choice(*BEHAVIOURS)),
@@ -277,12 +277,12 @@ VERB_TABLE = {
          "by": (None, _optional(_number(0, 86_400_000, "ms")))},
         positional=2, happened="{node} became Byzantine"),
     "turn_loyal": Verb(
-        "Lets a Byzantine node send again what its code sends.",
+        "Makes a Byzantine node follow its code again.",
         "made {node} correct again",
         "{node} tells the truth again",
         {"node": (REQUIRED, _node)}),
     "partition": Verb(
-        "Splits the network into groups that cannot talk; servers in no group are one more.",
+        "Splits the network into groups that cannot communicate; unlisted servers form one more group.",
         "split the network",
         "the network splits into {groups}",
         {"groups": (REQUIRED, _groups), "in_flight": ("lost", _choice("lost", "held"))},
@@ -293,45 +293,45 @@ VERB_TABLE = {
         "the network heals",
         {}),
     "cut": Verb(
-        "Stops messages in one direction of a link.",
+        "Blocks messages in one direction of a link.",
         "cut the link from {source} to {target}",
         "the link from {source} to {target} is cut",
         {"source": (REQUIRED, _node), "target": (REQUIRED, _node)},
         happened="the link from {source} to {target} was cut",
         lasts=Lasting("the link from {source} to {target} is cut", "mend")),
     "mend": Verb(
-        "Opens one direction of a link again.",
-        "mended the link from {source} to {target}",
-        "the link from {source} to {target} works again",
+        "Restores one direction of a link.",
+        "restored the link from {source} to {target}",
+        "the link from {source} to {target} is restored",
         {"source": (REQUIRED, _node), "target": (REQUIRED, _node)}),
     "link": Verb(
-        "Changes one direction of a link (`*`: all nodes): latency in ms, chances of loss and duplication, order.",
+        "Changes one direction of a link (`*`: all nodes): latency in ms, loss and duplication rates, ordering.",
         "changed the link from {source} to {target}",
         "the link from {source} to {target}",
         {"source": (REQUIRED, _node_or_all), "target": (REQUIRED, _node_or_all), "latency": (None, _latency),
          "loss": (None, _optional(_probability)), "duplicate": (None, _optional(_probability)),
          "fifo": (None, _choice(None, True, False)), "early": (False, _choice(True, False))},
         positional=2, happened="{link} changed",
-        lasts=Lasting("the link from {source} to {target} is worse than usual", "link")),
+        lasts=Lasting("the link from {source} to {target} is degraded", "link")),
     "drop": Verb(
-        "Takes a message out of the air.",
+        "Drops a message that is in transit.",
         "dropped {message}",
         "{message} is lost",
         {"message": (REQUIRED, _message)},
         happened="a message to {node} was dropped"),
     "hold": Verb(
-        "Keeps a message in the air until it is released.",
+        "Holds a message in transit until it is released.",
         "held {message}",
         "{message} is held back",
         {"message": (REQUIRED, _message)},
         happened="a message to {node} was held", lasts=Lasting("message {message} is held", "release")),
     "release": Verb(
-        "Lets a held message fly on.",
+        "Releases a held message.",
         "released {message}",
         "{message} is released",
         {"message": (REQUIRED, _message)}),
     "delay": Verb(
-        "Makes a message arrive later, by a number of ms.",
+        "Delays a message by the given number of ms.",
         "delayed {message}",
         "{message} is delayed by {by:g} ms",
         {"message": (REQUIRED, _message), "by": (REQUIRED, _number(0, 86_400_000, "ms"))},
@@ -349,19 +349,19 @@ VERB_TABLE = {
         {"message": (REQUIRED, _message)},
         happened="a message to {node} arrived early"),
     "request": Verb(
-        "Lets a client send a command to a server, or to the one it used last.",
+        "Makes a client send a command to a server (by default, the one it used last).",
         "sent `{command}`",
         "{client} sends the request `{command}`",
         {"command": (REQUIRED, _plain), "to": (None, _optional(_server)), "client": ("c1", _client)},
         positional=1, statuses=("up",), happened="{node} made a request"),
     "drop_next": Verb(
-        "Loses the next message from `source` to `target`, or the `rank`-th from now. Only `type` counts, if given.",
+        "Drops the next (or `rank`-th) message from `source` to `target`, counting only those of `type`, if given.",
         "dropped {message} to {target}",
         "{message} from {source} to {target} will be lost",
         {**_LINK, **_WHICH},
         positional=2, waits="drop"),
     "delay_next": Verb(
-        "Lets a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order.",
+        "Makes a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order.",
         "delayed {message} to {target}",
         "{message} from {source} to {target} will take {latency:g} ms",
         {**_LINK, "latency": (REQUIRED, _duration), **_WHICH, "hold": (False, _choice(True, False))},
@@ -373,8 +373,8 @@ VERB_TABLE = {
         {**_LINK, "latency": (None, _optional(_duration)), **_WHICH, "hold": (False, _choice(True, False))},
         positional=2, waits="duplicate"),
     "crash_after": Verb(
-        "Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send.",
-        "planned a crash of {node}",
+        "Crashes a node after it sends this many more messages, even mid-loop; with 0, when it next tries to send.",
+        "scheduled {node} to crash",
         "{node} will crash after it has sent {messages}",
         {"node": (REQUIRED, _node), "messages": (REQUIRED, _count)},
         positional=1, waits="crash"),

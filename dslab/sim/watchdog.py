@@ -108,8 +108,8 @@ def _woken(_: int, frame: FrameType | None) -> None:
         frame = frame.f_back
     assert frame is not None
     line = source_line(frame, frame.f_lineno)
-    raise HandlerTimeout(f"it is stuck in line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}. If it waits for a "
-                         "lock, remove the lock. Handlers run one at a time, so they do not need one")
+    raise HandlerTimeout(f"it is stuck at line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}. If it is waiting "
+                         "for a lock, remove the lock. Handlers run one at a time, so they do not need one")
 
 
 def _count(watch: list[Any], find_frame: Callable[[], FrameType | None]) -> int:

@@ -46,7 +46,7 @@ def honest_run(runner: Runner, caller: str, answerer: str) -> Run:
         turns.append(Turn(sides[name], other, m, news(before, done[name])))
         arrivals += [(to, name, sent) for to, sent in turns[-1].news.sent if to in sides]
         if len(done[caller].sent + done[answerer].sent) > MOST_MESSAGES:
-            raise BudgetError(f"one handshake may have at most {MOST_MESSAGES} messages, and yours has more")
+            raise BudgetError(f"a handshake may have at most {MOST_MESSAGES} messages, but yours has more")
     for name, other in ((caller, answerer), (answerer, caller)):
         accepted, nonce = done[name].accepted, sides[other].nonce
         if accepted is None:

@@ -48,8 +48,9 @@ class Found:
     def lines(self) -> Iterator[str]:
         """The run in words."""
         for number, (side, other, m, (sent, accepted)) in enumerate(self.run.turns, start=1):
-            source = f"{self.names[-1]} as {other}" if self.attacked and other != self.names[-1] else other
-            yield f"  {number}. {side.name} " + (f"calls {other}" if m is None else f"gets {written(m)} from {source}")
+            source = f"{self.names[-1]} posing as {other}" if self.attacked and other != self.names[-1] else other
+            yield f"  {number}. {side.name} " + (f"calls {other}" if m is None else f"receives {written(m)} from "
+                f"{source}")
             yield from (f"       and sends {written(reply)} to {to}" for to, reply in sent)
             if accepted:
                 yield f"       and accepts {accepted[0]}"
@@ -58,8 +59,8 @@ class Found:
     def summary(self) -> str:
         """The result without the run."""
         if not self.broken:
-            return f"There is no attack within these bounds. The search tried all {count(self.states, 'state')}."
-        what = "The search found an attack" if self.attacked else "Nobody cheats in this run, but it fails"
+            return f"There is no attack within these bounds. The search explored all {count(self.states, 'state')}."
+        what = "The search found an attack" if self.attacked else "This run fails even without an attack"
         return f"{what}: {self.run.wrong}."
 
     def __repr__(self) -> str:
@@ -81,7 +82,7 @@ class Protocol:
         for what, given, allowed in (("callers", callers, honest), ("answerers", answerers, honest),
                                      ("may_call", may_call, self.names)):
             if not (isinstance(given, (list, tuple)) and given and all(name in allowed for name in given)):
-                raise ScheduleError(f"{what} must be a list with names from {list(allowed)}, not {given!r}")
+                raise ScheduleError(f"{what} must be a list of names from {list(allowed)}, not {given!r}")
         if lonely := [name for name in callers if set(may_call) == {name}]:
             raise ScheduleError(f"{lonely[0]} has nobody to call; add another name to may_call")
         sides = sides_of(callers, [*answerers, attacker])

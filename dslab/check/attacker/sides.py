@@ -43,10 +43,11 @@ class _Host(ExplorerRuntime):
         return 0        # the grader hands the time to every handler
 
     def set_timer(self, name: str, after: Any, between: Any) -> NoReturn:
-        raise NodeError("a handshake has no timers here; do everything when a message arrives")
+        raise NodeError("a handshake cannot use timers here; do everything when a message arrives")
 
     def link(self, target: str) -> NoReturn:
-        raise NodeError(f"send needs a name first, such as {self.peers[0]!r}; look at the order of the parts")
+        raise NodeError(f"the first argument of send must be a name, such as {self.peers[0]!r}; check the order of the "
+                        "parts")
 
 
 class Runner:
@@ -111,18 +112,19 @@ class Runner:
                 return Deeds(tuple(host.outbox))
             case (partner, Nonce() as nonce) if partner in self.names:
                 return Deeds(tuple(host.outbox), (partner, nonce))
-        raise NodeError("call `self.accept` with the partner's name and then the partner's nonce, "
-                        "and don't assign `self.accepted` yourself")
+        raise NodeError("call `self.accept` with the partner's name and then the partner's nonce, and do not assign "
+                        "`self.accepted` yourself")
 
     def _restored(self, term: Any, real: dict[Nonce, Any]) -> Any:
         if isinstance(term, Nonce):
             if term not in real:
-                raise NodeError("nobody can guess a nonce; use `self.nonce` or one that has arrived")
+                raise NodeError("a nonce cannot be guessed; use `self.nonce` or one that you have received")
             return real[term]
         if isinstance(term, Encrypted) and not (term.owner in self.names and isinstance(term.parts, (list, tuple))):
-            raise NodeError("encrypt needs the name of a party first, such as `self.partner`")
+            raise NodeError("the first argument of encrypt must be a party's name, such as `self.partner`")
         if not (parts_of(term) or is_fixed(term) or term == ()):    # the attacker would not look into it
-            raise NodeError(f"a handshake can't send a {type(term).__name__}; use a list, a tuple, a dict or a message")
+            raise NodeError(f"a handshake cannot send a {type(term).__name__}; use a list, a tuple, a dict or a "
+                            "message")
         return with_parts(term, [self._restored(part, real) for part in parts_of(term)])
 
 

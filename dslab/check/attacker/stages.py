@@ -18,7 +18,7 @@ from .honest import Run
 from .sides import Deeds, Event, Runner, Side
 
 MOST_TRIES = 30_000     # of one side
-TOO_MANY = "the messages have too many parts for the search to try them all; leave out what you don't check"
+TOO_MANY = "the messages have too many parts for the search to try them all; remove any parts that you do not check"
 
 
 class Stage(NamedTuple):

@@ -49,10 +49,10 @@ def judge_registers(
 
     model_of(operations, model)  # refuses operations of another shape
     verdict = _judge(operations, model, initial, judge, reads_nil=True)
-    why = verdict.why if initial is not ... else f"{verdict.why}. Each register may begin empty or at 0"
+    why = verdict.why if initial is not ... else f"{verdict.why}. Each register may start empty or at 0"
     may_rest_on_nil = verdict.verdict == VIOLATION and any(map(_has_read_nil, operations))
     if may_rest_on_nil and _judge(operations, model, initial, judge, reads_nil=False).verdict == LEGAL:
-        why += ". A read of nil means an empty register; Knossos passes over such reads, and would find no violation"
+        why += ". A read of nil means an empty register; Knossos ignores such reads and would find no violation"
     return verdict._replace(why=why)
 
 
@@ -98,13 +98,15 @@ def _search(
         blamed = _blamed_registers(operations, verdict)
         others = [at_zero | {register} for register in doubtful if register in blamed]
         if reported is None or not blamed & (at_zero - surely_zero):  # a second choice explains a failure badly
-            caveat = ", if the register begins empty; from 0 it fails too" if others else ""
+            caveat = ", if the register starts empty; the history also fails if it starts at 0" if others else ""
             reported = verdict._replace(why=verdict.why + caveat)
         waiting += [other for other in others if other not in seen]
         seen.update(others)
         if not waiting:
             return reported
-    why = f"{MOST_TRIES} choices of the registers' first values did not decide it, so give check_history `initial`"
+    why = (
+        f"still undecided after trying {MOST_TRIES} choices of initial register values; pass `initial` to check_history"
+    )
     return HistoryVerdict(UNKNOWN, verdict.consistency, verdict.model, why=why)
 
 

@@ -128,7 +128,7 @@ def check(operations: Sequence[Operation], model: str = "register", consistency:
                                 lambda some: Registers(operations, kind.initial, kind.initial).with_writers(some))
     who = "a process" if culprit is None else str(operations[culprit].process)
     what = "its reads" if culprit is None else f"`{operations[culprit]}`"
-    why = f"{what} fits no order that is allowed for {who} ({consistency})"
+    why = f"no order that is allowed for {who} explains {what} ({consistency})"
     return HistoryVerdict(VIOLATION, consistency, model, None, culprit, part, why, tried)
 
 
@@ -223,7 +223,7 @@ def keeps_of(consistency: str) -> Keeps:
     names = consistency.split(" + ")
     for name in names:
         if name not in MODELS:
-            raise HistoryError(f"there is no consistency {name!r} of views; choose from {', '.join(MODELS)}")
+            raise HistoryError(f"there is no view-based consistency model {name!r}; choose from {', '.join(MODELS)}")
     parts = [MODELS[name] for name in names]
     own = frozenset[str]().union(*(part.own for part in parts))
     return Keeps(own, any(part.writes for part in parts), min((part.read for part in parts if part.read), default=""))

@@ -48,15 +48,15 @@ def list_edges(found: Sequence[Transaction], writers: Writers,
         after[key, len(order)] = unseen.get(key, [])
         if order and (last := wrote[-1]) is not None:
             for t in unseen.get(key, []):
-                _edge(edges["ww"], last, t, f"appended to {told(key)} after all that was read")
+                _edge(edges["ww"], last, t, f"appended to {told(key)} after every element that was read")
     for t, one in enumerate(found):
         for _, key, value in one.views:
             if orders[key][: len(value)] != value:
                 continue
             if value and (able := writers.able(key, value[-1])):
-                _edge(edges["wr"], able[0], t, f"read {told(value[-1])} of {told(key)}")
+                _edge(edges["wr"], able[0], t, f"read {told(value[-1])} from {told(key)}")
             for u in after.get((key, len(value)), ()):     # nobody, where the next element was aborted
-                _edge(edges["rw"], t, u, f"appended to {told(key)} what was not read")
+                _edge(edges["rw"], t, u, f"appended an element to {told(key)} that the other did not see")
     return edges
 
 
@@ -72,7 +72,7 @@ def register_edges(found: Sequence[Transaction], writers: Writers) -> tuple[dict
         if (w := source[key, value]) is None:
             continue
         for t in those:
-            _edge(edges["wr"], w, t, f"read {told(value)} of {told(key)}")
+            _edge(edges["wr"], w, t, f"read {told(value)} from {told(key)}")
     next_: dict[Any, dict[Any, dict[Any, None]]] = {}     # key -> version -> versions that must come after it
     for one in found:
         for key, values in one.writes.items():
@@ -93,11 +93,12 @@ def register_edges(found: Sequence[Transaction], writers: Writers) -> tuple[dict
                 if w is not None:
                     _edge(edges["ww"], w, u, f"wrote {told(value)} to {told(key)} after {told(version)}")
                 for t in readers.get((key, version), ()):
-                    _edge(edges["rw"], t, u, f"wrote {told(value)} to {told(key)}, of which {told(version)} was read")
+                    _edge(edges["rw"], t, u, f"wrote {told(value)} to {told(key)}, where the other read "
+                                             f"{told(version)}")
         circle = _circle({v: list(later) for v, later in versions.items()})
         if circle:
             part = sorted({found[t].index for v in circle for t in writers.able(key, v)})
-            said = f"the versions of {told(key)} go in a circle: {' before '.join(map(told, [*circle, circle[0]]))}"
+            said = f"the versions of {told(key)} form a cycle: {' before '.join(map(told, [*circle, circle[0]]))}"
             anomalies.append(Anomaly("cyclic-versions", tuple(part), said))
     return edges, anomalies
 
@@ -125,7 +126,7 @@ def order_edges(found: Sequence[Transaction]) -> tuple[Edges, Edges]:
         if not ends:
             before[t] = list(done)
             for u in newest.get(who, ()):
-                _edge(process, u, t, f"{told(who)} had done the other before")
+                _edge(process, u, t, f"followed the other in process {told(who)}")
             for u in done:
                 _edge(real, u, t, "began after the other had ended")
         else:

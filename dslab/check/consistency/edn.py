@@ -56,7 +56,7 @@ class Edn:
         """All forms up to the bracket `end`, or to the end of the text: (line, value)."""
         while (opening := self.opens()) != end:
             if opening is None:
-                raise self.error(f"it ends before a closing {end}")
+                raise self.error(f"the input ends before a closing {end}")
             line = self.line
             yield line, self.value()
         self.place += len(end or "")
@@ -71,7 +71,7 @@ class Edn:
         """The next value."""
         self.depth += 1
         if self.depth > DEEPEST:
-            raise self.error(f"more than {DEEPEST} brackets or tags are open")
+            raise self.error(f"brackets or tags are nested more than {DEEPEST} deep")
         value = self._form()
         self.depth -= 1
         return value
@@ -79,17 +79,17 @@ class Edn:
     def _form(self) -> Any:
         opening = self.opens()
         if opening is None:
-            raise self.error("it ends where a value should be")
+            raise self.error("the input ends where a value was expected")
         if opening in ENDS:
             return self._collection(opening)
         if opening == '"':
             found = TEXT.match(self.text, self.place)
             if found is None:
-                raise self.error('a text has no closing "')
+                raise self.error('a string has no closing "')
             self.place = found.end()
             return re.sub(r"\\(u[0-9a-fA-F]{4}|.)", _unescaped, found[1], flags=re.DOTALL)
         if opening in ")]}":
-            raise self.error(f"a closing {opening} without an opening one")
+            raise self.error(f"unmatched closing {opening}")
         return self._atom()
 
     def _collection(self, opening: str) -> Any:
@@ -151,7 +151,7 @@ class Edn:
 
     def error(self, what: str) -> HistoryError:
         """What is wrong at this place."""
-        return HistoryError(f"line {self.line}: this is not EDN: {what}")
+        return HistoryError(f"line {self.line}: invalid EDN: {what}")
 
 
 def _unescaped(found: re.Match[str]) -> str:

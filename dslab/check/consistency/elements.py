@@ -40,7 +40,7 @@ def total_queue(operations: Sequence[Operation], model: str = "total-queue") -> 
     for (key, element), takers in came_out.items():
         first = min(takers, key=lambda i: _end(operations[i]))
         if not any(operations[i].invoked <= _end(operations[first]) for i in went_in.get((key, element), ())):
-            return _wrong(model, (first,), f"{told(element)} came out and had not been put in")
+            return _wrong(model, (first,), f"{told(element)} was dequeued without having been enqueued")
     missing: dict[Any, list[int]] = {}
     for pair, those in went_in.items():
         sure = sorted([i for i in those if operations[i].status == OK], key=lambda i: _end(operations[i]))
@@ -48,14 +48,15 @@ def total_queue(operations: Sequence[Operation], model: str = "total-queue") -> 
     for key, those in missing.items():
         lost = _lost(operations, takes.get(key, []), those)
         if lost is not None:
-            return _wrong(model, lost, f"{told(operations[lost[0]].argument)} was put in and never came out")
+            return _wrong(model, lost, f"{told(operations[lost[0]].argument)} was enqueued but never dequeued")
     unsure = sum(map(len, missing.values()))
     twice = sum(len(takers) > len(went_in[pair]) for pair, takers in came_out.items())
     details = {"came out": len(came_out), "missing": unsure, "too often": twice}
     if unsure:
-        why = f"{unsure:,} did not come out, and may still be inside or taken by a request that got no reply"
+        why = (f"{unsure:,} of the elements never came out, but may still be in the queue or have been dequeued by an "
+               "unanswered request")
         return HistoryVerdict(UNKNOWN, model, model, why=why, details=details)
-    why = "every element that went in came out" + (f"; {twice:,} of it more often than it went in" if twice else "")
+    why = "every enqueued element was dequeued" + (f"; {twice:,} of them more often than enqueued" if twice else "")
     return HistoryVerdict(LEGAL, model, model, why=why, details=details)
 
 
@@ -91,8 +92,8 @@ def unique_ids(operations: Sequence[Operation], model: str = "unique-ids") -> Hi
     given: dict[Any, int] = {}
     for i, one in enumerate(operations):
         if one.status == OK and given.setdefault(one.result, i) != i:
-            return _wrong(model, (given[one.result], i), f"{told(one.result)} was given twice")
-    return HistoryVerdict(LEGAL, model, model, why="no id was given twice", tried={"ids": len(given)})
+            return _wrong(model, (given[one.result], i), f"{told(one.result)} was issued twice")
+    return HistoryVerdict(LEGAL, model, model, why="no id was issued twice", tried={"ids": len(given)})
 
 
 def set_full(operations: Sequence[Operation], model: str = "set-full") -> HistoryVerdict:
@@ -119,10 +120,10 @@ def set_full(operations: Sequence[Operation], model: str = "set-full") -> Histor
         end = _end(one)
         if len(shown) < len(shown_items(one)):
             element = Counter(shown_items(one)).most_common(1)[0][0]
-            return _wrong(model, (i,), f"{told(element)} is there twice")
+            return _wrong(model, (i,), f"{told(element)} appears twice")
         for element in shown:
             if tried.get((one.key, element), end + 1) > end:
-                return _wrong(model, (i,), f"{told(element)} is there and was never added")
+                return _wrong(model, (i,), f"{told(element)} is in the set but was never added")
             known[one.key, element] = min(known.get((one.key, element), (end, i)), (end, i))
     stale = checked = 0
     reads_of: dict[Any, list[tuple[int, Operation, frozenset[Any]]]] = {}
@@ -135,11 +136,12 @@ def set_full(operations: Sequence[Operation], model: str = "set-full") -> Histor
         last = max((asked for asked, _, there in mine if there), default=-1)
         missed = [i for asked, i, there in later if not there and asked > last]
         if missed:
-            return _wrong(model, (by, missed[-1]), f"{told(element)} was there and is lost")
+            return _wrong(model, (by, missed[-1]), f"{told(element)} was in the set but has been lost")
         stale += any(not there for _, _, there in later)
     details = {"elements": len(known), "stale": stale}
     if not checked:
-        return HistoryVerdict(UNKNOWN, model, model, why="no read came after an element was known", details=details)
+        return HistoryVerdict(UNKNOWN, model, model, why="no read took place after an element was known to be in the "
+                                                         "set", details=details)
     why = "no element was lost" + (f"; {stale:,} of {len(known):,} were missed by a stale read" if stale else "")
     return HistoryVerdict(LEGAL, model, model, why=why, details=details)
 
@@ -148,7 +150,8 @@ def _knows(operations: Sequence[Operation], model: str, names: tuple[str, ...]) 
     for one in operations:
         if one.do not in names:
             where = f"line {one.line}: " if one.line else ""
-            raise HistoryError(f"{where}a {model} has no {one.do!r}, only {', '.join(names)}: choose another model")
+            raise HistoryError(f"{where}a {model} does not support {one.do!r}, only {', '.join(names)}: choose another "
+                               "model")
 
 
 def _wrong(model: str, part: tuple[int, ...], why: str) -> HistoryVerdict:

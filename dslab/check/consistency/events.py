@@ -56,7 +56,7 @@ def read_events(text: str) -> list[Event]:
     text = text.removeprefix("\ufeff")
     found = [_event(place, line, fields) for place, (line, fields) in enumerate(items(text))]
     if not found and (in_lines(text) or Edn(text).opens() not in ("[", "(", "{")):
-        raise HistoryError(f"line 1: the file holds no event: {HELP}")
+        raise HistoryError(f"line 1: the file contains no events: {HELP}")
     return found
 
 
@@ -102,10 +102,11 @@ def in_order(events: Sequence[Event]) -> tuple[list[Event], str]:
             continue
         numbers = len({at for at, _ in known})
         if len(known) == len(events) and (name == "time" or numbers == len(known)):
-            return _by(known), f"the lines are out of order: the field `{name}` gives the order"
+            return _by(known), f"the lines are out of order, so they were sorted by the `{name}` field"
         (before, _), (after, event) = back
-        doubt = doubt or (f"line {event.line}: the field `{name}` goes back from {before} to {after}, and "
-                          + ("some events have none" if len(known) < len(events) else "some events share a number")
+        doubt = doubt or (f"line {event.line}: the `{name}` field decreases from {before} to {after}, and "
+                          + ("some events lack this "
+                             "field" if len(known) < len(events) else "some events share a number")
                           + ", so their order is unknown: sort the lines, or give every event a time")
     if doubt:
         raise HistoryError(doubt)
@@ -157,18 +158,19 @@ def _too_deep(value: Any) -> bool:
 
 def _event(place: int, line: int, fields: Any) -> Event:
     if not isinstance(fields, Mapping):
-        raise HistoryError(f"line {line}: an event is a map with process, type, f and value, not {str(fields)[:60]}")
+        raise HistoryError(f"line {line}: an event must be a map with process, type, f and value, not "
+                           f"{str(fields)[:60]}")
     named = {_name(name): value for name, value in fields.items()}
     kind = _name(named.get("type"))
     kind = kind.strip().lower() if isinstance(kind, str) else kind
     if kind not in TYPES:
-        raise HistoryError(f"line {line}: the type of an event is one of {', '.join(TYPES)}, not {kind}")
+        raise HistoryError(f"line {line}: the type of an event must be one of {', '.join(TYPES)}, not {kind}")
     if _too_deep(fields):
-        raise HistoryError(f"line {line}: more than {DEEPEST} brackets are open")
+        raise HistoryError(f"line {line}: brackets are nested more than {DEEPEST} deep")
     process, do = _process(named.get("process")), _name(named.get("f"))
     for name, told in (("process", process), ("f", do)):
         if isinstance(told, (list, Mapping)):
-            raise HistoryError(f"line {line}: the {name} of an event is a number or a name, not {str(told)[:60]}")
+            raise HistoryError(f"line {line}: the {name} of an event must be a number or a name, not {str(told)[:60]}")
     return Event(place, line, process, kind, do, hashable(_unlike_numbers(named.get("key"))),
                  _unlike_numbers(named.get("value")), named)
 
@@ -220,18 +222,18 @@ def paired(events: list[Event]) -> list[Pair]:
         before = open_.get(event.process)
         if event.type == "invoke":
             if before is not None:
-                raise HistoryError(f"line {event.line}: process {event.process} asks while its question of line "
-                                   f"{found[before].question.line} is open")
+                raise HistoryError(f"line {event.line}: process {event.process} invokes an operation while its "
+                                   f"operation on line {found[before].question.line} is still pending")
             open_[event.process] = len(found)
             found.append(Pair(event, None))
         elif before is None:
-            raise HistoryError(f"line {event.line}: process {event.process} is answered ({event.type}) and has asked "
-                               f"nothing")
+            raise HistoryError(f"line {event.line}: process {event.process} has a response ({event.type}) without an "
+                               "invocation")
         else:
             question = found[before].question
             if event.do != question.do:
-                raise HistoryError(f"line {event.line}: process {event.process} asked for {question.do} on line "
-                                   f"{question.line} and is answered about {event.do}")
+                raise HistoryError(f"line {event.line}: process {event.process} invoked {question.do} on line "
+                                   f"{question.line}, but the response is for {event.do}")
             found[before] = Pair(question, event)
             del open_[event.process]
     return found

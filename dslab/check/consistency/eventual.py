@@ -37,7 +37,7 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
     """
     kind = model_of(operations, model, initial)
     if quiet is None:
-        return HistoryVerdict(LEGAL, NAME, model, why="no finite history breaks it: all reads may still agree later")
+        return HistoryVerdict(LEGAL, NAME, model, why="no finite history violates it: all reads may still agree later")
     objects = _last_of_each(operations, kind)
     judged = 0
     for key, (writes, reads) in objects.items():
@@ -50,10 +50,10 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
         for i in late:
             first, wrong = operations[late[0]], operations[i]
             if _seen(kind, wrong) != _seen(kind, first):
-                why = f"`{wrong}` although `{first}` after the last write{of} had been answered"
+                why = f"`{wrong}` disagrees with `{first}`, although the last write{of} had already completed"
                 return _violation(model, i, (late[0], i), why, judged)
         if late and not _possible(kind, writes, operations[late[0]]):
-            why = f"`{operations[late[0]]}` after the last write{of}, but no last write left that there"
+            why = f"`{operations[late[0]]}` after the last write{of}, but no final write could have left that value"
             return _violation(model, late[0], (late[0],), why, judged)
     why = "all reads after the last writes agree" if judged else "no read came after the last writes"
     return HistoryVerdict(LEGAL, NAME, model, why=why, tried={"objects": len(objects), "late reads": judged})

@@ -36,16 +36,16 @@ def text_of(path: Path) -> str:
     try:
         text = data.decode(coding)
     except UnicodeDecodeError as error:
-        raise HistoryError(f"it cannot be read: byte {error.start + 1} is no {coding.removesuffix('-sig')}; a history "
-                           f"is a text file") from None
+        raise HistoryError(f"it cannot be read: byte {error.start + 1} is not valid {coding.removesuffix('-sig')}; a "
+                           "history must be a text file") from None
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
 def _at_most(file: io.BufferedIOBase) -> bytes:
     data = file.read(HISTORY_BYTES + 1)
     if len(data) > HISTORY_BYTES:
-        raise HistoryError(f"a history may have at most {HISTORY_BYTES // MB} MB when it is unpacked; record a "
-                           "shorter run, or check each key's operations in a file of their own")
+        raise HistoryError(f"a history may be at most {HISTORY_BYTES // MB} MB uncompressed; record a shorter run, or "
+                           "check each key's operations in a separate file")
     return data
 
 
@@ -62,5 +62,5 @@ def history_in(folder: Path) -> tuple[Path, int]:
             runs.append(Path(place, found))
             below.clear()                                 # what lies deeper are parts of the same run
     if not runs:
-        raise HistoryError(f"the folder holds no history: one of {', '.join(NAMES)}")
+        raise HistoryError(f"the folder does not contain a history: expected one of {', '.join(NAMES)}")
     return max(runs, key=lambda run: (run.parent.name, run)), len(runs)

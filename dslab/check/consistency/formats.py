@@ -76,8 +76,8 @@ def jepsen_etcd(text: str | Recording) -> list[Operation]:
     events = recording(text).events
     for event in events:
         if event.do not in ("read", "write", "cas"):
-            raise HistoryError(f"line {event.line}: an event of a client is :read, :write or :cas with a value, "
-                               f"not {event.do or 'nothing'}")
+            raise HistoryError(f"line {event.line}: a client event must be :read, :write or :cas with a value, not "
+                               f"{event.do or 'nothing'}")
     found = []
     for question, answer in paired(events):
         refused = answer is not None and answer.type == "fail" and question.do == "cas"
@@ -94,7 +94,7 @@ def porcupine_kv(text: str | Recording) -> list[Operation]:
     found = []
     for question, answer in paired(recording(text).events):
         if question.do not in ("get", "put", "append"):
-            raise HistoryError(f"line {question.line}: an operation is get, put or append, not {question.do}")
+            raise HistoryError(f"line {question.line}: an operation must be get, put or append, not {question.do}")
         if question.key is None:
             raise HistoryError(f"line {question.line}: {question.do} needs a :key")
         texts = [None if event is None else event._replace(value=_text(event.value)) for event in (question, answer)]
@@ -120,8 +120,8 @@ def knossos(text: str | Recording) -> list[Operation]:
     for o in found:
         other = _other_kind(o.result) if o.do == "read" and o.result not in wrote else None
         if other is not None and other in wrote:
-            read.notes.append(f"the read of line {o.line} shows {o.result!r} where {other!r} was written: text and "
-                              f"numbers are never equal, so write both in one way")
+            read.notes.append(f"the read on line {o.line} returns {o.result!r}, but {other!r} was written: a string "
+                              "never equals a number, so use the same type for both")
             break
     return found
 
@@ -140,7 +140,7 @@ def own(text: str | Recording) -> list[Operation]:
     """`Trace.history` saved as JSON, or a saved trace."""
     found = recording(text).operations
     if found is None:
-        raise HistoryError("line 1: this is no history that dslab recorded: save `trace.history` or a trace as JSON")
+        raise HistoryError("line 1: this is not a history recorded by dslab: save `trace.history` or a trace as JSON")
     return found
 
 

@@ -166,7 +166,7 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
         ('1', 'ok')
     """
     if consistency not in CONSISTENCY:
-        raise HistoryError(f"there is no consistency {consistency!r}; choose from {', '.join(CONSISTENCY)}")
+        raise HistoryError(f"there is no consistency model {consistency!r}; choose from {', '.join(CONSISTENCY)}")
     module, function = CONSISTENCY[consistency]
     judge: Callable[..., HistoryVerdict] = getattr(import_module(module), function)
     with uncollected():
@@ -202,11 +202,11 @@ def operations(history: Any) -> list[Operation]:
         elif isinstance(entry, Mapping) and {"client", "command", "invoked_us"} <= set(entry):
             found.append(operation_of(entry))
         else:
-            raise HistoryError(f"item {number} of the history is no operation: it is {str(entry)[:60]!r}; write "
+            raise HistoryError(f"item {number} of the history is not an operation: got {str(entry)[:60]!r}; write "
                                "Operation(process, do, key, argument, result, invoked, completed)")
     if misplaced:
-        warn_user(f"a read has no argument, so `{misplaced}` has read nothing; "
-                  f"did you mean argument=None, result={misplaced.argument!r:.40}?")
+        warn_user(f"a read does not take an argument, so `{misplaced}` has read nothing; did you mean argument=None, "
+                  f"result={misplaced.argument!r:.40}?")
     return found
 
 
@@ -230,7 +230,7 @@ def parsed(command: Any) -> tuple[str, Any, Any]:
     if isinstance(command, (list, tuple)):
         return "txn", None, hashable(command)
     if not isinstance(command, str) or not command:
-        raise HistoryError(f"{command!r} is no command: write text such as \"x=1\" or \"x\"")
+        raise HistoryError(f'{command!r} is not a command: use a string such as "x=1" or "x"')
     if words := WORDS.fullmatch(command):
         return words[1], words[2], None
     signs = SIGNS.fullmatch(command)
@@ -240,7 +240,7 @@ def parsed(command: Any) -> tuple[str, Any, Any]:
     if sign == ":":
         before, arrow, after = rest.partition(">")
         if not arrow:
-            raise HistoryError(f"{command!r} is no command: a compare-and-set is written x:1>2")
+            raise HistoryError(f"{command!r} is not a command: a compare-and-set is written x:1>2")
         return "cas", key, (before or None, after)
     return {"=": "write", "+=": "append", "|=": "add"}[sign], key, rest
 

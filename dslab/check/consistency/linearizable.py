@@ -61,9 +61,9 @@ def check(history: Sequence[Operation], model: str, *, initial: Any = ..., steps
         return asked._replace(verdict=VIOLATION, stuck=stuck, smallest=shown, why=_why(history, stuck, shown))
     open_ = [key for key, search in searches.items() if not search.legal]
     if open_:
-        several = f"{len(open_)} of {len(searches)} keys, the first of them {told(open_[0])}"
+        several = f"{len(open_)} of {len(searches)} keys, starting with {told(open_[0])}"
         which = several if len(searches) > 1 else "it"
-        return asked._replace(why=f"{tried['steps']:,} steps did not decide {which}; allow more steps")
+        return asked._replace(why=f"{tried['steps']:,} steps were not enough to decide {which}; allow more steps")
     orders = [[keys[key][i] for i in search.order()] for key, search in searches.items()]
     return asked._replace(verdict=LEGAL, witness=_merged(history, orders), why="this order explains every result")
 
@@ -118,7 +118,7 @@ def _why(history: Sequence[Operation], stuck: int, part: Sequence[int]) -> str:
     """What is wrong, in one sentence."""
     others = [f"`{history[i]}`" for i in part if i != stuck]
     if not others:
-        return f"`{history[stuck]}` cannot be placed, whatever else happened"
+        return f"`{history[stuck]}` cannot be placed in any valid order, whatever else happened"
     if len(others) > 6:
         others[5:] = [f"{len(others) - 5} more"]
-    return f"`{history[stuck]}` cannot be placed in any order together with {' and '.join(others)}"
+    return f"`{history[stuck]}` cannot be placed in any valid order together with {' and '.join(others)}"

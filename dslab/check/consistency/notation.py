@@ -20,7 +20,7 @@ SIGNS = ("[", "(", "{", "#{", "#", "^")             # what EDN or JSON can begin
 BLANKS = re.compile(r"[\s,]*")
 LOGGER = re.compile(r".*?\bjepsen\.util\b[\s:-]*(?:\[[^\]]*\]\s*)?(?=\S)")
 EVENT = re.compile(rf"(\S+)\s+:({'|'.join(TYPES)})(?:\s+(\S+)(?:\s+(.*))?)?\s*$")
-HELP = "a history has an event on each line, such as {:process 0, :type :invoke, :f :read, :value nil}"
+HELP = "a history has one event per line, such as {:process 0, :type :invoke, :f :read, :value nil}"
 
 
 def items(text: str) -> Iterator[tuple[int, Any]]:
@@ -48,7 +48,7 @@ def items(text: str) -> Iterator[tuple[int, Any]]:
         yield from [first] if within is None else [(first[0], item) for item in within]
         yield from found
     if reader.opens() is not None:
-        raise reader.error("something follows the end of the list")
+        raise reader.error("unexpected text after the end of the list")
 
 
 def in_lines(text: str) -> bool:
@@ -83,9 +83,9 @@ def _lines(text: str) -> Iterator[tuple[int, Any]]:
         yield number, {"process": process, "type": kind, "f": do,
                        "value": Edn(value, number).value() if value else None}
     if not found:
-        raise HistoryError(f"line 1: the log holds no event: {HELP}")
+        raise HistoryError(f"line 1: the log contains no events: {HELP}")
     if strange:
-        raise HistoryError(f"line {strange}: this is no event: {HELP}")
+        raise HistoryError(f"line {strange}: this is not an event: {HELP}")
 
 
 # ---- JSON
@@ -99,8 +99,8 @@ def _json(text: str, place: int) -> Iterator[tuple[int, Any]]:
         value, after = _decoded(decoder, text, place, line)
         if first and isinstance(value, dict) and isinstance(value.get("cases"), list):
             if len(value["cases"]) != 1:
-                raise HistoryError(f"line 1: the file holds {len(value['cases'])} cases: give one, such as its "
-                                   f"\"history\" alone")
+                raise HistoryError(f"line 1: the file contains {len(value['cases'])} cases: pass only one, for example "
+                                   'just its "history"')
             place, value = text.index("{", _member(decoder, text, place, "cases")), value["cases"][0]
         if first and _history(value) is not None:
             yield from _json_list(text, _member(decoder, text, place, "history"), alone=False)
@@ -129,7 +129,7 @@ def _json_list(text: str, place: int, alone: bool = True) -> Iterator[tuple[int,
         line, counted = line + text.count("\n", counted, place), place
         if text[place:place + 1] == "]":
             if alone and text[place + 1:].strip():
-                raise HistoryError(f"line {line}: this is not JSON: something follows the end of the list")
+                raise HistoryError(f"line {line}: invalid JSON: unexpected text after the end of the list")
             return
         value, place = _decoded(decoder, text, place, line)
         yield line, value
@@ -141,7 +141,7 @@ def _decoded(decoder: json.JSONDecoder, text: str, place: int, line: int) -> tup
     except json.JSONDecodeError as error:
         what = error.msg
     except RecursionError:
-        what = f"more than {DEEPEST} brackets are open"
+        what = f"brackets are nested more than {DEEPEST} deep"
     except ValueError:
         what = "a number is too long"
-    raise HistoryError(f"line {line}: this is not JSON: {what}")
+    raise HistoryError(f"line {line}: invalid JSON: {what}")

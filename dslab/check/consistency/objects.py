@@ -72,9 +72,9 @@ class Model(NamedTuple):
         where = f"line {operation.line}: " if operation.line else ""
         if operation.do not in self.operations:
             if operation.do == "read" and operation.key in ("acquire", "release"):
-                raise HistoryError(f"{where}the command {operation.key!r} was taken as a read of that key: "
-                                   f"name the object too, as in '{operation.key} x'")
-            raise HistoryError(f"{where}a {self.name} has no {operation.do!r}, only "
+                raise HistoryError(f"{where}the command {operation.key!r} was interpreted as a read of that key: name "
+                                   f"the object too, as in '{operation.key} x'")
+            raise HistoryError(f"{where}a {self.name} does not support {operation.do!r}, only "
                                f"{', '.join(sorted(self.operations))}: choose another model")
         if operation.do == "cas" and not (isinstance(operation.argument, tuple) and len(operation.argument) == 2):
             raise HistoryError(f"{where}a cas needs a pair [from to], not {told(operation.argument)}")
@@ -84,11 +84,12 @@ class Model(NamedTuple):
             for text in (operation.argument, operation.result):
                 if not isinstance(text, str) and (text is not None or operation.do == "append"
                                                   and text is operation.argument):
-                    raise HistoryError(f"{where}{operation.do} of a {self.name} takes and shows text, not {told(text)}")
+                    raise HistoryError(f"{where}{operation.do} in the {self.name} model takes and returns strings, not "
+                                       f"{told(text)}")
         if self.step is counter_step:
             number = operation.argument if operation.do == "add" else operation.result
             if not isinstance(number, (int, float)) and (operation.do == "add" or operation.status == OK):
-                raise HistoryError(f"{where}{operation.do} of a {self.name} has a number, not {told(number)}")
+                raise HistoryError(f"{where}{operation.do} on a {self.name} requires a number, not {told(number)}")
         if self.step is set_step and operation.do == "read" and operation.status == OK:
             shown_items(operation)
 
@@ -229,10 +230,11 @@ def _check_transaction(operation: Operation, where: str) -> None:
         if parts is None and parts is not operation.argument:
             continue
         if not isinstance(parts, tuple):
-            raise HistoryError(f"{where}a transaction is a list of [read|write key value], not {told(parts)}")
+            raise HistoryError(f"{where}a transaction must be a list of [read|write key value], not {told(parts)}")
         for part in parts:
             if not (isinstance(part, tuple) and len(part) == 3 and part[0] in READ | WRITE):
-                raise HistoryError(f"{where}a part of a transaction is [read|write key value], not {told(part)}")
+                raise HistoryError(f"{where}each part of a transaction must be [read|write key value], not "
+                                   f"{told(part)}")
 
 
 # ---- set
@@ -248,7 +250,7 @@ def shown_items(operation: Operation) -> Sequence[Any]:
     if shown is None or isinstance(shown, (tuple, frozenset)):
         return tuple(shown or ())
     where = f"line {operation.line}: " if operation.line else ""
-    raise HistoryError(f"{where}a read of a set shows a list, not {told(shown)}")
+    raise HistoryError(f"{where}a read of a set must return a list, not {told(shown)}")
 
 
 def set_step(state: frozenset[Any], operation: Operation) -> Any:
@@ -350,11 +352,11 @@ def model_named(name: str) -> Model:
         HistoryError: there is none.
     """
     if isinstance(name, World):
-        raise HistoryError("`linearizable` makes a property, so write it with parentheses: linearizable()")
+        raise HistoryError("`linearizable` creates a property, so call it with parentheses: linearizable()")
     name = ALSO.get(name, name)
     if name not in MODELS and name in CONSISTENCY:
-        raise HistoryError(f"there is no model {name!r}, but a consistency of that name: give it as the "
-                           f"consistency, beside a model such as register")
+        raise HistoryError(f"{name!r} is a consistency level, not an object model: pass it as the consistency, "
+                           "together with a model such as register")
     if name not in MODELS:
         raise HistoryError(f"there is no model {name!r}; choose from {', '.join(MODELS)}")
     return MODELS[name]

@@ -64,7 +64,7 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
         'violated'
     """
     if consistency not in CONSISTENCY:
-        raise HistoryError(f"there is no consistency {consistency!r}; choose from {', '.join(CONSISTENCY)}")
+        raise HistoryError(f"there is no consistency model {consistency!r}; choose from {', '.join(CONSISTENCY)}")
     options = {} if initial is ... else {"initial": initial}
     if consistency == "linearizable":
         kind = model_named(model)._replace(**options)
@@ -78,9 +78,9 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
                 found = found or _whole(world.history, model, consistency, options)
         return found
 
-    property_.__doc__ = (f"The results that clients get are {consistency} "
+    property_.__doc__ = (f"The results that clients receive are {consistency} "
                          f"({model}).") if consistency == "linearizable" else \
-        f"The results that clients get satisfy {consistency} consistency ({model})."
+        f"The results that clients receive satisfy {consistency} consistency ({model})."
     given = [repr(model)] if model != "register" else []
     given += [f"{name}={value!r}" for name, value in options.items()]
     given += [f"consistency={consistency!r}"] if consistency != "linearizable" else []
@@ -252,10 +252,11 @@ def _impossible(model: Model, answered: Operation, possible: list[Any], writers:
               for value, name in named.items()}
         could = " or ".join(told(value) + by.get(value, "") for value in seen)
         who = dict.fromkeys([client, *named.values()])
-        return violation(f"{client} read {key} and was told {told(answered.result)}, when it could only hold {could}",
+        return violation(f"{client} read {key} and received {told(answered.result)}, but the value could only have "
+                         f"been {could}",
                          nodes=who, expected=f"{key}={' or '.join(map(told, seen))}",
                          found=f"{key}={told(answered.result)}")
-    return violation(f"`{answered}`, and no order of all operations allows that", nodes=[client])
+    return violation(f"no valid order of the operations explains `{answered}`", nodes=[client])
 
 
 def _seen(state: Any) -> Any:

@@ -86,12 +86,12 @@ def judged(found: Recording, operations: Sequence[Operation], form: str, model: 
     else:
         consistency = consistency or USUAL.get(form) or USUAL.get(model) or "linearizable"
         if consistency not in CONSISTENCY:
-            raise HistoryError(f"no consistency is called {consistency!r}: choose from {', '.join(CONSISTENCY)}")
+            raise HistoryError(f"there is no consistency model {consistency!r}; choose from {', '.join(CONSISTENCY)}")
         if consistency in USUAL.values():                 # which is a rule of its own for one kind of object
             return _answered(check_history(operations, consistency, consistency), operations)
         if model not in MODELS and _is_level(model):
-            raise HistoryError(f"{model} is asked of transactions, and the file holds none: name the kind of object, "
-                               f"such as register")
+            raise HistoryError(f"{model} applies to transactions, but the file contains none: specify the kind of "
+                               "object, such as register")
         initial = FORMATS[form].initial
         name = model_named(model).name
         verdict = check_history(operations, model, consistency,
@@ -111,7 +111,7 @@ def _key_by_key(operations: Sequence[Operation],
     key = min(verdicts, key=lambda key: (VIOLATION, UNKNOWN, LEGAL).index(verdicts[key].verdict))
     worst, part = verdicts[key], keys[key]
     if worst.verdict == LEGAL:
-        return HistoryVerdict(LEGAL, worst.consistency, worst.model, why=f"each of {len(keys):,} keys keeps it")
+        return HistoryVerdict(LEGAL, worst.consistency, worst.model, why=f"it holds for each of the {len(keys):,} keys")
     return worst._replace(why=f"key {told(key)}: {worst.why}", smallest=tuple(part[i] for i in worst.smallest),
                           stuck=None if worst.stuck is None else part[worst.stuck])
 
@@ -122,11 +122,13 @@ def _answered(verdict: HistoryVerdict, operations: Sequence[Operation]) -> Histo
         return verdict
     if any(one.status == OK for one in operations):
         why = never_succeeded(tally(operations))
-        return verdict._replace(verdict=UNKNOWN, witness=None, why=f"{why}, so it shows too little") if why else verdict
+        return verdict._replace(verdict=UNKNOWN, witness=None, why=f"{why}, so the history is "
+                                                                   "inconclusive") if why else verdict
     failed = sum(one.status == FAILED for one in operations)
-    why = f"nothing was answered, so nothing can be judged: {failed:,} failed, {len(operations) - failed:,} open"
+    why = (f"no operation succeeded, so there is nothing to judge: {failed:,} failed, {len(operations) - failed:,} "
+           "pending")
     return verdict._replace(verdict=UNKNOWN, witness=None,
-                            why=why if operations else "no operation of a client is left to judge")
+                            why=why if operations else "there are no client operations left to judge")
 
 
 def _is_level(name: str) -> bool:
@@ -160,8 +162,9 @@ def _of_transactions(found: Recording, operations: Sequence[Operation], kind: st
     if asked is None or found.order == "realtime":
         verdict = judged_transactions(operations, kind, name, **more)
         if asked == "process" and verdict.verdict == LEGAL and any(event.process is None for event in found.events):
-            return verdict._replace(verdict=UNKNOWN, witness=None, why=f"the file does not say which process did what, "
-                                    f"and {level} asks for the order of each")
+            return verdict._replace(verdict=UNKNOWN, witness=None, why="the file does not say which process did what, "
+                                                                       f"but {level} depends on the order within each "
+                                                                       "process")
         return verdict
     # the strongest that can be asked: each process's own order where it is known, else none
     weaker = level
@@ -174,5 +177,5 @@ def _of_transactions(found: Recording, operations: Sequence[Operation], kind: st
         return verdict
     missing = "invocations" if found.order == "process" or asked == "realtime" else "processes"
     return verdict._replace(verdict=UNKNOWN, witness=None,
-                            why=f"the file has no {missing}, so the order that {level} asks for is unknown"
-                            + (f"; {weaker} is kept" if verdict.verdict == LEGAL else ""))
+                            why=f"the file has no {missing}, so the order that {level} requires is unknown"
+                            + (f"; {weaker} holds" if verdict.verdict == LEGAL else ""))

@@ -58,7 +58,7 @@ def recording(text: str | Recording, independent: bool | None = None) -> Recordi
     if own is not None:
         return Recording(operations=own)
     events, others = of_clients(read_events(text))
-    notes = [f"{count(number, 'event')} of {name} left out" for name, number in others.items()]
+    notes = [f"{count(number, 'event')} from {name} ignored" for name, number in others.items()]
     events, note = in_order(events)
     return Recording(events, None, [*notes, *([note] if note else [])], independent)
 
@@ -81,7 +81,7 @@ def _own(text: str) -> list[Operation] | None:
     operations = []
     for line, entry in [(start, first), *found]:
         if not isinstance(entry, Mapping) or not set(entry) >= OWN:
-            raise HistoryError(f"line {line}: an operation that dslab recorded has client, command and invoked_us")
+            raise HistoryError(f"line {line}: an operation recorded by dslab must have client, command and invoked_us")
         operations.append(replace(operation_of(entry), line=line))
     return operations
 
@@ -100,13 +100,13 @@ def by_key(found: Recording) -> list[Event]:
         return found.events
     plain = next((event for event in asked if _apart(event) is None), None)
     if found.independent and plain is not None:
-        raise HistoryError(f"line {plain.line}: with independent keys each value is a pair [key value]")
+        raise HistoryError(f"line {plain.line}: with independent keys, each value must be a pair [key value]")
     if plain is not None or not (found.independent or any(_tells(event) for event in asked)):
         return found.events
     events = [event._replace(key=apart[0], value=apart[1]) if (apart := _apart(event)) else event
               for event in found.events]
     keys = len({event.key for event in events if event.type == "invoke"})
-    found.notes.append(f"every value is a pair [key value]: {count(keys, 'key')} judged apart")
+    found.notes.append(f"every value is a pair [key value]: {count(keys, 'key')} checked separately")
     return events
 
 

@@ -111,37 +111,43 @@ ECHO_OWN = _transactions(("c1", "x?1"), ("c1", "x=1"))
 
 BETWEEN: tuple[Separation, ...] = (
     Separation("stale", "linearizable", "sequential", STALE,
-               "c1's write is over before c2 reads, and c2 misses it: an order exists, but not in real time.", "S1"),
+               "c1's write completes before c2 reads, yet c2 misses it. A valid order exists, but it does not respect "
+               "real time.", "S1"),
     Separation("identity", "linearizable", "sequential", IDENTITY,
-               "Two compare-and-sets that change nothing find 121 and then 119: each acts on a past state.", "S2"),
+               "Two compare-and-sets that change nothing find 121 and then 119: each acts on an old state.", "S2"),
     Separation("stale", "linearizable", "eventual", STALE,
-               "c2 misses a write that is over: it may, as long as every replica has the write in the end."),
+               "c2 misses a completed write, which is allowed as long as every replica eventually receives it."),
     Separation("bounces", "monotonic reads", "eventual", BOUNCES,
-               "c2 reads 5, 3 and 5 at two replicas. After the last write, all reads agree.", "S10"),
+               "c2 reads 5, 3 and 5 from two replicas. After the last write, all reads agree.", "S10"),
     Separation("crossed", "sequential", "causal", CROSSED,
-               "Each writes and does not see the other's write: no cause is missed, but no one order explains both."),
+               "Each client writes and then misses the other's write. Causality is respected, but no single order "
+               "explains both reads."),
     Separation("effect-first", "causal", "pram", EFFECT_FIRST,
-               "c3 sees c2's answer to a write before the write: every single writer's order is kept, causes are not."),
+               "c3 sees c2's response to a write before the write itself. Each writer's order is preserved, but causal "
+               "order is not."),
     Separation("forgets", "causal", "monotonic reads + writes follow reads", FORGETS,
-               "c1 does not see its own write: what it reads does not go backwards, for it has read nothing yet."),
+               "c1 does not see its own write. Its reads do not go backwards, because this is its first read."),
     Separation("goes-back", "pram", "read your writes", GOES_BACK,
-               "c2 sees a write and then does not; what it wrote itself it would see, but it wrote nothing.", "S10"),
+               "c2 sees a write and later misses it. It would see its own writes, but it has not written "
+               "anything.", "S10"),
     Separation("forgets", "pram", "monotonic reads + monotonic writes", FORGETS,
-               "c1 does not see its own write: what it reads does not go backwards, for it has read nothing yet."),
+               "c1 does not see its own write. Its reads do not go backwards, because this is its first read."),
     Separation("overtaken", "monotonic reads + monotonic writes", "monotonic reads", OVERTAKEN,
-               "c2 sees c1's second write and then the first: if they came in that order, it never went back."),
+               "c2 sees c1's second write and then the first. If they arrived in that order, its reads never went "
+               "backwards."),
     Separation("goes-back", "monotonic reads + monotonic writes", "monotonic writes", GOES_BACK,
-               "c2 sees a write and then does not: there is only one write, so no two are out of order.", "S10"),
+               "c2 sees a write and later misses it. There is only one write, so no writes are out of order.", "S10"),
     Separation("effect-first", "monotonic reads + writes follow reads", "monotonic reads", EFFECT_FIRST,
-               "c3 sees c2's answer to a write before the write: its reads go forwards in an order of its own."),
+               "c3 sees c2's response to a write before the write itself. Within c3's own order, its reads never go "
+               "backwards."),
     Separation("goes-back", "monotonic reads + writes follow reads", "writes follow reads", GOES_BACK,
-               "c2 sees a write and then does not: nobody writes after reading.", "S10"),
+               "c2 sees a write and later misses it. No client writes after reading.", "S10"),
 )
 
 
 def separation_table(pairs: tuple[Separation, ...]) -> str:
     """A Markdown table of separations: what happens, which models accept it, and which refuse it."""
-    rows = ["| what happens | accepted by | refused by |", "|---|---|---|"]
+    rows = ["| what happens | accepted by | rejected by |", "|---|---|---|"]
     for sentence, group in groupby(pairs, key=lambda pair: pair.sentence):
         both = [(pair.weaker, pair.stronger) for pair in group]
         rows.append("| ".join(["", sentence, *("<br>".join(dict.fromkeys(side)) for side in zip(*both))]) + " |")
@@ -155,7 +161,8 @@ def _of(name: str, history: tuple[Operation, ...], sentence: str, *pairs: str,
 
 
 BETWEEN_TRANSACTIONS: tuple[Separation, ...] = (
-    *_of("late", LATE, "c2 reads an old snapshot after c1 committed: an order exists, but not in real time.",
+    *_of("late", LATE, "c2 reads an old snapshot after c1 has committed. A valid order exists, but it does not respect "
+                       "real time.",
          "strict-serializable > strong-session-serializable",
          "strong-snapshot-isolation > strong-session-snapshot-isolation",
          "strong-snapshot-isolation > strong-read-committed",
@@ -163,31 +170,34 @@ BETWEEN_TRANSACTIONS: tuple[Separation, ...] = (
     *_of("late-own", LATE_OWN, "c1 commits a write and then reads an old snapshot without it.",
          "strong-session-serializable > serializable", "strong-session-snapshot-isolation > snapshot-isolation",
          "strong-session-snapshot-isolation > strong-session-read-committed"),
-    *_of("write-skew", SKEW, "Each reads what the other writes, as it was before: from one snapshot, but in no order.",
+    *_of("write-skew", SKEW, "Each transaction reads the old value of what the other writes. One snapshot explains "
+                             "this, but no serial order does.",
          "serializable > snapshot-isolation", "strict-serializable > strong-snapshot-isolation",
          "strong-session-serializable > strong-session-snapshot-isolation", "repeatable-read > consistent-view"),
-    *_of("long-fork", FORK, "Two readers see two writes in different orders, as at two sites that exchange them later.",
+    *_of("long-fork", FORK, "Two readers see two writes in different orders, as they might at two sites that exchange "
+                            "them later.",
          "snapshot-isolation > parallel-snapshot-isolation", "prefix > causal-cerone"),
     *_of("lost-update", LOST, "Both read the same version and both write the next: one update is lost.",
          "snapshot-isolation > prefix", "consistent-view > causal-cerone", "update-atomic > read-atomic",
          "cursor-stability > read-committed"),
-    *_of("mixed", MIXED, "c1 misses c2's write of y, and its write of x is overwritten unread: yet no update is lost.",
+    *_of("mixed", MIXED, "c1 misses c2's write to y, and c1's write to x is overwritten without being read, yet no "
+                         "update is lost.",
          "consistent-view > update-atomic"),
-    *_of("uncaused", UNCAUSED, "c3 sees c2's write but not the write of c1 that c2 had read.",
+    *_of("uncaused", UNCAUSED, "c3 sees c2's write but not the write by c1 that c2 had read.",
          "causal-cerone > read-atomic"),
-    *_of("fractured", FRACTURED, "c2 reads x before c1's commit and y after it: half of a transaction.",
+    *_of("fractured", FRACTURED, "c2 reads x before c1's commit and y after it, so it sees only half of a transaction.",
          "read-atomic > monotonic-atomic-view", "consistent-view > cursor-stability"),
-    *_of("half", HALF, "c2 sees c1's x and then still the y from before c1.",
+    *_of("half", HALF, "c2 sees c1's write to x, but then reads the value that y had before c1's transaction.",
          "monotonic-atomic-view > read-committed"),
     *_of("circle", CIRCLE, "Each reads what the other wrote before either has committed.",
          "read-committed > read-uncommitted",
          "strong-session-read-committed > strong-session-read-uncommitted",
          "strong-read-committed > strong-read-uncommitted"),
-    *_of("echo", ECHO, "c1 has read a value before its writer even began.",
+    *_of("echo", ECHO, "c1 reads a value before the transaction that writes it has even begun.",
          "strong-read-committed > strong-session-read-committed"),
     *_of("echo-own", ECHO_OWN, "c1 reads a value that it writes only in its next transaction.",
          "strong-session-read-committed > read-committed"),
-    *_of("replaced", REPLACED, "c1 has overwritten a version before its writer even began.",
+    *_of("replaced", REPLACED, "c1 overwrites a version before the transaction that writes it has even begun.",
          "strong-read-uncommitted > strong-session-read-uncommitted"),
     *_of("replaced-own", REPLACED_OWN, "c1 overwrites a version that it writes only in its next transaction.",
          "strong-session-read-uncommitted > read-uncommitted"),
@@ -197,8 +207,9 @@ SEPARATIONS: tuple[Separation, ...] = (*BETWEEN, *BETWEEN_TRANSACTIONS)
 
 # Neighbours that no history of this kind tells apart, and why.
 SAME: dict[tuple[str, str], str] = {
-    ("serializable", "repeatable-read"): "they differ in phantoms: reads of a predicate, which these histories lack",
-    ("parallel-snapshot-isolation", "consistent-view"): "two definitions of one model",
+    ("serializable", "repeatable-read"): "they differ in phantoms, which require predicate reads, and these histories "
+                                         "have none",
+    ("parallel-snapshot-isolation", "consistent-view"): "two definitions of the same model",
 }
 
 
@@ -211,4 +222,4 @@ def separating(stronger: str, weaker: str) -> Separation:
     for one in SEPARATIONS:
         if (one.stronger, one.weaker) == (stronger, weaker):
             return one
-    raise HistoryError(f"no history is kept between {stronger!r} and {weaker!r}: they are no neighbours")
+    raise HistoryError(f"no stored history separates {stronger!r} from {weaker!r}: they are not adjacent models")

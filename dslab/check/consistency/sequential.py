@@ -51,11 +51,11 @@ def check(operations: Sequence[Operation], model: str = "register", steps: int |
         (order, core), spent = decided(operations, kind, steps)
     except OutOfBudget:
         steps = allowed(steps, STEPS, len(operations), EACH)
-        why = f"no order was found, and not every one was tried: {steps} states were looked at"
+        why = f"the search stopped after {steps} states without finding a valid order or trying them all"
         return HistoryVerdict(UNKNOWN, NAME, model, why=why, tried={"states": steps})
     tried = {"states": spent}
     if order is not None:
-        why = "one order of all operations explains every result and keeps each process's own order"
+        why = "a single order of all operations explains every result and preserves each process's own order"
         return HistoryVerdict(LEGAL, NAME, model, tuple(order), why=why, tried=tried)
 
     def fits(part: list[Operation]) -> bool:
@@ -63,8 +63,8 @@ def check(operations: Sequence[Operation], model: str = "register", steps: int |
 
     culprit, part = proved_part(operations, kind, fits, core,
                                 lambda some: _registers(operations, kind).with_writers(some))
-    what = "the operations" if culprit is None else f"`{operations[culprit]}`"
-    why = f"{what} fits no order of all operations that keeps each process's own order"
+    what = "the results" if culprit is None else f"`{operations[culprit]}`"
+    why = f"no order of all operations both explains {what} and preserves each process's own order"
     return HistoryVerdict(VIOLATION, NAME, model, None, culprit, part, why, tried)
 
 

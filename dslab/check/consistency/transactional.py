@@ -59,18 +59,19 @@ def check(operations: Sequence[Operation], model: str = "list-append", consisten
         part = _nearby(found, model, level, Budget(budget.steps))
     tried = {"transactions": len(found), "ways": budget.spent}
     if searched.fits is None and not part:
-        why = f"no order was found, and not all were tried: {budget.spent} ways were looked at"
+        why = f"the search stopped after {budget.spent} attempts without finding a valid order or trying them all"
         writers = Writers(found)
         twice = [pair for pair in writers.by if model == "list-append" and len(writers.able(*pair)) > 1]
         if twice:
-            why = f"{told(twice[0][1])} is appended to {told(twice[0][0])} twice, so no read tells whose it is"
+            why = f"{told(twice[0][1])} is appended to {told(twice[0][0])} twice, so reads cannot identify its writer"
         return HistoryVerdict(UNKNOWN, consistency, model, why=why, tried=tried, details=details)
     if searched.fits:
         witness = tuple(found[t].index for t in searched.order)
-        return HistoryVerdict(LEGAL, consistency, model, witness, why=f"an order of versions keeps {level}",
+        return HistoryVerdict(LEGAL, consistency, model, witness, why="there is a version order that satisfies "
+                                                                      f"{level}",
                               tried=tried, details=details)
     part = part or _smallest(found, model, level, budget)
-    why = f"no order of versions of these transactions keeps {level}"
+    why = f"no version order for these transactions satisfies {level}"
     return HistoryVerdict(VIOLATION, consistency, model, None, _last(operations, part), part, why, tried, details)
 
 

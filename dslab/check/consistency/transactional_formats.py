@@ -45,7 +45,7 @@ def long_fork(text: str | Recording) -> list[Operation]:
 def _transaction(event: Event) -> tuple[str, Any]:
     value = event.value
     if value is not None and not isinstance(value, (list, tuple)):
-        raise HistoryError(f"line {event.line}: a transaction is a list of [f key value], not {str(value)[:60]}")
+        raise HistoryError(f"line {event.line}: a transaction must be a list of [f key value], not {str(value)[:60]}")
     return "txn", [[_plain(part[0]), *part[1:]] if isinstance(part, (list, tuple)) and part else part
                    for part in value or []]
 
@@ -74,8 +74,8 @@ def _recorded(text: str | Recording, value: Value) -> list[Operation]:
             open_.remove(at)
             found[at] = (found[at][0], event)
         else:
-            raise HistoryError(f"line {event.line}: process {event.process} is answered ({event.type}) and has asked "
-                               f"nothing")
+            raise HistoryError(f"line {event.line}: process {event.process} has a response ({event.type}) without an "
+                               "invocation")
     return [_operation(asked, answer, asked.place, None if answer is None else answer.place, value)
             for asked, answer in found]
 

@@ -74,7 +74,7 @@ def transactions(operations: Sequence[Operation], kind: str) -> tuple[list[Trans
         HistoryError: there is no such kind, or an operation is no such transaction.
     """
     if kind not in KINDS:
-        raise HistoryError(f"there are no transactions of {kind!r}; choose from {', '.join(KINDS)}")
+        raise HistoryError(f"there is no transaction type {kind!r}; choose from {', '.join(KINDS)}")
     found: list[Transaction] = []
     anomalies: list[Anomaly] = []
     for index, operation in enumerate(operations):
@@ -88,12 +88,13 @@ def _parts(operation: Operation, kind: str) -> tuple[tuple[str, Any, Any], ...]:
     where = f"line {operation.line}: " if operation.line else ""
     parts = operation.result if operation.status == OK and operation.result is not None else operation.argument
     if operation.do != "txn" or not isinstance(parts, (tuple, list)):
-        raise HistoryError(f"{where}a transaction is a list of [do key value], not {operation.do} {told(parts)}")
+        raise HistoryError(f"{where}a transaction must be a list of [do key value], not {operation.do} {told(parts)}")
     result = []
     for part in hashable(parts):
         if not isinstance(part, tuple) or len(part) not in (2, 3) or part[0] not in READS | WRITES[kind]:
             accepted = "r or append" if kind == "list-append" else "r or w"
-            raise HistoryError(f"{where}a part of a {kind} transaction is [{accepted}, key, value], not {told(part)}")
+            raise HistoryError(f"{where}each part of a {kind} transaction must be [{accepted}, key, value], not "
+                               f"{told(part)}")
         value = part[2] if len(part) == 3 else None
         if part[0] not in READS:
             result.append(("w", part[1], value))
@@ -106,7 +107,7 @@ def _list(value: Any, where: str) -> tuple[Any, ...]:
     if value is None:
         return ()
     if not isinstance(value, tuple):
-        raise HistoryError(f"{where}a read of a list shows a list or nothing, not {told(value)}")
+        raise HistoryError(f"{where}a read of a list must return a list or nothing, not {told(value)}")
     return value
 
 
@@ -120,13 +121,13 @@ def _follow_lists(transaction: Transaction, anomalies: list[Anomaly]) -> None:
             continue
         transaction.shown.setdefault(key, []).append(value)
         if set(value) & {v for d, k, v in transaction.parts[place:] if d == "w" and k == key}:
-            why = f"`{transaction}` reads of {told(key)} what it appends itself only later"
+            why = f"`{transaction}` reads an element of {told(key)} before appending that element itself"
             anomalies.append(Anomaly("future-read", (transaction.index,), why))
         own = mine.get(key, ())
         before = value[: len(value) - len(own)]
         if value[len(before) :] != own or (key in whole and before != whole[key]):
             if key in whole or own:
-                why = f"`{transaction}` disagrees with its own earlier parts about {told(key)}"
+                why = f"`{transaction}` contradicts its own earlier operations on {told(key)}"
                 anomalies.append(Anomaly("internal", (transaction.index,), why))
             transaction.views.append((place, key, before if value[len(before) :] == own else value))
             continue
@@ -145,7 +146,7 @@ def _follow_registers(transaction: Transaction, anomalies: list[Anomaly]) -> Non
         elif key not in known:
             transaction.reads[key] = value
         elif known[key] != value:
-            why = f"`{transaction}` disagrees with its own earlier parts about {told(key)}"
+            why = f"`{transaction}` contradicts its own earlier operations on {told(key)}"
             anomalies.append(Anomaly("internal", (transaction.index,), why))
             own.discard(key)
         if do != "w" and key not in own:
@@ -197,25 +198,27 @@ def dirty(found: Sequence[Transaction], writers: Writers, kind: str) -> list[Ano
             for at, element in enumerate(elements):
                 wrote = writers.by.get((key, element), [])
                 if not wrote:
-                    why = f"`{reader}` reads {told(element)} of {told(key)}, which no transaction wrote"
+                    why = f"`{reader}` reads {told(element)} from {told(key)}, a value that no transaction wrote"
                     anomalies.append(Anomaly("garbage-read", (reader.index,), why))
                 elif not writers.able(key, element):
                     aborted = found[wrote[0]]
-                    why = f"`{reader}` reads {told(element)} of {told(key)}, which was aborted"
+                    why = (f"`{reader}` reads {told(element)} from {told(key)}, a value written by an aborted "
+                           "transaction")
                     anomalies.append(Anomaly("G1a", (aborted.index, reader.index), why))
                     after = [u for later in elements[at + 1 :] for u in writers.able(key, later)]
                     if after:
-                        why = f"`{found[after[0]]}` was put on top of {told(element)}, which was aborted"
+                        why = (f"`{found[after[0]]}` builds on {told(element)}, a value written by an aborted "
+                               "transaction")
                         part = (aborted.index, found[after[0]].index, reader.index)
                         anomalies.append(Anomaly("dirty-update", part, why))
             if not elements or not (able := writers.able(key, elements[-1])):
                 continue
             others = [u for u in able[:2] if u != t]
             if not others and kind == "rw-register":
-                why = f"`{reader}` reads of {told(key)} what it writes itself only later"
+                why = f"`{reader}` reads a value from {told(key)} before writing that value itself"
                 anomalies.append(Anomaly("future-read", (reader.index,), why))
             elif others and all(u == t for u in writers.leave(key, elements[-1])):
-                why = f"`{reader}` reads {told(elements[-1])} of {told(key)}, an intermediate value"
+                why = f"`{reader}` reads the intermediate value {told(elements[-1])} from {told(key)}"
                 anomalies.append(Anomaly("G1b", (found[others[0]].index, reader.index), why))
     return anomalies
 
@@ -253,7 +256,7 @@ def list_orders(found: Sequence[Transaction]) -> tuple[dict[Any, tuple[Any, ...]
             part = tuple(dict.fromkeys((one.index, other.index)))
             why = f"`{one}` and `{other}` disagree about the order of {told(key)}"
             if one is other:
-                why = f"`{one}` reads {told(key)} in two orders"
+                why = f"`{one}` reads {told(key)} in two different orders"
             anomalies.append(Anomaly("incompatible-order", part, why))
     places: dict[tuple[Any, Any], list[int]] = {}
     for key, (_, whole) in longest.items():
@@ -265,6 +268,7 @@ def list_orders(found: Sequence[Transaction]) -> tuple[dict[Any, tuple[Any, ...]
             mine = {at for value in values if whole for at in places.get((key, value), ())}
             there = [whole[at] for at in sorted(mine)]
             if there != values[: len(there)] and len(set(there)) == len(there):
-                why = f"`{other}` reads of {told(key)} what `{one}` appended, but not in its order"
+                why = (f"`{other}` reads the elements that `{one}` appended to {told(key)}, but not in the order they "
+                       "were appended")
                 anomalies.append(Anomaly("incompatible-order", (one.index, other.index), why))
     return {key: whole for key, (_, whole) in longest.items()}, anomalies

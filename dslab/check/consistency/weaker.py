@@ -66,7 +66,7 @@ def agreeing(after: float, model: str = "register") -> Property:
         HistoryError: the time is no number of 0 or more.
     """
     if isinstance(after, bool) or not isinstance(after, (int, float)) or not after >= 0:
-        raise HistoryError(f"`after` is a time in ms, 0 or more, not {after!r}")
+        raise HistoryError(f"`after` must be a time in ms, 0 or more, not {after!r}")
 
     def reads_agree(world: Any) -> Violation | None:
         told = [{name: entry[name] for name in entry if name not in ("invoked", "completed")}
@@ -76,7 +76,7 @@ def agreeing(after: float, model: str = "register") -> Property:
             return None
         return violation(found.why, nodes=dict.fromkeys(told[i]["client"] for i in found.smallest))
 
-    reads_agree.__doc__ = f"Reads agree {after:g} ms after the last write of what they read ({model})."
+    reads_agree.__doc__ = f"Reads of an object agree from {after:g} ms after the last write to it ({model})."
     marks = {"consistency": "eventual", "model": model, "title": "Reads agree in the end",
              "imports": "from dslab.check.consistency.weaker import agreeing",
              "code": f'agreeing({after:g}, model="{model}")'}

@@ -33,17 +33,17 @@ def bank(operations: Sequence[Operation], model: str = "bank", total: int | None
             total = sum(balances.values())
         if set(balances) != set(first):
             strange = sorted(set(balances) ^ set(first), key=repr)
-            return _wrong("bank", i, (reads[0], i), f"accounts {told(tuple(strange))} are not in every read")
+            return _wrong("bank", i, (reads[0], i), f"accounts {told(tuple(strange))} do not appear in every read")
         for account, balance in balances.items():
             if balance is None:
                 return _wrong("bank", i, (i,), f"account {told(account)} has no balance")
             if balance < 0 and not negative:
-                return _wrong("bank", i, (i,), f"account {told(account)} holds {balance}, which is below zero")
+                return _wrong("bank", i, (i,), f"account {told(account)} has a negative balance of {balance}")
         if sum(balances.values()) != total:
-            said = f"the balances add up to {sum(balances.values())}, not to {total}"
+            said = f"the balances add up to {sum(balances.values())}, not {total}"
             return _wrong("bank", i, tuple(dict.fromkeys((reads[0], i))), said)
     if not reads:
-        return HistoryVerdict(UNKNOWN, "bank", "bank", why="no read was answered, so nothing shows the balances")
+        return HistoryVerdict(UNKNOWN, "bank", "bank", why="no read was answered, so the balances are unknown")
     return HistoryVerdict(LEGAL, "bank", "bank", why=f"all reads add up to {total}", tried={"reads": len(reads)})
 
 
@@ -55,14 +55,14 @@ def _balances(one: Operation) -> dict[Any, Any]:
     except (TypeError, ValueError):
         pass
     where = f"line {one.line}: " if one.line else ""
-    raise HistoryError(f"{where}a read of the bank shows a map from account to balance, not {told(one.result)}")
+    raise HistoryError(f"{where}a read of the bank must return a map from account to balance, not {told(one.result)}")
 
 
 def set_(operations: Sequence[Operation], model: str = "set") -> HistoryVerdict:
     """Whether the last read shows every element whose add was answered before it, and none that nobody tried to add."""
     reads = [i for i, one in enumerate(operations) if one.do == "read" and one.status == OK and one.result is not None]
     if not reads:
-        return HistoryVerdict(UNKNOWN, "set", "set", why="no read was answered, so nothing shows what is in the set")
+        return HistoryVerdict(UNKNOWN, "set", "set", why="no read was answered, so the contents of the set are unknown")
     last = max(reads, key=lambda i: operations[i].invoked)
     items, asked = shown_items(operations[last]), operations[last].invoked
     shown = set(items)
@@ -70,12 +70,12 @@ def set_(operations: Sequence[Operation], model: str = "set") -> HistoryVerdict:
     for i in adds:
         one = operations[i]
         if one.status == OK and one.completed is not None and one.completed < asked and one.argument not in shown:
-            return _wrong("set", last, (i, last), f"{told(one.argument)} was added and is lost")
+            return _wrong("set", last, (i, last), f"{told(one.argument)} was added but has been lost")
     added = {operations[i].argument for i in adds}
     strange = [element for element in items if element not in added]
     if strange:
-        return _wrong("set", last, (last,), f"{told(strange[0])} is there and was never added")
-    return HistoryVerdict(LEGAL, "set", "set", why="the last read shows what was added", tried={"adds": len(adds)})
+        return _wrong("set", last, (last,), f"{told(strange[0])} is in the set but was never added")
+    return HistoryVerdict(LEGAL, "set", "set", why="the final read matches what was added", tried={"adds": len(adds)})
 
 
 def long_fork(operations: Sequence[Operation], model: str = "long-fork") -> HistoryVerdict:
@@ -92,13 +92,13 @@ def long_fork(operations: Sequence[Operation], model: str = "long-fork") -> Hist
             for value in values:
                 wrote[key, value] = one.index
             if one.status == OK and keys.setdefault(key, one.index) != one.index:
-                why = f"register {told(key)} is written twice, so its reads do not tell the order of writes"
+                why = f"register {told(key)} is written twice, so its reads do not reveal the order of writes"
                 return HistoryVerdict(UNKNOWN, "long-fork", "long-fork", why=why)
     one_first: dict[tuple[Any, Any], int] = {}            # (x, y): a read that shows x written and y not
     for one in found:
         for key, value in one.reads.items():
             if value is not None and (key, value) not in wrote:
-                return _wrong("long-fork", one.index, (one.index,), f"{told(value)} of {told(key)} was never written")
+                return _wrong("long-fork", one.index, (one.index,), f"{told(value)} was never written to {told(key)}")
         yes = [key for key, value in one.reads.items() if value is not None]
         no = [key for key, value in one.reads.items() if value is None]
         for x in yes:
@@ -107,10 +107,10 @@ def long_fork(operations: Sequence[Operation], model: str = "long-fork") -> Hist
                 if (y, x) in one_first:
                     other = one_first[y, x]
                     part = tuple(dict.fromkeys((*(keys[k] for k in (x, y) if k in keys), other, one.index)))
-                    why = (f"`{operations[other]}` saw {told(y)} written before {told(x)}, "
+                    why = (f"`{operations[other]}` saw {told(y)} written before {told(x)}, but "
                            f"`{operations[one.index]}` saw them the other way round")
                     return _wrong("long-fork", one.index, part, why)
-    return HistoryVerdict(LEGAL, "long-fork", "long-fork", why="all reads saw the writes in one order",
+    return HistoryVerdict(LEGAL, "long-fork", "long-fork", why="all reads saw the writes in the same order",
                           tried={"reads": sum(1 for one in found if one.reads)})
 
 

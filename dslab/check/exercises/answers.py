@@ -52,7 +52,7 @@ SHORTENING = 100_000  # most events to simulate in all for a shorter schedule
 SHORTENING_RUNS = 300
 FAULT_WORDS = {"crash": "crashes", "reboot": "crashes", "partition": "partitions", "cut": "cut links",
                "loss": "lost messages", "duplicate": "duplicates", "slow": "slow links", "pause": "pauses",
-               "skew": "wrong clocks"}
+               "skew": "clock skew"}
 
 
 class Pair(NamedTuple):
@@ -109,11 +109,11 @@ def verify(
         >>> def echo_back(command):
         ...     return command
         >>> verify("echo", echo_back, echo.echoing, like=echo.cluster, cases=echo.CALLS)
-        echo: right. We tried your answer in 1 prepared run. Every property held.
+        echo: right. We tested your answer in 1 prepared run. Every property held.
     """
     if not callable(answer):
-        raise wrong_answer(name, f"the answer must be a function or a class, not {answer!r}: write it with "
-                           "`def` or `class`, under the name that the cell gives.")
+        raise wrong_answer(name, f"the answer must be a function or a class, not {answer!r}: define it with `def` or "
+                                 "`class`, using the name given in the cell.")
     if is_ready_made(answer):
         return not_answered(name, minutes)
     seeds = list(seeds)
@@ -126,7 +126,7 @@ def verify(
             _try_small_inputs(name, answer, *cluster.small_inputs)
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
-    verdict = f"{name}: right. We tried your answer in {_tried(cases, seeds, faults)}. Every property held."
+    verdict = f"{name}: right. We tested your answer in {_tried(cases, seeds, faults)}. Every property held."
     return with_gaps(name, verdict, runs, replies) if runs or not hasattr(cluster, "small_inputs") else verdict
 
 
@@ -182,7 +182,7 @@ def _tried(cases: Sequence[Case], seeds: list[int], faults: Sequence[str]) -> st
     if seeds:
         kinds = list(dict.fromkeys(FAULT_WORDS[kind] for kind in faults if kind in FAULT_WORDS))
         parts.append(count(len(seeds), "random run") + (f" with {listed(kinds)}" if kinds else ""))
-    return " and ".join(parts) or "no run"
+    return " and ".join(parts) or "no runs"
 
 
 def random_case(system: System, seed: int, faults: Sequence[str] = KINDS) -> Case:
@@ -232,7 +232,8 @@ def _unjudged(name: str, case: Case, system: System, broken: Broken) -> CheckFai
     why = verdict.violation.text.removeprefix(f"{verdict.name} cannot be judged, because ")
     return wrong_answer(name, f'the property "{verdict.title}" cannot be judged, so your answer has not passed.',
                         f"  It says: {verdict.sentence}", f"  Reason: {why}.", system=system, case=case,
-                        start=start_of(broken), question="Where does your answer keep what this property reads?")
+                        start=start_of(broken), question="Where does your answer store the values that this property "
+                                                         "reads?")
 
 
 def _exception(name: str, case: Case, system: System, error: DslabError, printed: Printed) -> CheckFailed:

@@ -14,7 +14,8 @@ from .answers import Broken, find, not_answered, start_of
 from .feedback import CheckFailed, schedule_lines, sentence, wrong_answer
 
 ENDS_MS = 2_000  # a run goes on for this long after the last action, so that its consequences show
-NOT_COUNTED = "this check counts your actions once your schedule passes the check above. Read its message first."
+NOT_COUNTED = ("this check counts your actions only once your schedule passes the check above. Read that check's "
+               "message first.")
 
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
@@ -44,8 +45,8 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         >>> answer = [at(500, "request", command="x=1", to="n1"), at(500, "cut", source="n1", target="n2"),
         ...           at(2_000, "request", command="x", to="n2", client="c2")]
         >>> judge_schedule("stale-read", answer, broken, sound, seed=1)
-        stale-read: right. Your schedule breaks "Linearizable" with 3 actions. At 2021.27 ms, c2 read x and was told
-        None, when it could only hold 1 (written by c1).
+        stale-read: right. Your schedule violates "Linearizable" with 3 actions. At 2021.27 ms, c2 read x and received
+        None, but the value could only have been 1 (written by c1).
     """
     if schedule is None or schedule == []:
         return not_answered(name, minutes)
@@ -74,10 +75,10 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
 
 
 def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
-    length, s = _length(case)
+    length, _ = _length(case)
     titles = listed([f'"{title_of(prop)}"' for prop in broken.always])
-    return wrong_answer(case.name, f"your {length} break{s} no property.",
-                        f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It keeps {titles}.",
+    return wrong_answer(case.name, f"no property is violated by your {length}.",
+                        f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It satisfies {titles}.",
                         question=question[:1].upper() + question[1:], system=broken, case=case,
                         start=max(0, case.schedule[0]["at"] - 20))
 
@@ -88,8 +89,8 @@ def _breaks_both(case: Case, sound: System, right: Broken) -> CheckFailed:
     assert found is not None
     return wrong_answer(
         case.name, f"your {length} also break{s} the correct protocol. Only the flawed one should fail.",
-        f'  "{right.verdict.title}" is broken there: {found.text}.',
-        question="Which of your actions causes a fault that even the correct protocol is not built to survive?",
+        f'  "{right.verdict.title}" is violated in the correct protocol: {found.text}.',
+        question="Which of your actions causes a fault that even the correct protocol is not designed to tolerate?",
         system=sound, case=case, verdict=right.verdict, start=start_of(right))
 
 
@@ -99,11 +100,11 @@ def _against_par(case: Case, mine: Broken, par: int | None) -> str:
     length, _ = _length(case)
     found = mine.verdict.violation
     assert found is not None
-    what = f'schedule breaks "{mine.verdict.title}" with {length}'
+    what = f'schedule violates "{mine.verdict.title}" with {length}'
     how = f"At {(mine.verdict.time_us or 0) / 1000:g} ms, {found.text}."
     if par is not None and len(actions) > par:
         raise wrong_answer(name, f"your {what}, but this check allows at most {par}.", *schedule_lines(case),
-                           question="Which of these actions can you leave out, or replace together by a single one?")
+                           question="Which of these actions can you remove, or combine into a single action?")
     return f"{name}: right. Your {what}. {how if par is None else f'This check allows at most {par}.'}"
 
 

@@ -107,10 +107,10 @@ def judge_calls(
     """
     cases = [Situation(*one) for one in situations]
     if not cases or not all(isinstance(case.arguments, tuple) for case in cases):
-        raise DslabError(f"{name}: give judge_calls at least one situation, each with a tuple of arguments, as in (5,)")
+        raise DslabError(f"{name}: pass judge_calls at least one situation, each with a tuple of arguments, as in (5,)")
     if not callable(answer):
-        raise wrong_answer(name, f"the answer must be a function, not {_shown(answer)}: write it with `def`, "
-                           "under the name that the cell gives.")
+        raise wrong_answer(name, f"the answer must be a function, not {_shown(answer)}: define it with `def`, using "
+                                 "the name given in the cell.")
     with held_back() as printed:
         for case in cases:
             printed.begin()
@@ -119,7 +119,8 @@ def judge_calls(
                 return not_answered(name, minutes, stub_used(found.error, answer))
             if not _matches(found, case.expected):
                 raise wrong_call(name, answer, case, found)
-    return folded(*f"{name}: right. {right or 'Your function gave the right result in every call.'}".splitlines())
+    return folded(*f"{name}: right. "
+                   f"{right or 'Your function returned the correct result for every call.'}".splitlines())
 
 
 def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]]) -> None:
@@ -250,7 +251,7 @@ def _question(case: Situation, found: Any) -> str:
         return "Does your function reach a `return` in this call? Printing a value does not return it."
     if (kind := _kind(case.expected)) and kind != _kind(found):
         return f"The result must be {kind}. What does your function return?"
-    return "Which line of your function decides this?"
+    return "Which line of your function determines this result?"
 
 
 def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: Any) -> CheckFailed:

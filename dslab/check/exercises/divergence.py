@@ -60,7 +60,7 @@ def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (
         for one in found:
             if (named is None or one.name in named) and one.name not in _choices(reference, there, optional):
                 return (f"At {here.time_us / 1000:g} ms, {occasion(mine, here)}.\n"
-                        f"With your answer:    {one.mine}.\nWith a right answer: {one.right}.")
+                        f"With your answer:      {one.mine}.\nWith a correct answer: {one.right}.")
         if found or len(sent) != len(expected):
             return None  # any later difference may only be a consequence of this one
     return None
@@ -93,15 +93,15 @@ def first_change(old: Trace, new: Trace) -> tuple[float, list[str]]:
             return ms, [f"The first difference: {_moment(new, now)}",
                         f"  Old run: {found[0].mine}.", f"  New run: {found[0].right}."]
     if len(old) == len(new):
-        return 0, ["Both runs have the same messages, timers and shown values. An edit counts once its cell has run, "
-                   "or its file is saved."]
+        return 0, ["Both runs have the same messages, timers and displayed values. An edit takes effect only after you "
+                   "run its cell or save its file."]
     which, shorter = ("old", old) if len(old) < len(new) else ("new", new)
     ms = shorter.events[-1].time_us / 1000
-    return ms, [f"Both runs are the same before the last event of the {which} one, at {ms:g} ms."]
+    return ms, [f"The runs are identical until the last event of the {which} one, at {ms:g} ms."]
 
 
 def _moment(trace: Trace, event: Event) -> str:
-    what = occasion(trace, event).replace("takes a step", f"has the event `{event.kind}`")
+    what = occasion(trace, event).replace("takes a step", f"has an event of type `{event.kind}`")
     return f"At {event.time_us / 1000:g} ms, {what}."
 
 
@@ -120,7 +120,7 @@ def occasion(trace: Trace, event: Event) -> str:
         m = trace.messages[event.message]
         return f"{event.node} receives {_message(m)} from {m.source}"
     if event.kind == "timer":
-        return f"the {event.detail} timer of {event.node} runs out"
+        return f"{event.node}'s {event.detail} timer expires"
     verbs = {"start": "starts", "restart": "restarts", "join": "joins", "write": "finishes writing to its disk"}
     return f"{event.node or 'the system'} {verbs.get(event.kind, 'takes a step')}"
 
@@ -197,7 +197,7 @@ def _message(m: MessageRecord) -> str:
 
 def _show(value: Any) -> str:
     if isinstance(value, dict) and "command" in value and "term" in value:
-        return f"`{value['command']}` of term {value['term']}"
+        return f"`{value['command']}` from term {value['term']}"
     if isinstance(value, list):
         return "[" + ", ".join(map(_show, value)) + "]"
     return "missing" if value is _MISSING else repr(value)

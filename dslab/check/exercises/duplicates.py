@@ -79,7 +79,7 @@ def _redefinitions(cells: Sequence[Cell], counted: Cell, name: str) -> list[Cell
 def _describe_copies(total: int, counted: int, original: int | None) -> str:
     """Says which of `total` cells counts. Positions begin at 0, and an `original` that is empty has none."""
     others = "the other one" if total == 2 else "the others"
-    text = f"This exercise has {total} answer cells, and the {_ordinal(counted)} from the top counts"
+    text = f"This exercise has {total} answer cells, but only the {_ordinal(counted)} from the top counts"
     if original is None or original == counted:
         return f"{text}. Put your whole answer into that cell, and delete or empty {others}."
     return (

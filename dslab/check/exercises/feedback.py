@@ -152,7 +152,7 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
     """
     found = verdict.violation
     assert found is not None
-    lines = [f'{name}: the property "{verdict.title}" is broken.', f"  It says: {verdict.sentence}"]
+    lines = [f'{name}: the property "{verdict.title}" is violated.', f"  It says: {verdict.sentence}"]
     when = (
         f"At {(verdict.time_us or trace.events[verdict.event].time_us) / 1000:g} ms"
         if verdict.event is not None
@@ -166,7 +166,8 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
     lines += _schedule(case, trace, shortened=not (case.shows or case.question))
     step = first_divergence(trace, reference, private, named, optional) if reference is not None else None
     if step:
-        lines += ["", "The first step that differs from a right answer:", *(f"  {line}" for line in step.splitlines())]
+        lines += ["", "The first step that differs from a correct "
+                      "answer:", *(f"  {line}" for line in step.splitlines())]
     return folded(*feedback_lines(*lines, question=case.question or QUESTIONS.get(verdict.title, ANY_QUESTION)))
 
 
@@ -189,14 +190,14 @@ def _schedule(case: Case, trace: Trace, shortened: bool) -> list[str]:
         lines = [f"  No action is needed, but the network itself {faults}."]
     if len(lines) > MOST_ACTIONS and not shortened:
         lines[ends:-ends] = [f"      ... The lab shows {len(lines) - 2 * ends} more actions here."]
-    return ["", f"The {'shortest ' * shortened}schedule that does it ({size}):", *lines]
+    return ["", f"The {'shortest ' * shortened}schedule that causes this ({size}):", *lines]
 
 
 def schedule_lines(case: Case) -> list[str]:
     """The actions, numbered in order of time, as the calls that make them."""
     actions = sorted(case.schedule, key=lambda action: action["at"])
     return [f"  {number:2}. {call(action)}" for number, action in enumerate(actions, start=1)] or [
-        "  No action is needed. It goes wrong even if nothing fails."
+        "  No action is needed. The run fails even without any faults."
     ]
 
 

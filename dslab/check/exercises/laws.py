@@ -27,11 +27,11 @@ DEPTH = 3                    # steps of the executions that are all tried
 COMMANDS = 4                 # different commands in those
 RANDOM, LENGTH = 40, 7       # random executions, and their steps
 LAWS = {
-    "idempotent": "Merging a state with itself must change nothing",
+    "idempotent": "Merging a state with itself must leave it unchanged",
     "commutative": "Merging two states must give the same result in either order",
     "associative": "Merging three states must give the same result, whichever two are merged first",
-    "monotone": "Monotone means that an old state undoes nothing. After an operation, merging in the state from before "
-                "that operation must change nothing",
+    "monotone": "Monotone means that an old state never undoes an operation. After an operation, merging in the state "
+                "from before it must have no effect",
 }
 
 Step = tuple[str, str, str]  # (replica, "merge" or "do", from whom or which command)
@@ -119,7 +119,7 @@ class _Execution:
         before = self.now[replica]
         if verb == "merge":
             self.clock[replica] = max(self.clock[replica], self.clock[about])
-            after, what = self.known.merge(before, self.now[about]), f"{replica} merges what {about} has"
+            after, what = self.known.merge(before, self.now[about]), f"{replica} merges in {about}'s state"
         else:
             self.clock[replica] += 1
             done = self.known.operate(before, about, self.clock[replica], replica)
@@ -147,7 +147,7 @@ class _Execution:
         return None
 
     def _side(self, expression: str, state: int) -> str:
-        return f"{expression} = {self.known.states[state]!r}, which shows {self.known.value(state)!r}"
+        return f"{expression} = {self.known.states[state]!r}, whose value is {self.known.value(state)!r}"
 
     def _equations(self) -> Iterator[tuple[str, str, str, int, int]]:
         merge, met = self.known.merge, self.met
@@ -257,15 +257,15 @@ def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], A
                            question="Does each operation return a changed state, and does `value` depend on it?")
     if found is None:
         return folded(f"{name}: right. Your merge was idempotent, commutative and associative. It was also monotone, "
-                      "which means that merging in an old state never undid a later operation. We tried all runs of "
+                      "which means that merging in an old state never undid a later operation. We tested all runs of "
                       f"{DEPTH} steps on three replicas, and {RANDOM} longer runs.")
     raise wrong_answer(name, *found.text.splitlines(), question=QUESTIONS[found.law])
 
 
 QUESTIONS = {
     "idempotent": "A network may deliver a state twice. What should a replica learn from the second copy?",
-    "commutative": "Two replicas send each other their states. Why must both end with the same state?",
+    "commutative": "Two replicas send each other their states. Why must both end up with the same state?",
     "associative": "A state may arrive through a third replica, which has already merged it. What does your merge lose "
                    "or count twice then?",
-    "monotone": "An old state may arrive late. What keeps it from undoing what was done since?",
+    "monotone": "An old state may arrive late. What prevents it from undoing later operations?",
 }

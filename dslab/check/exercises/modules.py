@@ -147,7 +147,8 @@ def find_modules(cells: Iterable[str], read: Read) -> Modules:
                         continue
                     if len(data) > room or len(modules.files) == MODULE_FILES:
                         raise ModuleError(f"With {path}, your modules exceed {MODULE_FILES} files or "
-                                          f"{MODULE_BYTES // 1000} kB in all. Remove what the answer does not need.")
+                                          f"{MODULE_BYTES // 1000} kB in total. Remove anything that the answer does "
+                                          "not need.")
                     modules.files[path] = decode_source(data)
                 except ModuleError as error:
                     modules.problems[path] = str(error)
@@ -181,11 +182,11 @@ def read_file(folder: Path, path: str) -> bytes | None:
         if not steps[0].is_file() or any(step.name not in [it.name for it in step.parent.iterdir()] for step in steps):
             return None
         if any(step.is_symlink() for step in steps):
-            raise ModuleError(f"{path} is reached through a link. Put the file itself beside the notebook.")
+            raise ModuleError(f"{path} is reached through a symbolic link. Put the file itself next to the notebook.")
         with steps[0].open("rb") as file:
             return file.read(MODULE_BYTES + 1)
     except OSError as error:
-        raise ModuleError(f"{path} can't be read ({error.strerror}). Save it again.") from None
+        raise ModuleError(f"{path} cannot be read ({error.strerror}). Save it again.") from None
 
 
 def needed_cells(answer: str, asked: Collection[str], others: Sequence[str], names: Names) -> Iterator[str]:

@@ -45,8 +45,9 @@ def own_work(check: Callable[Arguments, str]) -> Callable[Arguments, str]:
         finally:
             tripwire.watch(())
         if reached:
-            raise wrong_answer(str(arguments[0]), f"your answer runs a server of the course ({reached[0][:-2]}), so it "
-                               "gets no points: inherit from Node alone, and write each method yourself.")
+            raise wrong_answer(str(arguments[0]), "your answer runs one of the course's own servers "
+                                                  f"({reached[0][:-2]}), so it earns no points: inherit only from "
+                                                  "Node, and write each method yourself.")
         return text
 
     return watched
@@ -60,5 +61,5 @@ def refuse_imports(name: str, files: Mapping[str, bytes]) -> None:
     """
     for path, data in files.items():
         if path.endswith(".py") and _IMPORT.search(re.sub(rb"(?m)^[ \t]*#.*", b"", data)):
-            raise wrong_answer(name, f"{path} imports dslab, so your program gets no points: write it without the "
-                               "course's package.")
+            raise wrong_answer(name, f"{path} imports dslab, so your program earns no points: write it without the "
+                                     "course package.")

@@ -89,7 +89,7 @@ class Printed(io.TextIOBase):
         most = LINES_BESIDE_VERDICT if stopped or (self.kept and self.kept[-1].node) else LINES - 1
         lines = [line.shown() for line in list(self.kept)[-most:]]
         if self.lines > most:
-            lines.append(f"... ({self.lines:,} lines in this run; these are the last, and {SHOW_ALL})")
+            lines.append(f"... ({self.lines:,} lines in this run; these are the last few, and {SHOW_ALL})")
         return lines
 
     def before(self, failed: Any) -> list[str]:
@@ -102,9 +102,9 @@ class Printed(io.TextIOBase):
         lines = lines[-LINES_BESIDE_VERDICT:]
         heading = "Your code printed:"
         if len(lines) < self.lines:
-            heading = f"Your code printed {self.lines:,} lines in this run, and {SHOW_ALL}."
+            heading = f"Your code printed {self.lines:,} lines in this run; {SHOW_ALL}."
             if lines:
-                heading += "\nThese are the last before the failure:"
+                heading += "\nThese are the last lines before the failure:"
         return [heading, *(f"  {line.shown()}" for line in lines)]
 
 
@@ -131,7 +131,7 @@ class NewlyPrinted(Printed):
             return super().shown(stopped=stopped)
         which = "new lines" if repeated else "lines"
         return [*(line.shown() for line in new[:LINES - 1]),
-                f"... ({len(new):,} {which} in this run; these are the first, and {SHOW_ALL})"]
+                f"... ({len(new):,} {which} in this run; these are the first few, and {SHOW_ALL})"]
 
 
 _latest = Printed()
@@ -255,5 +255,5 @@ def show_printed(node: str | None = None) -> None:
     """
     lines = [line.shown(KEPT_WIDTH) for line in _latest.kept if node in (None, line.node)]
     if lost := _latest.lines - len(_latest.kept):
-        print(f"... (the first {lost:,} lines are gone; only the last {KEPT_LINES:,} of a run are kept)")
-    print("\n".join(lines) if lines else f"{node or 'Your code'} has printed nothing in the latest check or lab.")
+        print(f"... (the first {lost:,} lines were discarded; only the last {KEPT_LINES:,} of a run are kept)")
+    print("\n".join(lines) if lines else f"{node or 'Your code'} did not print anything in the latest check or lab.")

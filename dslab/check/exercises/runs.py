@@ -70,11 +70,10 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         echo: right. Your server has answered.
     """
     if not (isinstance(answer, type) and issubclass(answer, Node)):
-        raise wrong_answer(name, "the answer must be a server class: keep the line that begins with `class` "
-                           "as the cell gives it.")
+        raise wrong_answer(name, "the answer must be a server class: leave the cell's original `class` line unchanged.")
     cases = [*exercise.CASES, *map(exercise.random_case, seeds)]
     if not cases:
-        note_empty("`judge_runs` makes no run, so every answer passes. Add to `CASES`, or pass `seeds`.")
+        note_empty("`judge_runs` has nothing to run, so every answer passes. Add to `CASES`, or pass `seeds`.")
     with held_back() as printed:
         for number, case in enumerate(cases):
             printed.begin()
@@ -147,16 +146,16 @@ def _stopped(name: str, case: Case, error: DslabError, exercise: Exercise) -> Ch
     if isinstance(error, BudgetError):
         told, question = "does not finish", "Is there a loop that never ends?"
     elif isinstance(error, DeterminismError):
-        question = f"How can your {noun} do without this?"
+        question = f"How can your {noun} avoid this?"
     elif wrong := re.search(r"send needs an instance of a @message class, not \w+ (.*)\.", told):
         told, question = f"sends {wrong[1]}, which is not a message.", sending
     elif wrong := re.search(r"(c\d+) received a (\w+) from .* has no handler", told):
-        told, question = f"sends a {wrong[2]} to {wrong[1]}, which cannot use it.", sending
+        told, question = f"sends a {wrong[2]} to {wrong[1]}, which cannot handle it.", sending
     elif wrong := re.search(r"`shows` names '(\w+)'", told):
         told, question = f"starts without `self.{wrong[1]}`.", "Does your `on_start` call `super().on_start()`?"
     elif re.search(r"TypeError: (Node\.send|[A-Z]\w+)\(\) (missing|takes)|no node .* to send to", told):
         question = sending
     elif "KeyError" in told:
-        question = f"Has your {noun} stored anything under this key by then?"
+        question = f"Has your {noun} stored anything under this key at this point?"
     return wrong_answer(name, case.shows, (f"Your {noun}", told), question=question,
                         answer_line=getattr(error.__cause__, "answer_line", None))

@@ -63,8 +63,8 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         try:
             found = search(answer, **options)
             if not (hasattr(found, "broken") or hasattr(found, "passed")):
-                raise TypeError(f"the check of {name} is at fault: its search returns {type(found).__name__}. "
-                                "Let it `return` the result of find_failure, or test anything else with `assert`")
+                raise TypeError(f"the check for {name} has a bug: its search returns {type(found).__name__}. Make it "
+                                "`return` the result of find_failure, or use `assert` to test anything else")
             failed = attempt(found, printed).failure
         except NotImplementedError:
             return not_answered(name, minutes)

@@ -23,7 +23,7 @@ def with_silence(name: str, verdict: str, replies: Replies, found: object = None
     if silence := next(iter(replies.silences), getattr(found, "silence", "")):
         warning = f"Your answer passed without replying. {silence} This check does not require replies"
     elif outage := getattr(found, "outage", ""):
-        warning = f"Your answer passed without recovering from a fault. {outage} This check does not require that"
+        warning = f"Your answer passed without recovering from a fault. {outage} This check does not require recovery"
     else:
         return verdict
     return advised(verdict, folded(f"{name}: {warning}, but if the task does, your answer is not finished."))
@@ -32,10 +32,10 @@ def with_silence(name: str, verdict: str, replies: Replies, found: object = None
 def with_gaps(name: str, verdict: str, cases: Sequence[Case], replies: Replies) -> str:
     """Returns the text for an answer that has passed `verify`, with a warning if its runs showed too little."""
     if not cases:
-        note_empty("`verify` makes no run, so every answer passes. Pass `cases` or `seeds`.")
-        return advised(verdict, f"{name}: This check made no run, so it says nothing about your answer.")
+        note_empty("`verify` has nothing to run, so every answer passes. Pass `cases` or `seeds`.")
+        return advised(verdict, f"{name}: This check did not run anything, so it says nothing about your answer.")
     if any(action["do"] == "request" for case in cases for action in case.schedule) and not control_cases(cases):
-        return advised(verdict, f"{name}: Nothing was answered, because this check ends before its first request.")
+        return advised(verdict, f"{name}: No request was answered, because this check ends before its first request.")
     return with_silence(name, verdict, replies)
 
 
@@ -74,13 +74,13 @@ def try_without_faults(
         return
     if is_like_silent:
         note_empty(
-            "`like` never replies to some request, so it excuses answers that don't either. "
-            "Pass a system that replies, or leave `like` out."
+            "`like` leaves a request unanswered, so answers that do the same will pass. Pass a system that replies, or "
+            "omit `like`."
         )
     for case in excused:
         note_empty(
-            f'In the case "{case.name}", `like` leaves a request unanswered, so any answer may do the same. '
-            "Let the case run longer or, if that is intended, give it `progress=False`."
+            f'In the case "{case.name}", `like` leaves a request unanswered, so any answer may do the same. Let the '
+            "case run longer or, if that is intended, set `progress=False`."
         )
 
 

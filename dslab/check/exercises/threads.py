@@ -14,7 +14,7 @@ from .feedback import CheckFailed, folded, sentence, wrong_answer
 STATES, DEPTH = 3_000, 100      # of one search; a variable that grows uses them up in about two seconds
 QUESTIONS = {
     "no_thread_fails": "What should this line do?",
-    "too_large": "What does your function remember that it does not need?",
+    "too_large": "Which values does your function store unnecessarily?",
 }
 
 
@@ -43,7 +43,7 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
         >>> def trials(answer):
         ...     yield "Two threads add 1.", Threads({"x": 0}, t1=answer, t2=answer, ends={"x": 2}), {}
         >>> judge_threads("add", trials(add))
-        add: right. The search tried every order of the steps, and none goes wrong.
+        add: right. The search tried every order of the steps and found no failure.
     """
     try:
         for story, system, questions in trials:
@@ -54,7 +54,7 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
                 raise _failure(name, story, found, {**QUESTIONS, **questions})
     except NodeError as error:
         raise wrong_answer(name, sentence(error)) from None
-    return folded(f"{name}: right. {right or 'The search tried every order of the steps, and none goes wrong.'}")
+    return folded(f"{name}: right. {right or 'The search tried every order of the steps and found no failure.'}")
 
 
 def _failure(name: str, story: str, found: Orders, questions: Mapping[str, str]) -> CheckFailed:

@@ -137,7 +137,7 @@ class Tripwire:
             return real(*arguments, **named)
         self.tripped += 1
         self._tell(place)
-        raise ReadySolutionError(f"{place} is a ready solution of this exercise: write your own")
+        raise ReadySolutionError(f"{place} is a ready-made solution to this exercise: write your own")
 
 
 def _below(kind: type[Node]) -> Iterator[type]:

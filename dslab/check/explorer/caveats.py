@@ -69,11 +69,11 @@ def omissions(space: Space) -> list[str]:
     lines = []
     if idle := [f"`{name}`" for name in idle_timers(space)]:
         timers = "timer" if len(idle) == 1 else "timers"
-        lines.append(f"The {timers} {listed(idle)} never ran out; `timeouts` can allow that.")
+        lines.append(f"The {timers} {listed(idle)} never expired; use `timeouts` to allow that.")
     for kind, does in ((LOSS, "loses"), (DUPLICATE, "duplicates")):
         if getattr(space.system.network, kind) and _allowed(space, kind) == 0:
             remedy = 'losses=1 with network="once"' if space.bounds.kept else f"{PLURALS[kind]}=1"
-            lines.append(f"The system's network {does} messages, but the search did not; {remedy} allows that.")
+            lines.append(f"The system's network {does} messages, but the search did not; pass {remedy} to allow that.")
     return lines
 
 
@@ -81,4 +81,4 @@ def clock_caveats(judge: Judge) -> list[str]:
     """Returns the sentence about the properties that are marked `needs_clock`, if there are any."""
     if not judge.left_out:
         return []
-    return [f"A search has no clock, so it says nothing about {listed(judge.left_out)}; try find_failure."]
+    return [f"This search has no clock, so it says nothing about {listed(judge.left_out)}; try find_failure."]

@@ -157,8 +157,8 @@ class Goal:
                 return state
         if self.undecided and not self.obstacle:
             self.obstacle = (
-                f"in {count(len(self.undecided), 'state')} without it, only timers were left, and the search cannot "
-                "tell whether they lead to it; try find_failure"
+                f"in {count(len(self.undecided), 'state')} where the goal did not hold, only timers remained, and the "
+                "search cannot tell whether they lead to it; try find_failure"
             )
         return None
 
@@ -168,8 +168,8 @@ class Goal:
                 mirrored = symmetry.rename(state, {first: second, second: first})
                 if self._asked_again(state) != self._asked_again(mirrored):
                     raise ScheduleError(
-                        f"symmetry: {self.function.__name__} tells {first} from {second}, so they are "
-                        "not interchangeable; search without symmetry"
+                        f"symmetry: {self.function.__name__} distinguishes {first} from {second}, so they are not "
+                        "interchangeable; search without symmetry"
                     )
 
     def _asked_again(self, state: int) -> bool:

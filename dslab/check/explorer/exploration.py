@@ -91,7 +91,7 @@ class Exploration:
     def silence(self) -> str:
         """Names a request that no run within the bounds answers; "" if there is none, or the search ended early."""
         request = unanswered_request(self.space) if self.result == EXHAUSTED else ""
-        return f"No run answered {request}." if request else ""
+        return f"No run produced a reply to {request}." if request else ""
 
     def where(self, goal: str) -> Stage:
         """The states where a goal was met, as the start of another search.
@@ -101,10 +101,10 @@ class Exploration:
         """
         names = list(self.goals)
         if goal not in names:
-            raise ScheduleError(f"this search had no goal {goal!r}; its goals: {', '.join(names) or 'none'}")
+            raise ScheduleError(f"this search had no goal {goal!r}; available goals: {', '.join(names) or 'none'}")
         states = tuple(self.space.goal_states[names.index(goal)])
         if not states:
-            raise ScheduleError(f"{goal} was met nowhere, so no search can start from there")
+            raise ScheduleError(f"{goal} was never reached, so no search can start from there")
         return Stage(self, states, goal)
 
     def canonical(self, state: int) -> int:
@@ -129,7 +129,7 @@ class Exploration:
         space = self.space
         wanted = []
         if any(local.timers for locals_ in space.locals for local in locals_):
-            wanted.append("timers to run out (timeouts=1)")
+            wanted.append("timers to expire (timeouts=1)")
         if space.system.clients and not space.bounds.requests:
             wanted.append('requests (requests=[{"command": ...}])')
         return " or ".join(wanted) or "crashes (crashes=1)"
@@ -157,25 +157,26 @@ class Exploration:
         if self.verdict is not None:
             has_requests = any(deed.request for deed in self.deeds)
             if self.verdict.kind == AFTER_FAULTS and self.space.system.clients and not has_requests:
-                return [*self._timing, "No client made a request. If the goal needs one, give the search `requests`."]
+                return [*self._timing, "No client made a request. If the goal needs one, pass `requests` to the "
+                                       "search."]
             return list(self._timing)
         lines = [bounds_text(self.space), *omissions(self.space), *clock_caveats(self.space.judge)]
         if self.silence:
-            lines.insert(0, f"Warning: {self.silence} A silent server violates no safety property, so check that the "
-                            "servers reply and that the bounds let them.")
+            lines.insert(0, f"Warning: {self.silence} A server that never replies cannot violate a safety property, so "
+                            "check that the servers reply and that the bounds allow them to.")
         for name, met in self.goals.items():
             if met and name in self._missed:
-                lines.append(f"The goal {name} was reached in some run, but there are runs that end without it. "
-                             "If every run must reach it, put it in `after_faults`.")
+                lines.append(f"The goal {name} was reached in at least one run, but other runs end without it. If "
+                             "every run must reach it, put it in `after_faults`.")
             elif met:
-                lines.append(f"The goal {name} was reached in some run.")
+                lines.append(f"The goal {name} was reached in at least one run.")
         for goal in self.after_faults:
             if (name := goal.function.__name__) not in self.not_evaluable:
-                lines.append(f"No dead end without {name} was found. Runs that go on for ever were not judged.")
+                lines.append(f"No dead end was found for the goal {name}. Runs that continue forever were not judged.")
         bounds, tolerates = self.space.bounds, self.space.system.tolerates
         if self.after_faults and bounds.crashes + len(bounds.traitors) > tolerates:
-            lines.append(f"Runs that end with more faulty servers than the system `tolerates` ({tolerates}) "
-                         "count as no dead end.")
+            lines.append(f"Runs that end with more faulty servers than the system `tolerates` ({tolerates}) do not "
+                         "count as dead ends.")
         return lines
 
     @cached_property
@@ -187,14 +188,15 @@ class Exploration:
         if self.verdict is None or not any(deed.kind == "timeout" for deed in self.deeds):
             return []
         if len(self.deeds) > MOST_STEPS:
-            return ["This run is too long to compare with the timers' lengths, which a search ignores."]
+            return ["This run is too long to check against the timer durations, which the search ignores."]
         goals = {goal.function.__name__: goal for goal in self.after_faults if self.verdict.kind == AFTER_FAULTS}
         timer = overdue_timer(self.space, self.deeds, goals.get(self.verdict.name))
         if timer is None:
             return []
-        return [f"This run contradicts the timers' lengths: {timer.node}'s timer `{timer.name}` would have to take "
-                f"more than its {timer.high_us / 1000:,.12g} ms.",
-                "It needs other lengths, a pause or a drifting clock. To look for a real run, try find_failure."]
+        return [f"This run is inconsistent with the timer durations: {timer.node}'s `{timer.name}` timer would have to "
+                f"last longer than its {timer.high_us / 1000:,.12g} ms.",
+                "It requires different durations, a pause or a drifting clock. To look for a run with realistic "
+                "timing, try find_failure."]
 
     @property
     def _has_properties(self) -> bool:
@@ -204,20 +206,21 @@ class Exploration:
         seen = count(self.states, "state")
         if self.verdict is not None and self.case is not None:
             what = f": {self.verdict.violation.text}" if self.verdict.violation else ""
-            wrong = "a dead end" if self.verdict.kind == AFTER_FAULTS else "wrong"
-            return [f'The search looked at {seen} and found a run that breaks "{self.verdict.title}".',
-                    f"This is {wrong} after {count(len(self.case.schedule), 'action')}{what}."]
+            wrong = "reaches a dead end" if self.verdict.kind == AFTER_FAULTS else "fails"
+            return [f'The search explored {seen} and found a run that violates "{self.verdict.title}".',
+                    f"The run {wrong} after {count(len(self.case.schedule), 'action')}{what}."]
         if self.result == BUDGET_SPENT:
-            lines = [f"The search stopped early ({self.why}). It found nothing in {seen}, but that is no proof."]
+            lines = [f"The search stopped early ({self.why}). It found no violation in {seen}, but that is not a "
+                     "proof."]
         elif not self.transitions:
             lines = [f"Nothing could happen, so the search proves nothing. Allow {self._to_allow()}."]
         elif self.not_evaluable:
-            lines = [f"The search looked at {seen}, but it has not passed, because a property cannot be judged."]
+            lines = [f"The search explored {seen}, but it has not passed, because a property cannot be judged."]
         elif not self._has_properties:
             lines = [f"The search had no property to check, so its {seen} show only that no handler fails."]
         else:
-            lines = [f"The search tried every run within its bounds. No property was broken in its {seen}."]
-        lines += [f"It began only where {self.start.goal} was met."] if self.start is not None else []
+            lines = [f"The search tried every run within its bounds. No property was violated in its {seen}."]
+        lines += [f"It started only from states in which {self.start.goal} held."] if self.start is not None else []
         lines += [f"No run reached {name}, so the search has not passed." for name, met in self.goals.items()
                   if not met]
         return lines + [f"It could not judge {name}: {why}." for name, why in self.not_evaluable.items()]
@@ -226,7 +229,7 @@ class Exploration:
         printer.text(self.text)
 
     def __repr__(self) -> str:
-        seen = f"{count(self.states, 'state')}, {count(self.transitions, 'step')}, up to {self.depth} deep"
+        seen = f"{count(self.states, 'state')}, {count(self.transitions, 'step')}, maximum depth {self.depth}"
         if self.start is not None:
             seen += f", from {count(len(self.start.states), 'state')} where {self.start.goal} was met"
         if self.result == VIOLATED:
@@ -245,17 +248,17 @@ class Exploration:
         else:
             told = f"exhausted: every property holds in all {seen}"
         if self.silence:
-            told += f", but no run answered {unanswered_request(self.space)}"
+            told += f", but no run produced a reply to {unanswered_request(self.space)}"
             told += ", and this check requires replies" if self._lacks_replies else ""
         if reached := [name for name, met in self.goals.items() if met]:
-            told += f"; reached in some run: {', '.join(reached)}"
+            told += f"; reached in at least one run: {', '.join(reached)}"
         if self.space.judge.left_out:
-            told += f"; left out without a clock: {', '.join(self.space.judge.left_out)}"
+            told += f"; skipped because the search has no clock: {', '.join(self.space.judge.left_out)}"
         if self.transitions and (idle := idle_timers(self.space)):
-            told += f"; timers that never ran out: {', '.join(idle)}"
+            told += f"; timers that never expired: {', '.join(idle)}"
         if unmet:
             were = "was" if len(unmet) == 1 else "were"
-            told += f"; but {' and '.join(unmet)} {were} met nowhere, so the search has not passed"
+            told += f"; but {' and '.join(unmet)} {were} never reached, so the search has not passed"
         if self.not_evaluable:
             told += "; could not be judged: " + ", ".join(f"{name} ({why})" for name, why in self.not_evaluable.items())
         return told

@@ -127,7 +127,7 @@ def _check_types(system: object, start: object) -> None:
     if not isinstance(system, System):
         raise ScheduleError(f"explore takes a system such as raft.cluster(3), not {system!r}")
     if start is not None and not isinstance(start, Stage):
-        raise ScheduleError(f'start must be what `earlier.where("name of a goal")` gives, not {start!r}')
+        raise ScheduleError(f'start must be the result of `earlier.where("name of a goal")`, not {start!r}')
 
 
 def _default_memory() -> int:
@@ -180,8 +180,8 @@ def _search(system: System, bounds: Bounds, safe: Sequence[Callable[..., Any]], 
             ordered = True
         except PastMatters as matters:
             if earlier is not None:
-                raise ScheduleError("start: a property asks what clients did before, and the earlier search did not "
-                                    "keep that: let that one judge by the same properties") from None
+                raise ScheduleError("start: a property depends on the clients' history, which the earlier search did "
+                                    "not record: run that search with the same properties") from None
             kept = matters.kept
         finally:
             if collecting:

@@ -64,7 +64,7 @@ def freeze(value: Any, ordered: bool = False) -> Hashable:
         return kind, value
     if hasattr(value, "__dict__") and not isinstance(value, (*CONTAINERS, *BOUND)):
         return kind, freeze(vars(value), True)
-    raise MessageError(f"a {kind.__name__} cannot be compared by what it holds")
+    raise MessageError(f"a {kind.__name__} cannot be compared by value")
 
 
 def copied(value: Any, order: int = AS_IT_IS, memo: dict[int, Any] | None = None) -> Any:

@@ -180,11 +180,11 @@ class Handlers:
                 if [(o.delta, canonical(o.sent)) for o in found] != [(o.delta, canonical(o.sent)) for o in again]:
                     if order is not AS_IT_IS:
                         raise OrderMatters(place)
-                    raise NodeError(f"{place}: it does not do the same again in the same state, so it depends on "
-                                    f"something outside the node: keep what it needs in self")
+                    raise NodeError(f"{place}: it behaves differently when rerun from the same state, so it depends on "
+                                    "something outside the node: keep what it needs in self")
         except RecursionError:
-            raise NodeError(f"{place}: {host.id} then holds something that holds itself, or is nested too deeply to be "
-                            f"compared: use numbers, text and lists or dicts of them") from None
+            raise NodeError(f"{place}: {host.id} ends up with a value that contains itself or is nested too deeply to "
+                            "compare: use numbers, strings, and lists or dicts of them") from None
         finally:
             self.handling = None
         lies = self.bounds.traitors.get(host.id)
@@ -219,7 +219,7 @@ class Handlers:
             number = self._record_numbers[key] = len(self.records)
             self.records.append(records)
             if number > FIELD:
-                raise Full(f"clients were told more than {FIELD:,} different things")
+                raise Full(f"clients observed more than {FIELD:,} different histories")
         return number
 
     def _lying(self, name: str, outcome: Outcome, lies: Sequence[Mapping[str, Any]]) -> Iterator[Outcome]:

@@ -254,7 +254,7 @@ class Judge:
 
     def unjudged(self) -> dict[str, str]:
         """Returns `not_evaluable`, and the properties that have read the time, which are still asked."""
-        why = "it reads world.time_us, but a search has no clock; find_failure and check_trace can judge it"
+        why = "it reads world.time_us, but this search has no clock; find_failure and check_trace can judge it"
         return dict.fromkeys(sorted(self._timed), why) | self.not_evaluable
 
     def notes(self, memory: int) -> list[dict[Any, Any]]:
@@ -333,7 +333,7 @@ class Judge:
             if world.reads_time and (prop.is_goal or outcome is None) and prop.name not in self.left_out:
                 self._timed.add(prop.name)
         except MessageError as error:
-            self.not_evaluable[prop.name] = f"it notes what cannot be compared: {error}"
+            self.not_evaluable[prop.name] = f"it stores a value that cannot be compared: {error}"
             return _Answer(number, None)
         except NotRecorded as error:
             self.not_evaluable[prop.name] = str(error)

@@ -26,7 +26,7 @@ def check_choices(**chosen: str) -> None:
     """
     for (name, value), known in zip(chosen.items(), (NETWORKS, SEARCHES, COPYING), strict=True):
         if value not in known:
-            raise ScheduleError(f"{name} is one of {', '.join(map(repr, known))}, not {value!r}")
+            raise ScheduleError(f"{name} must be one of {', '.join(map(repr, known))}, not {value!r}")
 
 
 def check_numbers(numbers: Mapping[str, Any], timeouts: Any, system: System) -> None:
@@ -61,11 +61,11 @@ def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., 
     if given is None:
         return list(otherwise)
     if not isinstance(given, (list, tuple)) or not all(map(callable, given)):
-        raise ScheduleError(f"{name} must be a list of functions of a World, not {given!r}")
+        raise ScheduleError(f"{name} must be a list of functions that take a World, not {given!r}")
     called = [prop.__name__ for prop in given if hasattr(prop, "__name__")]
     if twice := next((one for one in called if called.count(one) > 1), None):
-        raise ScheduleError(f"two of {name} are both called {twice!r}, so nobody could tell which one is meant: "
-                            f"write each as a function with a name of its own")
+        raise ScheduleError(f"{name} contains two functions called {twice!r}, which is ambiguous: define each with a "
+                            "distinct name")
     return list(named_apart(beside, given)[1])
 
 
@@ -92,8 +92,8 @@ def checked_joins(joins: Any, system: System) -> tuple[Mapping[str, Any], ...]:
     entering = check_schedule([{"at": 0, "do": "join", **join} for join in joins], system)
     for join in entering:
         if join["node"] not in system.absent or "to" not in join:
-            raise ScheduleError(f"joins: {join['node']} must be absent at first, so in System(..., absent=[...]), and "
-                                f"join through a server that \"to\" names")
+            raise ScheduleError(f"joins: {join['node']} must initially be absent, as in System(..., absent=[...]), and "
+                                '"to" must name the server through which it joins')
     return tuple(entering)
 
 
@@ -110,7 +110,7 @@ def checked_traitors(traitors: Any, system: System, start: Stage | None) -> dict
         if node not in system.servers:
             raise ScheduleError(f"traitors: there is no server {node!r}; choose from {', '.join(system.servers)}")
         if not isinstance(lies, (list, tuple)) or not all(isinstance(lie, Mapping) for lie in lies):
-            raise ScheduleError(f'traitors: the lies of {node} must be a list such as [{{"value": "b"}}], not {lies!r}')
+            raise ScheduleError(f"traitors: {node}'s lies must be a list such as [{{\"value\": \"b\"}}], not {lies!r}")
         for lie in lies:
             wrong = [field for field in lie if field not in known_fields()]
             if wrong:

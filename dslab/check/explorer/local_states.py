@@ -80,8 +80,8 @@ class Locals:
                    aliases(attributes))
         except MessageError as error:
             bad = next(name for name, v in attributes.items() if not _freezable(v))
-            raise NodeError(f"{host.id}.{bad} holds what the explorer cannot compare: {error}; use numbers, text, "
-                            f"lists, dicts, sets or messages") from None
+            raise NodeError(f"{host.id}.{bad} contains a value that the explorer cannot compare: {error}; use numbers, "
+                            "strings, lists, dicts, sets or messages") from None
         number = self._known[i].get(key)
         if number is None:
             shown = _shown(effect.node, attributes)
@@ -135,8 +135,8 @@ class Locals:
         local, host = self._all[i][number], self.hosts[j]
         for places in aliases(local.attributes):
             where = " and ".join(sorted({path[0] for path in places}))
-            raise ScheduleError(f"symmetry: in {self.hosts[i].id}, {where} holds one and the same object in two "
-                                f"places, which a renamed copy would not: search without symmetry")
+            raise ScheduleError(f"symmetry: {self.hosts[i].id} refers to the same object twice (in {where}), which a "
+                                "renamed copy would not do: search without symmetry")
         attributes = renamed(local.attributes, names)
         if local.up:
             timers = renamed_timers(local.timers, names)

@@ -47,9 +47,9 @@ def prove(found: Exploration, last: int | None, error: Broken | HandlerFailed) -
     verdict = replayed(stepped, case, space.judge.safety[len(found.after_faults):], name)
     if verdict is None:
         title = next((title_of(prop) for prop in space.judge.always if prop.__name__ == name), name)
-        raise DslabError(f"the search found {title!r} violated ({error}), but running its {len(case.schedule)} steps "
-                         f"does not show it; look for a property that asks for the order of a dict, or for "
-                         f"state outside the nodes")
+        raise DslabError(f"the search found a violation of {title!r} ({error}), but replaying its {len(case.schedule)} "
+                         "steps does not reproduce it; look for a property that depends on dict order, or for state "
+                         "outside the nodes")
     found.result, found.verdict, found.case, found.system = VIOLATED, verdict, case, stepped
     found.deeds = deeds
 
@@ -74,9 +74,9 @@ def prove_dead_end(found: Exploration, state: int, goal: Goal) -> None:
             text = WAITED.sub(", and no timer or message will ever change that", verdict.violation.text)
             verdict = verdict._replace(violation=verdict.violation._replace(text=text))
     if verdict.status != VIOLATED:
-        raise DslabError(f"the search found a dead end without {name}, but running its {len(case.schedule)} steps does "
-                         "not show it; look for a property that asks for the order of a dict, or for state outside "
-                         "the nodes")
+        raise DslabError(f"the search found a dead end for the goal {name}, but replaying its {len(case.schedule)} "
+                         "steps does not reproduce it; look for a property that depends on dict order, or for state "
+                         "outside the nodes")
     found.result, found.verdict, found.case, found.system = VIOLATED, verdict, case, stepped
     found.deeds, found.why = deeds, ""
 
@@ -115,8 +115,8 @@ def _deeds(found: Exploration, states: Sequence[int]) -> tuple[list[Deed], int]:
                 now = new
                 break
         else:
-            raise DslabError("a step of the search cannot be found again; a property or a handler depends on "
-                             "something that is not part of the state")
+            raise DslabError("a step of the search cannot be reproduced; a property or a handler depends on something "
+                             "that is not part of the state")
     return deeds, now
 
 
@@ -132,4 +132,4 @@ def _breaking(space: Space, state: int, name: str) -> Deed:
     except HandlerFailed as failed:
         assert space.handlers.attempt is not None
         return space.deed(space.handlers.attempt)._replace(script=failed.script)
-    raise DslabError(f"the step that violates {name} cannot be found again")
+    raise DslabError(f"the step that violates {name} cannot be reproduced")

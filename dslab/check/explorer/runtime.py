@@ -47,7 +47,7 @@ class Dice:
     def _draw(self, outcomes: int) -> int:
         if outcomes > OUTCOMES:
             raise NodeError(f"it draws one of {outcomes} outcomes from self.random; the explorer follows at most "
-                            f"{OUTCOMES}: draw from fewer, or set an attribute of the class for this search")
+                            f"{OUTCOMES}: draw from fewer, or set a class attribute for this search")
         if outcomes == 1:
             return 0
         outcome = next(self._script, None)
@@ -71,8 +71,9 @@ class Dice:
     def __getattr__(self, name: str) -> Callable[..., NoReturn]:
         def refuse(*_: Any, **__: Any) -> NoReturn:
             remedy = ("set_timer(..., between=(lowest, highest)) lets the runtime draw the time" if name in (
-                "uniform", "expovariate", "gauss", "triangular") else "choice, randrange and randint have few outcomes")
-            raise NodeError(f"it calls self.random.{name}(), which has too many outcomes to follow them all: {remedy}")
+                "uniform", "expovariate", "gauss", "triangular") else "use choice, randrange or randint, which have "
+                                                                      "few outcomes")
+            raise NodeError(f"it calls self.random.{name}(), which has too many outcomes to explore: {remedy}")
         return refuse
 
 
@@ -80,8 +81,8 @@ class NoDice(Dice):
     """Replaces `self.random` while a node starts."""
 
     def _draw(self, outcomes: int) -> int:
-        raise NodeError("it draws from self.random while it starts, which no schedule can say the outcome of: "
-                        "draw in the handler of a message or a timer")
+        raise NodeError("it draws from self.random during start-up, when a schedule cannot control the outcome: draw "
+                        "in a message or timer handler instead")
 
 
 class ExplorerRuntime:
@@ -120,8 +121,8 @@ class ExplorerRuntime:
         return name in self.timers
 
     def local_clock_ms(self) -> NoReturn:
-        raise NodeError("it reads self.now, and the explorer has no clock, because it tries every order of events; "
-                        "let a timer tell the node that time has passed")
+        raise NodeError("it reads self.now, but the explorer has no clock, because it tries every order of events; let "
+                        "a timer tell the node that time has passed")
 
     def record_invoke(self, number: int, command: Any, to: str) -> None:
         self.records.append(("invoke", self.id, number, copied(command)))

@@ -72,9 +72,9 @@ class Search:
         earlier = found.start.earlier if found.start is not None else None
         if earlier is not None and found.result == EXHAUSTED:
             if earlier.result != EXHAUSTED:
-                self._stop("the earlier search was not finished")
+                self._stop("the earlier search did not finish")
             elif found.space.ordered and not earlier.space.ordered:
-                self._stop("the order of dicts matters, and the earlier search did not tell orders apart")
+                self._stop("dict order matters, but the earlier search ignored it")
 
     def _roots(self) -> list[int]:
         """The states where the search begins."""
@@ -87,9 +87,9 @@ class Search:
             found.roots_real[root] = initial
             return [root]
         if start.earlier.space.system is not space.system:
-            raise ScheduleError("start: the earlier search was of another system")
+            raise ScheduleError("start: the earlier search explored a different system")
         if found.symmetry is not None or start.earlier.symmetry is not None:
-            raise ScheduleError("symmetry: a search in stages looks at every state")
+            raise ScheduleError("symmetry: a search in stages must explore every state; search without symmetry")
         space.forget_goals()                           # those of the first start are not met in this search
         for state in start.states:
             real = space.adopted(start.earlier.space, state)
@@ -170,7 +170,7 @@ class Search:
         for state in level:
             self.at = state
             if self.successors(state):
-                return self._stop(f"the depth of {self.depth}")
+                return self._stop(f"depth limit of {self.depth}")
         self.found.result = EXHAUSTED
 
     def _depth_first(self, roots: list[int]) -> None:
@@ -204,7 +204,7 @@ class Search:
                 return self._stop(f"{self.limit:,} states")
             if (self.expanded % LOOK == 0 or space.locals.size > self.memory) and self._look():
                 return self._stop(f"{self.memory:,} bytes of memory")
-        self._stop(f"the depth of {self.depth}", cut)
+        self._stop(f"depth limit of {self.depth}", cut)
 
     def _random_walks(self, roots: list[int]) -> None:
         found, draw = self.found, random.Random(f"explore/{self.seed}")
@@ -246,7 +246,7 @@ class Search:
                 answers = dict.fromkeys(goal.holds(space, state) for state in found.parents)
                 if True not in answers:
                     errors = (answer for answer in answers if isinstance(answer, str))
-                    goal.obstacle = next(errors, "no run met it or came to a dead end, so raise the bounds")
+                    goal.obstacle = next(errors, "no run reached either the goal or a dead end, so raise the bounds")
         return False
 
     # ---- bookkeeping

@@ -116,8 +116,8 @@ class Space:
             if name not in absent:
                 outcome, *lies = self.handlers.start(i)
                 if lies:
-                    raise NodeError(f"{name} in on_start: it sends while it starts, and a faulty server cannot lie "
-                                    f"that early: let a timer of {name} run out first, or make another server faulty")
+                    raise NodeError(f"{name} in on_start: it sends during start-up, but a faulty server cannot lie "
+                                    f"that early: make {name} wait for a timer first, or make another server faulty")
                 state = self.flights.send(state ^ outcome.delta, outcome.sent)
                 self.start_sent += outcome.sent
                 self.start_timers[name] = outcome.timers
@@ -173,7 +173,7 @@ class Space:
         told = state >> self.record_shift & FIELD if self.judge.kept else 0
         after, met = self.judge.judge(self.views(state), self.names[i], memory, self.handlers.records[told])
         if after > FIELD:
-            raise Full(f"the properties have made more than {FIELD:,} different notes")
+            raise Full(f"the properties have stored more than {FIELD:,} different values")
         return (memory ^ after) << self.memory_shift | told << self.record_shift, met
 
     def forget_goals(self) -> None:

@@ -45,7 +45,8 @@ class Symmetry:
         named = [r["to"] for r in space.bounds.requests if r.get("to") in members] + [
             node for node in space.bounds.traitors if node in members]
         if named:
-            raise ScheduleError(f"symmetry: requests or traitors name {named[0]}, which makes it different from others")
+            raise ScheduleError(f"symmetry: {named[0]} appears in `requests` or `traitors`, so it is not "
+                                "interchangeable with the others")
         for one, other in (pair for group in self.groups for pair in pairwise(group)):
             if not can_swap(space.system.topology or {}, one, other):
                 raise ScheduleError(f"symmetry: {one} and {other} have different neighbours, so they are not "
@@ -95,8 +96,8 @@ class Symmetry:
                 mirrored = set()
             for step, new in steps:
                 if self.rename(new, names) not in mirrored:
-                    raise ScheduleError(f"symmetry: {self._handler(step)} does something else when {one} and {other} "
-                                        f"are exchanged, as it does if it compares names; search without symmetry")
+                    raise ScheduleError(f"symmetry: {self._handler(step)} behaves differently when {one} and {other} "
+                                        "are swapped, perhaps because it compares names; search without symmetry")
 
     def _handler(self, step: Step) -> str:
         """Where the code of a step is."""

@@ -43,7 +43,7 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
         >>> def add(memory):
         ...     memory["x"] += 1
         >>> explore_threads(Threads({"x": 0}, t1=add, t2=add, ends={"x": 2}))
-        The search found an order that goes wrong:
+        The search found an order of steps that fails:
            1. t1 reads 0 from x
            2. t2 reads 0 from x
            3. t1 writes 1 to x
@@ -80,7 +80,7 @@ class Orders:
         if found.verdict and found.verdict.violation and found.case:
             self.fault, self.text = found.verdict.name, found.verdict.violation.text
             if self.fault == NO_HANDLER_FAILS:
-                raise NodeError("a thread does not come to its next step; look for a line that never ends")
+                raise NodeError("a thread never reaches its next step; look for a line that never finishes")
             self.order = tuple(action["timer"] for action in found.case.schedule)
         elif found.result != EXHAUSTED:
             self.fault, self.text = "too_large", f"the search stopped after {found.states:,} states{self._growing()}"
@@ -121,14 +121,14 @@ class Orders:
 
     def __repr__(self) -> str:
         if self.passed:
-            return f"The search tried every order of the steps ({self.states:,} states). None goes wrong."
+            return f"The search tried every order of the steps ({self.states:,} states) and found no failure."
         if self.unwritten:
             return f"{self.text}."
         if self.result != VIOLATED:
-            return f"Nothing is proved: {self.text}."
+            return f"The result is inconclusive: {self.text}."
         if not self.order:
-            return f"It goes wrong from the start: {self.text}."
-        return "\n".join(["The search found an order that goes wrong:", *self.steps(), f"Then {self.text}."])
+            return f"The program fails before its first step: {self.text}."
+        return "\n".join(["The search found an order of steps that fails:", *self.steps(), f"Then {self.text}."])
 
     def _memory(self, state: int) -> Any:
         return self._found.space.views(state)[NODE].state
@@ -167,8 +167,8 @@ class Orders:
                    if len(places) >= GROWING and max(places.values()) > self.states / 2}
         if not growing:
             return "; use fewer steps, variables or threads"
-        return (f", and `{max(growing, key=growing.__getitem__)}` was still growing; "
-                f"leave it out, or let its loop end after 2 or 3 rounds")
+        return (f", and `{max(growing, key=growing.__getitem__)}` was still growing; remove it, or end its loop after "
+                "2 or 3 iterations")
 
 
 def _values(memory: Any) -> Iterator[tuple[str, Any]]:
@@ -179,7 +179,7 @@ def _values(memory: Any) -> Iterator[tuple[str, Any]]:
 
 def _told(cells: dict[str, Any], verb: str, name: str, *values: Any) -> str:
     if verb in ("acquire", "release"):
-        return f"{'takes' if verb == 'acquire' else 'gives back'} the lock {name}"
+        return f"{'acquires' if verb == 'acquire' else 'releases'} the lock {name}"
     if verb == "compute":
         return f"computes {values[0]!r}" if values else "computes"
     if verb == "write":
@@ -198,9 +198,9 @@ def _waiting(names: Sequence[str], memories: Sequence[Any]) -> str:
             parts.append(lock_wait(memories[0], name))
         elif reads:
             lines = [str(line) for line in sorted({view["calls"][-1][1] for view in reads})]
-            parts.append(f"{name} keeps reading {listed(dict.fromkeys(view['next'][1] for view in reads))} "
-                         f"in line{'s' * (len(lines) > 1)} {listed(lines)}")
+            parts.append(f"{name} keeps reading {listed(dict.fromkeys(view['next'][1] for view in reads))} on "
+                         f"line{'s' * (len(lines) > 1)} {listed(lines)}")
         else:
-            parts.append(f"{name} keeps coming back to line {views[0]['calls'][-1][1]}")
+            parts.append(f"{name} keeps returning to line {views[0]['calls'][-1][1]}")
     still = ". No cell will change again" if all(memory.cells == memories[0].cells for memory in memories) else ""
     return f"{listed(names)} wait{'s' * (len(names) == 1)} forever: {'; '.join(parts)}{still}"

@@ -132,7 +132,7 @@ def _check_arguments(
     if not isinstance(system, System):
         raise NodeError(f"a search needs a System, such as raft.cluster(3) or System(MyNode, nodes=3), not {system!r}")
     if system.by_hand:
-        raise ScheduleError("time stands still in a stepped system; pass the system without .stepped()")
+        raise ScheduleError("time does not advance in a stepped system; pass the system without .stepped()")
     if not isinstance(cases, Sequence) or not all(isinstance(case, Case) for case in cases):
         raise ScheduleError("cases must be a list of Case objects, such as [found.case]")
     if type(runs) is not int or runs < (0 if cases else 1):

@@ -151,7 +151,7 @@ class Nemesis:
         try:
             [request] = check_schedule([request | as_request(given)], self.system)
         except ScheduleError as error:
-            raise ScheduleError(f"the workload's request {given!r:.80} is wrong: {error}") from None
+            raise ScheduleError(f"the workload's request {given!r:.80} is invalid: {error}") from None
         del request["at"]
         self.do(request.pop("do"), after, **request)
 

@@ -22,8 +22,8 @@ def read_workload(workload: Workload) -> Commands:
             inspect.signature(workload).bind(None, 1)
         except (TypeError, ValueError):
             raise ScheduleError(
-                "a workload function takes a random generator and the number of the request, as in "
-                'workload=lambda random, number: random.choice(["x", f"x={number}"])'
+                "a workload function takes a random generator and the request number, as in workload=lambda random, "
+                'number: random.choice(["x", f"x={number}"])'
             ) from None
         return workload
     if isinstance(workload, str | bytes) or not isinstance(workload, Sequence) or not workload:

@@ -21,7 +21,7 @@ COMMAND = "python -m dslab maelstrom"
 OTHER_VERBS = {
     "serve": "there is nothing to serve: `test` prints its report, and writes a failing run as a page that you open "
              "in a browser",
-    "demo": "there are no demo programs here; the workshop any-language has starters in five languages",
+    "demo": "there are no demo programs here; the any-language workshop has starter code in five languages",
     "doc": "the protocol and the workloads are described in dslab/docs/testing-programs.md",
 }
 # Jepsen's flags for machines that it reaches by SSH, and for what it leaves on them; whether each takes a value.
@@ -42,7 +42,7 @@ class _Parser(Parser):
 
     def error(self, message: str) -> NoReturn:
         if message.startswith("unrecognized arguments"):
-            message += "; --help lists what is accepted, and flags for your program go after --"
+            message += "; --help lists the accepted flags, and flags for your program go after --"
         raise FlagError(message[:500])
 
 
@@ -50,7 +50,7 @@ def _some_of(known: Sequence[str]) -> Callable[[str], list[str]]:
     def read(text: str) -> list[str]:
         words = re.findall(r"[^,\s]+", text)
         if unknown := [word for word in words if word not in known]:
-            raise argparse.ArgumentTypeError(f"there is no {unknown[0][:40]!r}; choose from {', '.join(known)}")
+            raise argparse.ArgumentTypeError(f"unknown value {unknown[0][:40]!r}; choose from {', '.join(known)}")
         return list(dict.fromkeys(words))
 
     return read
@@ -65,7 +65,8 @@ def _availability(text: str) -> float:
 
 def _concurrency(text: str) -> str:
     if not re.fullmatch(r"[1-9][0-9]{0,8}n?", text):
-        raise argparse.ArgumentTypeError(f"{text[:40]!r} is not a number of clients such as 6, or 2n for two a server")
+        raise argparse.ArgumentTypeError(f"{text[:40]!r} is not a number of clients such as 6, or 2n for two per "
+                                         "server")
     return text
 
 
@@ -79,35 +80,40 @@ def _fault(text: str) -> Fault:
 def _add_maelstroms(add: Callable[..., Any]) -> None:
     add("-w", "--workload", choices=list(WORKLOADS), default="lin-kv", metavar="NAME",
         help=f"{', '.join(WORKLOADS)} (default: lin-kv)")
-    add("--bin", required=True, metavar="FILE", help="the program; or a source file, a folder, or a command in quotes")
-    add("--node-count", type=whole_number(1, limits.PROGRAM_NODES), metavar="N", help="servers (default: 5)")
-    add("-n", "--node", "--nodes", action="append", default=[], metavar="NAMES", help="servers by name; they are only "
-        "counted, and called n0, n1 and so on")
-    add("--nodes-file", metavar="FILE", help="the same, with a name in each line")
-    add("--concurrency", type=_concurrency, default="1n", metavar="N", help="clients; 2n is two a server (default: 1n)")
+    add("--bin", required=True, metavar="FILE", help="the program: an executable, source file, folder or quoted "
+                                                     "command")
+    add("--node-count", type=whole_number(1, limits.PROGRAM_NODES), metavar="N", help="number of servers (default: 5)")
+    add("-n", "--node", "--nodes", action="append", default=[], metavar="NAMES", help="server names; only their number "
+        "matters, as servers are always called n0, n1 and so on")
+    add("--nodes-file", metavar="FILE", help="like --nodes, but read from a file with one name per line")
+    add("--concurrency", type=_concurrency, default="1n", metavar="N", help="number of clients; 2n means two per "
+                                                                            "server (default: 1n)")
     add("--time-limit", type=number(0.001, limits.PROGRAM_SECONDS), default=60, metavar="SECONDS",
-        help="for how long clients ask (default: 60)")
+        help="how long clients keep sending requests (default: 60)")
     add("--rate", type=number(0, limits.PROGRAM_REQUESTS), default=5, metavar="N",
-        help="requests a second, of all clients together (default: 5)")
+        help="requests per second across all clients (default: 5)")
     add("--latency", type=number(0, 60_000), default=0, metavar="MS",
         help="the mean delay between servers (default: 0, which stands for 0.1 to 0.5)")
     add("--latency-dist", choices=LATENCY_DISTS, default="constant")
     add("--nemesis", type=_some_of(KINDS), action="extend", default=[], metavar="FAULTS",
-        help=f"some of {','.join(KINDS)}")
+        help=f"faults to inject: any of {','.join(KINDS)}")
     add("--nemesis-interval", type=number(0.01, 10**6), default=10, metavar="SECONDS",
-        help="the mean length of a fault, and of the calm before it (default: 10, or less in a short run)")
+        help="the mean duration of a fault and of the fault-free period before it (default: 10, or less in a short "
+             "run)")
     add("--availability", type=_availability, metavar="SHARE",
-        help="the share of requests that must be answered: 0 to 1, or total")
-    add("--consistency-models", metavar="MODELS", default="", help="for transactions, such as read-uncommitted, "
-        "read-committed or serializable (default: strict-serializable); for lin-kv also sequential")
-    add("--topology", choices=list(TOPOLOGIES), default="grid", help="neighbours for broadcast (default: grid)")
-    add("--key-count", type=whole_number(1, 10_000), metavar="N", help="keys in use at a time")
+        help="the fraction of requests that must be answered: 0 to 1, or total")
+    add("--consistency-models", metavar="MODELS", default="", help="the models to check: for transactions, ones such "
+                                                                   "as read-uncommitted, read-committed or "
+                                                                   "serializable (default: strict-serializable); "
+                                                                   "lin-kv also accepts sequential")
+    add("--topology", choices=list(TOPOLOGIES), default="grid", help="the broadcast topology (default: grid)")
+    add("--key-count", type=whole_number(1, 10_000), metavar="N", help="number of keys in use at a time")
     add("--max-txn-length", type=whole_number(1, LIMITS["max_txn_length"]), default=4, metavar="N",
-        help="(default: 4)")
+        help="maximum number of operations per transaction (default: 4)")
     add("--max-writes-per-key", type=whole_number(1, LIMITS["max_writes_per_key"]), default=16, metavar="N",
-        help="(default: 16)")
+        help="maximum number of writes per key (default: 16)")
     add("--test-count", "--seeds", dest="seeds", type=whole_number(1, limits.PROGRAM_SEEDS), default=1, metavar="N",
-        help="try so many seeds, from --seed on, and stop at the first that fails (default: 1)")
+        help="try N seeds, starting from --seed, and stop at the first that fails (default: 1)")
     add("--log-stderr", action="store_true", help="show what the servers log")
     add("--log-net-send", action="store_true", help="show each message that was sent")
     add("--log-net-recv", action="store_true", help="show each message that arrived")
@@ -116,25 +122,30 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
 
 
 def _add_ours(add: Callable[..., Any]) -> None:
-    add("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="one seed gives one run (default: 1)")
+    add("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="the seed that determines the run "
+                                                                            "(default: 1)")
     add("--json", action="store_true", help="print one JSON object instead of the report")
     add("--fault", type=_fault, action="append", default=[], metavar="FAULT",
-        help=f"instead of --nemesis, a fault with its start and end in ms: {EXAMPLES}; may be repeated")
-    add("--torn-writes", action="store_true", help="a kill may keep a truncation, or part of a write without a sync")
+        help=f"inject a specific fault instead of using --nemesis, with its start and end in ms: {EXAMPLES}; may be "
+             "repeated")
+    add("--torn-writes", action="store_true", help="allow a truncation, or part of an unsynced write, to survive a "
+                                                   "kill")
     add("--twice", action="store_true", help="run each seed twice, and warn if the two runs differ")
-    add("--time", choices=("virtual", "real"), help="(default: virtual, where this machine has it)")
-    add("--no-cas", action="store_true", help="lin-kv only reads and writes, as a quorum store can")
-    add("--no-shorten", action="store_true", help="leave a failing run as it is")
-    add("--page", metavar="FILE.html", help="where a failing run is written (default: maelstrom-WORKLOAD.html); "
-        "with this flag, any other run is written too")
-    add("--no-page", action="store_true", help="write no page")
+    add("--time", choices=("virtual", "real"), help="the kind of time to run in (default: virtual, if this machine "
+                                                    "supports it)")
+    add("--no-cas", action="store_true", help="limit lin-kv to reads and writes, which a quorum store can support")
+    add("--no-shorten", action="store_true", help="do not shorten a failing run")
+    add("--page", metavar="FILE.html", help="where to write a failing run (default: maelstrom-WORKLOAD.html); with "
+                                            "this flag, the page is written even if the run does not fail")
+    add("--no-page", action="store_true", help="do not write a page")
 
 
 def _parser() -> _Parser:
     parser = _Parser(prog=f"{COMMAND} test", usage="%(prog)s -w NAME --bin FILE [flags] [-- program arguments]",
-                     allow_abbrev=False, description="Runs a program under a workload and faults, and judges its "
-                     "answers. The status is 0 for ok, 1 for a violation and otherwise 2.",
-                     epilog="The manual is dslab/docs/testing-programs.md.")
+                     allow_abbrev=False, description="Runs a program under a workload and faults, and checks its "
+                                                     "replies. The exit status is 0 for ok, 1 for a violation and 2 "
+                                                     "otherwise.",
+                     epilog="See dslab/docs/testing-programs.md for the manual.")
     parser.add_argument("arguments", nargs="*", help=argparse.SUPPRESS)
     _add_maelstroms(parser.add_argument_group("Maelstrom's flags").add_argument)
     _add_ours(parser.add_argument_group("dslab's flags").add_argument)
@@ -151,7 +162,8 @@ def read(argv: Sequence[str]) -> argparse.Namespace:
     if verb in ("-h", "--help"):
         words = [verb]
     elif verb != "test":
-        raise FlagError(OTHER_VERBS.get(verb, f"begin with `test`, as in `{COMMAND} test -w echo --bin ./node`"))
+        raise FlagError(OTHER_VERBS.get(verb, f"the first argument must be `test`, as in `{COMMAND} test -w echo --bin "
+                                              "./node`"))
     end = words.index("--") if "--" in words else len(words)
     # Web pages turn hyphens into dashes: that of challenge 6c has one in --nemesis.
     flags = _parser().parse_intermixed_args([re.sub(r"^(?:[\u2013\u2014]-?|-[\u2013\u2014])(?=[a-z]{2})", "--", word)
@@ -175,24 +187,25 @@ def _names(flags: argparse.Namespace) -> list[str]:
             with Path(flags.nodes_file).open(encoding="utf-8", errors="replace") as file:
                 text += "," + file.read(limits.MB)
         except OSError as error:
-            raise FlagError(f"{flags.nodes_file} cannot be read ({error.strerror}); give --node-count") from None
+            raise FlagError(f"{flags.nodes_file} cannot be read ({error.strerror}); pass --node-count "
+                            "instead") from None
     return re.findall(r"[^,\s]+", text)
 
 
 def _check_sizes(flags: argparse.Namespace) -> None:
     faults = flags.time_limit / (2 * flags.nemesis_interval) if flags.nemesis else len(flags.fault)
     for size, most, what, remedy in (
-            (flags.node_count, limits.PROGRAM_NODES, "servers", "give fewer"),
-            (flags.clients, limits.PROGRAM_CLIENTS, "clients", "give a smaller --concurrency"),
+            (flags.node_count, limits.PROGRAM_NODES, "servers", "use fewer servers"),
+            (flags.clients, limits.PROGRAM_CLIENTS, "clients", "lower --concurrency"),
             (flags.rate * flags.time_limit, limits.PROGRAM_REQUESTS, "requests", "lower --rate or --time-limit"),
-            (faults, limits.PROGRAM_FAULTS, "faults", "give a larger --nemesis-interval")):
+            (faults, limits.PROGRAM_FAULTS, "faults", "raise --nemesis-interval")):
         if size > most:
-            raise FlagError(f"a run may have {most:,} {what}, and this one would have {size:,.0f}; {remedy}")
+            raise FlagError(f"a run may have at most {most:,} {what}, but this one would have {size:,.0f}; {remedy}")
 
 
 def _check_faults(flags: argparse.Namespace) -> None:
     if flags.fault and flags.nemesis:
-        raise FlagError("--nemesis chooses faults and --fault names them; give only one of the two")
+        raise FlagError("--nemesis chooses faults for you, whereas --fault specifies them; pass only one of the two")
     servers, calm_from = {f"n{number}" for number in range(flags.node_count)}, 0
     flags.fault.sort(key=lambda fault: fault.start)
     for fault in flags.fault:
@@ -200,21 +213,24 @@ def _check_faults(flags: argparse.Namespace) -> None:
         if not set(named) <= servers or len(set(named)) < len(named):
             raise FlagError(f"--fault {fault}: name servers from n0 to n{flags.node_count - 1}, each at most once")
         if fault.start < calm_from or fault.end > round(flags.time_limit * 1000):
-            raise FlagError(f"--fault {fault}: a fault starts after the one before has ended, and ends by --time-limit")
+            raise FlagError(f"--fault {fault}: each fault must start after the previous one ends, and must end within "
+                            "--time-limit")
         calm_from = fault.end
 
 
 def _without_effect(flags: argparse.Namespace) -> list[str]:
     cases = (
-        (flags.unused is not None, "Flags for SSH and for Jepsen's files have no effect: all runs on this machine."),
-        ("partition" in flags.nemesis and flags.node_count == 1, "One server can't be partitioned."),
+        (flags.unused is not None, "Flags for SSH and for Jepsen's files have no effect: everything runs on this "
+                                   "machine."),
+        ("partition" in flags.nemesis and flags.node_count == 1, "A single server cannot be partitioned."),
         (flags.consistency_models and not models(flags.workload, flags.consistency_models),
-         "--consistency-models has an effect only on transactions and lin-kv."),
-        (flags.topology != "grid" and flags.workload != "broadcast", "--topology has an effect only on broadcast."),
+         "--consistency-models only affects transactions and lin-kv."),
+        (flags.topology != "grid" and flags.workload != "broadcast", "--topology only affects broadcast."),
         (flags.latency_dist != "constant" and not flags.latency, "--latency-dist has no effect without --latency."),
         (flags.torn_writes and "kill" not in [*flags.nemesis, *(fault.kind for fault in flags.fault)],
-         "--torn-writes has an effect only at a kill; add --nemesis kill."),
-        (flags.clients < flags.node_count, "There are fewer clients than servers, so some servers are never asked."))
+         "--torn-writes has no effect unless a server is killed; add --nemesis kill."),
+        (flags.clients < flags.node_count, "There are fewer clients than servers, so some servers receive no client "
+                                           "requests."))
     return [note for applies, note in cases if applies]
 
 

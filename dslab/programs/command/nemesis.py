@@ -65,10 +65,10 @@ def read_fault(text: str) -> Fault:
     """
     found = _WRITTEN.fullmatch(text)
     if not found or (found[1] in ("partition", "one-way")) != bool(found[3]) or int(found[4]) >= int(found[5]):
-        raise ValueError(f"{text[:80]!r} is not a fault such as {EXAMPLES}")
+        raise ValueError(f"{text[:80]!r} is not a valid fault; expected something like {EXAMPLES}")
     nodes, shape = tuple(found[2].split(",")), "" if found[1] in KINDS else found[1]
     if shape == "ring" and len(nodes) < SMALLEST_RING:
-        raise ValueError(f"{text!r} cuts no link; name at least {SMALLEST_RING} servers for a ring")
+        raise ValueError(f"{text!r} does not cut any links; name at least {SMALLEST_RING} servers for a ring")
     return Fault("partition" if shape else found[1], nodes, tuple(found[3].split(",")) if found[3] else (),
                  int(found[4]), int(found[5]), shape)
 

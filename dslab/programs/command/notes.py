@@ -19,33 +19,35 @@ MOST_FILES = 3
 def on_run(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
     """Yields the notes on the run whose figures are reported."""
     if trial.real_time and trial.trace:
-        why = "--time real asks for it" if flags.time == "real" else why_not_virtual()
-        yield f"The run was in real time ({why}), so it cannot be repeated or shortened."
+        why = "you passed --time real" if flags.time == "real" else why_not_virtual()
+        yield f"The run used real time ({why}), so it cannot be reproduced or shortened."
     if flags.workload == "lin-kv":
         swaps = [entry for entry in trial.history if entry["command"].startswith("cas")]
         if swaps and not answered(swaps) and answered(trial.history):
-            yield "No cas was answered, so only reads and writes were judged. --no-cas leaves it out."
+            yield ("No cas request was answered, so only reads and writes were judged. Pass --no-cas to omit cas "
+                   "requests.")
     for consequence, (example, count) in trial.notices.oddities.items():
         yield f"{example}. {consequence}" + (f" There were {count:,} such messages." if count > 1 else "")
     for path, server in list(trial.notices.outside.items())[:MOST_FILES]:
-        yield (f"{server} wrote to {path}, outside its working folder. Such a file survives every kill and stays for "
-               'the next run, and the grader refuses it. Save under a relative path, such as "log".')
+        yield (f"{server} wrote to {path}, outside its working folder. Such a file survives every kill and persists "
+               'into the next run, and the grader does not allow it. Use a relative path, such as "log".')
     if trial.storm:
         yield trial.storm
     if trial.verdict == LEGAL:
         yield from _untested(flags, trial)
     if trial.trace and trial.broken and trial.trace.until_us <= 1000 * trial.inputs.ms:
-        yield f"The run was stopped after {trial.trace.until_us / 10**6:g} s, when its verdict was certain."
+        yield f"The run was stopped after {trial.trace.until_us / 10**6:g} s, once its verdict was certain."
 
 
 def _untested(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
     for server, times in restarts(trial.inputs.faults).items():
         if not any(entry["invoked_us"] >= 1000 * times[-1] and server_of(flags, entry) == server and answered([entry])
                    for entry in trial.history):
-            yield f"{server} answered no client after its restart at {times[-1]:,} ms, so it may have lost data unseen."
+            yield (f"{server} did not reply to any client after its restart at {times[-1]:,} ms, so it may have lost "
+                   "data without this being detected.")
     if flags.workload.startswith("txn") and not any(_sees_another(entry["result"]) for entry in trial.history
                                                     if answered([entry])):
-        yield "No read saw a write of another transaction. A server that stores nothing would pass this run too."
+        yield "No read saw another transaction's write. A server that stores nothing would pass this run too."
 
 
 def _sees_another(transaction: list[list[object]]) -> bool:
@@ -57,16 +59,16 @@ def _sees_another(transaction: list[list[object]]) -> bool:
 def on_failure(flags: argparse.Namespace, trial: Trial) -> Iterator[str]:
     """Yields advice on the shortest failing run."""
     if trial.broken in ("broadcast", "g-set") and trial.first[1].endswith(" twice"):
-        yield "Maelstrom lets a read show an element twice. dslab does not, because the elements are a set."
+        yield "Maelstrom allows a read to return an element twice. dslab does not, because the elements form a set."
     if trial.broken and re.match(r'garbage-read: \w+ reads (0|0\.0|-1|""|false|\[\]|\{\}) of', trial.first[1]):
-        yield ("Answer null for a key without a value; a map in Go gives 0 by itself. Maelstrom is milder, and may "
-               "accept a value that nobody wrote.")
+        yield ("Reply with null for a key that has no value; a Go map returns 0 by default. Maelstrom is more lenient "
+               "and may accept a value that was never written.")
     if trial.broken and not trial.notices.outside and any(
             fault.kind == "kill" and 1000 * fault.start <= trial.time_us for fault in trial.inputs.faults):
-        yield "A kill is a power failure: a server keeps only what it has saved in a file with fsync."
+        yield "A kill simulates a power failure: a server keeps only what it has saved in a file with fsync."
     if trial.verdict == ERROR and "before it answered 'init'" in trial.why and not answered(trial.history):
         if re.search(r"go\.mod|main module|Cargo\.toml|package\.json", trial.why):
-            yield "Each server starts in an empty folder. Give the folder of your source instead, as in `--bin .`."
+            yield "Each server starts in an empty folder. Pass your source folder instead, as in `--bin .`."
         elif re.search(r"(?i)no such file|not found|cannot find|could not find|no module|unable to access", trial.why):
-            yield ("Each server starts in an empty folder. Name a file as ./name in an argument, and as "
-                   '"$(dirname "$0")/name" in a script.')
+            yield ('Each server starts in an empty folder. Refer to a file as ./name in an argument, and as "$(dirname '
+                   '"$0")/name" in a script.')

@@ -37,8 +37,8 @@ def write(flags: argparse.Namespace, trial: Trial) -> str:
     """
     assert trial.trace is not None
     if len(trial.trace) > PROGRAM_PAGE_EVENTS:
-        raise OutputError(f"the run has {len(trial.trace):,} events, and a page may have {PROGRAM_PAGE_EVENTS:,}; "
-                          "give a smaller --rate or --time-limit")
+        raise OutputError(f"the run has {len(trial.trace):,} events, but a page can show at most "
+                          f"{PROGRAM_PAGE_EVENTS:,}; lower --rate or --time-limit")
     path = flags.page or f"maelstrom-{flags.workload}.html"
     write_file(path, _html(flags, trial), **_rules(flags))
     return str(Path(path).absolute())
@@ -49,7 +49,8 @@ def _html(flags: argparse.Namespace, trial: Trial) -> str:
         from dslab.widgets.export import NOTE
         from dslab.widgets.lab import Lab
     except ImportError:
-        raise OutputError("this Python lacks anywidget; add --page run.html, which sets up what a page needs") from None
+        raise OutputError("anywidget is not installed in this Python environment; add --page run.html, which sets up "
+                          "what a page needs") from None
     assert trial.system is not None and trial.trace is not None
     system = copy(trial.system)
     system.always, system.eventually = (_as_property(trial),) if trial.broken else (), ()
@@ -58,8 +59,8 @@ def _html(flags: argparse.Namespace, trial: Trial) -> str:
                        title=f"{flags.workload}, seed {trial.inputs.seed}, {trial.verdict}: {why}")
     if trial.broken:
         lab.seek(trial.time_us / 1000)
-    again = "It ran in real time, so it cannot be repeated." if trial.real_time else (
-        f"To repeat it: <code>{escape(printable(command_line(flags, *trial.inputs)))}</code>")
+    again = "It ran in real time, so it cannot be reproduced." if trial.real_time else (
+        f"To reproduce it: <code>{escape(printable(command_line(flags, *trial.inputs)))}</code>")
     return (lab.export_html().replace("<title>", f"{_MARK}\n<title>", 1)
             .replace(f'<p class="note">{NOTE}', f'<p class="note">This is a recording. {again}', 1))
 

@@ -56,6 +56,6 @@ def storm(trace: Trace, messages: int, requests: int, servers: int) -> str:
     if messages < STORM_FACTOR * requests or messages * 10**6 < STORM_RATE * servers * span_us:
         return ""
     [(kind, count)] = Counter(m.type for m in trace.messages[-messages:]).most_common(1)
-    return (f"There is a storm of messages at {trace.until_us / 10**6:,.1f} s: {messages:,} within "
-            f"{span_us / 1000:,.0f} ms, and {count:,} of them are {kind}. Does a server answer each answer, retry "
-            "without a pause, or pass on what it has already?")
+    return (f"There is a message storm at {trace.until_us / 10**6:,.1f} s: {messages:,} messages within "
+            f"{span_us / 1000:,.0f} ms, {count:,} of them of type {kind}. Does a server reply to replies, retry "
+            "without waiting, or forward messages that it has already seen?")

@@ -72,8 +72,8 @@ def _figures(found: dict[str, Any]) -> list[str]:
         lines.append(_row("stable latency", None, found["stable_latency_ms"]))
     sent = found["messages"]
     kinds = ", ".join(f"{name} {number:,}" for name, number in list(sent["servers_by_type"].items())[:4])
-    return [*lines, "", f"messages   {sent['all_per_operation']:,.2f} for each operation, {sent['all']:,} in all",
-            f"           {sent['servers_per_operation']:,.2f} for each operation between servers"
+    return [*lines, "", f"messages   {sent['all_per_operation']:,.2f} per operation, {sent['all']:,} in total",
+            f"           {sent['servers_per_operation']:,.2f} per operation between servers"
             + f" ({kinds})" * bool(kinds)]
 
 
@@ -81,7 +81,7 @@ def text(found: dict[str, Any]) -> str:
     """The report. The verdict comes last, where the eye is when the command ends."""
     lines = []
     if found["digest"]:
-        seeds = f", one of {found['seeds_tried']:,} that were tried" * (found["seeds_tried"] > 1)
+        seeds = f", one of {found['seeds_tried']:,} tried" * (found["seeds_tried"] > 1)
         lines += [f"{found['workload']}: {count(found['servers'], 'server')}, {count(found['clients'], 'client')}, "
                   f"{found['time_limit']:g} s of {found['time']} time, seed {found['seed']}{seeds}", ""]
         lines += _figures(found) if found["requests"] else []
@@ -90,11 +90,11 @@ def text(found: dict[str, Any]) -> str:
     all_seeds = f"with all {found['seeds_tried']:,} seeds; " * (found["verdict"] == "ok" and found["seeds_tried"] > 1)
     lines.append(f"{found['verdict']}: {all_seeds}{found['why']}")
     if short := found["shortened"]:
-        faults = count(len(short["faults"]), "fault") if short["faults"] else "no fault"
-        lines += ["", f"A shorter run fails too. It has {short['time_limit']:g} s, "
-                  f"{count(short['requests'], 'request')} and {faults}:", f"  {short['why']}"]
+        faults = count(len(short["faults"]), "fault") if short["faults"] else "no faults"
+        lines += ["", f"A shorter run also fails. It lasts {short['time_limit']:g} s, with "
+                      f"{count(short['requests'], 'request')} and {faults}:", f"  {short['why']}"]
     if found["verdict"] != "ok" and found["digest"] and found["time"] == "virtual":
-        lines += ["To repeat it:", f"  {(short or found)['command']}"]
+        lines += ["To reproduce it:", f"  {(short or found)['command']}"]
     if found["page"]:
         lines += ["To watch it, open this page in a browser:", f"  {found['page']}"]
     return printable("\n".join(lines))

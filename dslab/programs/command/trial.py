@@ -106,10 +106,10 @@ def command_of(flags: argparse.Namespace) -> list[str]:
             with path.open("rb") as file:
                 words = build(Source(path.name, {path.name: file.read(MOST_BYTES + 1)}))
     except (OSError, ValueError, RuntimeError) as error:
-        raise NodeError(f"--bin {flags.bin[:200]!r} can't be used ({getattr(error, 'strerror', error)}); give the "
-                        "path of your program") from None
+        raise NodeError(f"--bin {flags.bin[:200]!r} cannot be used ({getattr(error, 'strerror', error)}); pass the "
+                        "path to your program") from None
     if not words:
-        raise NodeError("--bin is empty; give the path of your program")
+        raise NodeError("--bin is empty; pass the path to your program")
     return [*words, *flags.arguments]
 
 
@@ -218,7 +218,7 @@ def _judged(flags: argparse.Namespace, trial: Trial) -> Trial:
         return replace(trial, verdict=UNKNOWN, why=why)
     if flags.workload == "echo" and flags.availability is None:
         due = [entry for entry in trial.history if answered([entry]) or not _is_excused(flags, trial, entry)]
-        if missed := _unavailable(replace(trial, history=due), 1, "the workload echo"):
+        if missed := _unavailable(replace(trial, history=due), 1, "the echo workload"):
             return replace(missed, history=trial.history, broken="every echo")
     return trial
 
@@ -236,8 +236,9 @@ def _unavailable(trial: Trial, share: float, demander: str = "--availability") -
     history, count = trial.history, answered(trial.history)
     if not history or count / len(history) >= share:
         return None
-    why = (f"{count:,} of {len(history):,} requests were answered, and {demander} demands "
-           + ("all" if share == 1 else f"{100 * share:g}%") + (flush_hint(history) if too_few(history) else ""))
+    why = (f"{count:,} of {len(history):,} requests were answered, but {demander} requires "
+           + ("all of them" if share == 1 else f"{100 * share:g}%")
+           + (flush_hint(history) if too_few(history) else ""))
     return replace(trial, verdict=VIOLATION, why=why, broken=AVAILABILITY,
                    find=lambda: _one_too_many(trial, share, why))
 
@@ -248,7 +249,7 @@ def _too_little(workload: str, trial: Trial) -> str:
         return why + flush_hint(trial.history)
     operations = operations_of(workload, trial.history)
     if why := never_succeeded(tally(operations)):
-        return f"{why}, so the run shows too little" + flush_hint([e for e in trial.history if not answered([e])])
+        return f"{why}, so the run is inconclusive" + flush_hint([e for e in trial.history if not answered([e])])
     by_type: dict[str, list[dict[str, Any]]] = {"request": []}
     for entry, name in zip(trial.history, map(type_of, operations), strict=True):
         if name != MAY_ALWAYS_FAIL or answered([entry]):
@@ -301,4 +302,4 @@ def _one_too_many(trial: Trial, share: float, why: str) -> tuple[int, str]:
                     key=lambda entry: entry["completed"] or last)
     entry = next(entry for number, entry in enumerate(missed, 1) if (total - number) / total < share)
     asked = f"{entry['client']}'s {operation(entry)} at {entry['invoked_us'] / 1000:,.0f} ms"
-    return entry["completed"] or last, f"{asked} failed or got no answer; in the whole run, {why}"
+    return entry["completed"] or last, f"{asked} failed or received no reply; in the whole run, {why}"

@@ -72,7 +72,7 @@ class ProgramSearch(Search):
         self.longest_silence = BENEFIT_OF_DOUBT * system.patience
         self.real_time = getattr(system.classes[servers[0]], "real_time", False)
         if self.real_time:
-            self.notes.append("The program ran in real time, so no seed repeats its runs.")
+            self.notes.append("The program ran in real time, so its runs cannot be reproduced from a seed.")
 
     def _cost(self, trace: Trace) -> int:
         starts = len(self.servers) + sum(action["do"] == "restart" for action in trace.schedule)
@@ -98,9 +98,11 @@ class ProgramSearch(Search):
         self.events += self._cost(alone)
         lengths = sorted({length for length in (periods(run.trace) | periods(alone)).values() if length < self.until})
         if lengths:
-            self.notes.append(f"The program's timers seem to take {listed([f'{ms:,}' for ms in lengths])} ms.")
+            self.notes.append(f"The program's timers seem to last {listed([f'{ms:,}' for ms in lengths])} ms.")
             if (enough := ENOUGH_TIMEOUTS * lengths[-1]) > self.until:
-                self.notes.append(f"Few of them fit into a run, so search again with an `until` of {enough:,} or more.")
+                self.notes.append(
+                    f"Only a few such timeouts fit into a run, so search again with an `until` of {enough:,} or more."
+                )
         pace = super()._measure_pace(run)
         return pace._replace(timers=tuple(lengths) or pace.timers)
 
@@ -164,8 +166,13 @@ class ProgramSearch(Search):
         since = max([0, *faults, *answers])
         if all(entry["invoked_us"] / 1000 < since + self.longest_silence for entry in ended):
             return None
-        why = f"no request has succeeded since {since:,.0f} ms, although every server runs and the network works"
-        return _unjudged(run, why, "The program seems stuck. Look for a message that it waits for, but nobody repeats.")
+        why = (
+            f"no request has succeeded since {since:,.0f} ms, although every server is running and the network is "
+            "working"
+        )
+        return _unjudged(
+            run, why, "The program seems stuck. Look for a message that it is waiting for but that is never resent."
+        )
 
     def _doubt(self, run: Run) -> Verdict | None:
         """Says why the answers of a run could not be judged, unless its faults have left nothing to judge."""
@@ -177,13 +184,13 @@ class ProgramSearch(Search):
         if shows_nothing and without_faults(run.case) != run.case:
             return None
         if not history:
-            advice = "The clients must ask, so give `cluster` a rate above 0."
+            advice = "The clients must send requests, so pass a rate above 0 to `cluster`."
         elif self.converges:
-            advice = "Once the faults have ended, every server must run and answer."
+            advice = "Once the faults have ended, every server must be running and must reply."
         elif shows_nothing:
-            advice = "Without faults, the program must answer. If it needs longer to get ready, raise `until`."
+            advice = "Without faults, the program must reply. If it needs more time to start up, raise `until`."
         else:
-            advice = "Fewer clients or a lower rate make the answers easier to judge."
+            advice = "The replies are easier to judge with fewer clients or a lower rate."
         return _unjudged(run, found.why, advice)
 
     def shorten(self, show: Progress) -> None:

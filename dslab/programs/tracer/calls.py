@@ -89,7 +89,7 @@ class Stepped(Storage):
         if first > 0:
             self.timers[name] = first + (now if zero is None else zero), max(0, interval), effect
         if len(self.timers) > limits.TIMERS:
-            raise NodeError(f"the program has more than {limits.TIMERS} timers of the operating system")
+            raise NodeError(f"the program has more than {limits.TIMERS} operating system timers")
         return 0
 
     def _send(self, process: Process, number: int) -> None:
@@ -112,7 +112,7 @@ class Stepped(Storage):
     def timer_create(self, thread: Thread, clock: int, event: int, at: int, *_: int) -> Outcome:
         number, how = thread.process.get(event + 8, "ii") if event else (ALARM, 0)
         if how not in (0, 1):                             # a signal for the process, or nothing
-            raise NodeError("the program uses timer_create with a thread, which virtual time does not cover; use a "
+            raise NodeError("the program uses timer_create with a thread, which virtual time does not support; use a "
                             "thread that sleeps, or run it in real time")
         if len(self.posix_timers) >= limits.TIMERS:
             return -errno.EAGAIN

@@ -61,7 +61,7 @@ def install_filters(filters: Iterable[bytes]) -> None:
         steps = ctypes.create_string_buffer(code)
         header = struct.pack("HP", len(code) // 8, ctypes.addressof(steps))
         if libc.prctl(no_new_privileges, 1, 0, 0, 0) or libc.prctl(seccomp, 2, header, 0, 0):
-            raise OSError(ctypes.get_errno(), "Linux refuses a filter of system calls")
+            raise OSError(ctypes.get_errno(), "Linux rejected a system call filter")
     libc.prctl(cycle_counter, 2, 0, 0, 0)                 # rdtsc now raises SIGSEGV, and the tracer answers it
 
 

@@ -189,7 +189,7 @@ class Storage(Waits):
         if not self._carry_out(thread):
             return WAITS
         if registers[RESULT]:
-            raise NodeError("the program opens a file with O_SYNC or O_DSYNC, and Linux does not let dslab follow its "
+            raise NodeError("the program opens a file with O_SYNC or O_DSYNC, but Linux does not let dslab trace its "
                             "writes; call fsync after each write instead")
         process.write(at, borrowed)
         process.stops_at_writes = True

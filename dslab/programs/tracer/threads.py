@@ -108,7 +108,7 @@ class Scheduler(Pipes):
 
     def step(self, now_us: int, offset_us: int = 0) -> int | None:
         if threading.get_ident() != self.tracer:
-            raise NodeError("a run with programs must go on in the thread that began it")
+            raise NodeError("a run with programs must continue in the thread that started it")
         self.ns = EPOCH + now_us * 1000
         if offset_us * 1000 != self.offset:
             self.offset = offset_us * 1000
@@ -132,7 +132,7 @@ class Scheduler(Pipes):
                         self.notice_wakes(thread)
                 self.take()
         except (OSError, OverflowError) as error:
-            raise NodeError(watch.complaint or f"the program can't be traced any longer: {error}") from None
+            raise NodeError(watch.complaint or f"the program can no longer be traced: {error}") from None
         finally:
             watch.running = 0
         if watch.complaint:
@@ -240,8 +240,8 @@ class Scheduler(Pipes):
                 return 0
             self.blocked += 1
             if self.blocked > limits.BLOCKED_CALLS:
-                raise NodeError(f"the program keeps waiting in system call {registers[NUMBER]} of Linux, which virtual "
-                                "time does not cover; run it in real time")
+                raise NodeError(f"the program keeps blocking in Linux system call {registers[NUMBER]}, which virtual "
+                                "time does not support; run it in real time")
             return self.park(thread, self.ns + (TICK << self.blocked // 4)) if registers[RESULT] in INTERRUPTED else 0
         if number == signal.SIGSEGV and self._counted_cycles(thread):
             return 0
@@ -279,8 +279,8 @@ class Scheduler(Pipes):
         self.early.discard(tid)
         most = self.start.threads or limits.THREADS
         if len(self.threads) > most or len(self.processes) > limits.PROCESSES:
-            raise NodeError(f"the program has more than {most:,} threads or {limits.PROCESSES} processes; let one "
-                            "thread do the work of many, such as all retries")
+            raise NodeError(f"the program has more than {most:,} threads or {limits.PROCESSES} processes; use a single "
+                            "thread for many tasks, such as all retries")
         return process
 
     def _became(self, thread: Thread) -> None:
@@ -320,7 +320,8 @@ class Scheduler(Pipes):
             return
         self.zombies = [one for one in self.zombies if Path(f"/proc/{one.pid}").exists()] + [process]
         if len(self.zombies) > limits.THREADS:
-            raise NodeError(f"the program has more than {limits.THREADS} ended children for which it has not waited")
+            raise NodeError(f"the program has more than {limits.THREADS} terminated child processes that it has not "
+                            "waited for")
 
     # ---- waiting
 
@@ -388,7 +389,7 @@ class Scheduler(Pipes):
         if self.signalled and not self.ready:
             self._interrupt()
         if len(self.copies) > 2 * limits.DESCRIPTORS:
-            raise NodeError(f"the program's processes use more than {2 * limits.DESCRIPTORS} descriptors")
+            raise NodeError(f"the program's processes use more than {2 * limits.DESCRIPTORS} file descriptors")
         return due
 
     def _fire_timers(self) -> int | None:

@@ -89,8 +89,8 @@ class Watch:
         if with_tracer - self.step_began > limits.STEP_SECONDS:
             raise NodeError(f"the program has used {limits.STEP_SECONDS} seconds of processor time without waiting for "
                             "a message or a timer; look for a loop that never ends. Virtual time also stands still "
-                            "while a loop polls, as Go's select with an empty default does. Let it block or sleep, or "
-                            "give `maelstrom test` the flag --time real")
+                            "while a loop polls, as Go's select with an empty default does. Make the loop block or "
+                            "sleep, or pass --time real to `maelstrom test`")
         if self.walled and self.total > limits.WALLED_SECONDS:
             raise NodeError(f"the program has used more than {limits.WALLED_SECONDS} seconds of processor time")
         if pages * os.sysconf("SC_PAGE_SIZE") > limits.MEMORY_BYTES:

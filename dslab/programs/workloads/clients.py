@@ -135,8 +135,8 @@ class Asker(Client):
         body = as_body(m)
         number: Any = body.get("in_reply_to")
         if not (is_whole(number) and 1 <= number <= self.number):
-            self._odd(f'{sender} sent {shortly(body)} to the client {self.id}, but an answer needs the "msg_id" of its '
-                      'request as "in_reply_to"', "The client ignored it.")
+            self._odd(f'{sender} sent {shortly(body)} to the client {self.id}, but a reply must set "in_reply_to" to '
+                      "the request's \"msg_id\"", "The client ignored it.")
         elif self._open and number == self.number:
             self.complete(self._read(sender, body))
 
@@ -151,8 +151,8 @@ class Asker(Client):
                 self._odd(f'{sender} sent an error without a "code"', "It counts as code 0, whose outcome is unknown.")
         elif self.tolerant and len(body) > 2 + ("msg_id" in body) + (FOR in body) + (self._field is not None):
             extra = next(key for key in body if key not in ("type", "in_reply_to", "msg_id", FOR, self._field))
-            self._odd(f'{sender} put the field "{extra}" into {body["type"]}',
-                      "dslab ignores an extra field, but Maelstrom refuses such an answer.")
+            self._odd(f'{sender} included the extra field "{extra}" in {body["type"]}',
+                      "dslab ignores extra fields, but Maelstrom rejects such replies.")
         return result
 
     def _odd(self, what: str, consequence: str) -> None:

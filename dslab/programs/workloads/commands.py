@@ -70,10 +70,12 @@ def request(workload: str, command: Any) -> tuple[dict[str, Any], str | None]:
         body = {"type": kind, **_fields(workload, kind, rest)}
     except (KeyError, TypeError, ValueError):
         examples = " or ".join(f'"{example}"' for example in EXAMPLES[workload])
-        raise ScheduleError(f"{shortly(command)} is no command of {workload}; write one like {examples}") from None
+        raise ScheduleError(f"{shortly(command)} is not a valid {workload} command; use a command such as "
+                            f"{examples}") from None
     least = 0 if workload == "g-counter" else -LARGEST_DELTA
     if not least <= body.get("delta", 0) <= LARGEST_DELTA:
-        raise ScheduleError(f"{workload} adds numbers from {least:,} to {LARGEST_DELTA:,}, not {body['delta']:,}")
+        raise ScheduleError(f"{workload} can only add numbers from {least:,} to {LARGEST_DELTA:,}, not "
+                            f"{body['delta']:,}")
     return body, "messages" if (workload, kind) == ("broadcast", "read") else _RESULTS.get(kind)
 
 

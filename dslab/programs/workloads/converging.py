@@ -31,10 +31,10 @@ def set_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int]) -
             continue
         shown = set(one.result)
         if len(shown) < len(one.result):
-            return f"a read by {one.process} shows {Counter(one.result).most_common(1)[0][0]} twice", (i,)
+            return f"a read by {one.process} returns {Counter(one.result).most_common(1)[0][0]} twice", (i,)
         for element in sorted(shown - known.keys(), key=str):
             if asked.get(element, end + 1) > end:
-                return f"a read by {one.process} shows {element}, which had not been added", (i,)
+                return f"a read by {one.process} returns {element}, which had not been added", (i,)
             if element not in spreading:
                 known[element] = i
     for i in [i for i in last if found[i].status == OK]:
@@ -45,7 +45,8 @@ def set_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int]) -
             witness = found[known[lost[0]]]
             how = "whose add was acknowledged to" if witness.do == "add" else "which was read earlier by"
             more = f", and {len(lost) - 1:,} more" if len(lost) > 1 else ""
-            return f"{read.process}'s last read lacks {lost[0]}, {how} {witness.process}{more}", (known[lost[0]], i)
+            return (f"{read.process}'s final read is missing {lost[0]}, {how} "
+                    f"{witness.process}{more}"), (known[lost[0]], i)
     return None
 
 
@@ -62,7 +63,9 @@ def counter_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int
             lowest, sums = lowest + min(delta, 0), sums | sums << abs(delta)
         read = found[i]
         if not (0 <= (bit := read.result - lowest) < sums.bit_length() and sums >> bit & 1):
-            rest = ", and no choice of the adds that may have happened makes up the difference" if sums > 1 else ""
-            return (f"{read.process}'s last read shows {read.result}, but the acknowledged adds make {certain}{rest}",
+            rest = (", and no combination of the adds that may have taken effect explains the "
+                    "difference") if sums > 1 else ""
+            return (f"{read.process}'s final read returns {read.result}, but the acknowledged adds sum to "
+                    f"{certain}{rest}",
                     (i,))
     return None

@@ -29,7 +29,7 @@ Entry = Mapping[str, Any]                   # of `Trace.history`
 Consistency = str | Sequence[str] | None
 LEAST_ANSWERED = 0.1                        # with a smaller share of answers, a run shows too little to be ok
 SILENCE_US = 1_000_000                      # no client gives up sooner
-FLUSH = "if the program prints its answers, it probably does not flush its standard output after each line"
+FLUSH = "if the program does print its replies, it probably does not flush its standard output after each line"
 
 
 def answered(history: Sequence[Entry]) -> int:
@@ -110,7 +110,7 @@ def models(workload: str, consistency: Consistency) -> list[str]:
     names = ["linearizable" if name.replace(" ", "-") == "strict-serializable" else name for name in names]
     for name in names:
         if name not in ("linearizable", "sequential"):
-            raise HistoryError(f'lin-kv is judged as "linearizable" or "sequential", not as {name!r}')
+            raise HistoryError(f'lin-kv can be judged as "linearizable" or "sequential", not as {name!r}')
     return names or ["linearizable"]
 
 
@@ -160,7 +160,7 @@ def _echo(found: Sequence[Operation]) -> HistoryVerdict:
         if one.status == OK and one.result != one.argument:
             return _violation("echo", (f"{one.process} sent {shortly(one.argument)} and got back {shortly(one.result)}",
                                        (i,)))
-    return HistoryVerdict(LEGAL, "echo", "echo", why="every echo was what had been sent")
+    return HistoryVerdict(LEGAL, "echo", "echo", why="every echo matched what was sent")
 
 
 def _transactions(found: Sequence[Operation], kind: str, level: str) -> HistoryVerdict:
@@ -183,8 +183,8 @@ def _kafka(found: Sequence[Operation], history: Sequence[Entry]) -> HistoryVerdi
         late = {found[i].invoked for i in _during_calm(history, last)}
         if fault := lost(found, [send for send in unseen if send.invoked not in late], last):
             return _violation("kafka", fault)
-        more = f", nor {len(unseen) - 1:,} more" if len(unseen) > 1 else ""
-        why = (f"no poll has shown the acknowledged message at offset {unseen[0].result} of key {unseen[0].key}{more}, "
+        more = f", or {len(unseen) - 1:,} more" if len(unseen) > 1 else ""
+        why = (f"no poll returned the acknowledged message at offset {unseen[0].result} of key {unseen[0].key}{more}, "
                "so it may be lost")
         return HistoryVerdict(UNKNOWN, "kafka", "kafka", why=why)
     if not any(one.do == "send" and one.status == OK for one in found):
@@ -206,11 +206,12 @@ def _converging(workload: str, found: list[Operation], history: Sequence[Entry])
         return _violation(workload, fault)
     unsure = HistoryVerdict(UNKNOWN, workload, workload)
     if not last:
-        return unsure._replace(why=f"the run ended before the last reads, which come after {CALM_MS // 1000} s of calm")
+        return unsure._replace(why=f"the run ended before the final reads, which follow {CALM_MS // 1000} s without "
+                                   "faults")
     silent = {one.process for one in found} - {found[i].process for i in last if found[i].status == OK}
     if silent:
-        return unsure._replace(why=f"{min(silent)}'s last read got no result")
+        return unsure._replace(why=f"{min(silent)}'s final read did not return a result")
     if not any(one.do == "add" and one.status == OK and i not in late for i, one in enumerate(found)):
         return unsure._replace(why=f"no {'broadcast' if workload == 'broadcast' else 'add'} was acknowledged")
-    what = "the sum of the adds" if counts else "all that was acknowledged"
-    return HistoryVerdict(LEGAL, workload, workload, why=f"every last read shows {what}")
+    what = "the sum of the adds" if counts else "everything that was acknowledged"
+    return HistoryVerdict(LEGAL, workload, workload, why=f"every final read returns {what}")

@@ -44,8 +44,8 @@ def lost(found: Sequence[Operation], unseen: Sequence[Operation], last: Sequence
         polls = [i for i in empty.get(send.key, ())
                  if found[i].argument[send.key] <= send.result and (send.completed or 0) < found[i].invoked]
         if len(polls) >= LAST_POLL_TRIES:
-            return (f"the acknowledged message at offset {send.result} of key {send.key} is lost: no poll has shown "
-                    f"it, and {len(polls)} last polls for it got nothing"), (found.index(send), *polls)
+            return (f"the acknowledged message at offset {send.result} of key {send.key} is lost: no poll returned it, "
+                    f"and {len(polls)} final polls for it came back empty"), (found.index(send), *polls)
     return None
 
 
@@ -64,7 +64,7 @@ def _placed(found: Sequence[Operation], logs: Logs) -> Iterator[Fault]:
             spare.setdefault((one.key, one.argument), []).append(one.invoked)
         elif one.do == "send" and one.status == OK:
             if (other := acknowledged.setdefault((one.key, one.result), i)) != i:
-                yield (f"offset {one.result} of key {one.key} was given to two sends: {found[other].argument} by "
+                yield (f"offset {one.result} of key {one.key} was assigned to two sends: {found[other].argument} by "
                        f"{found[other].process}, and {one.argument} by {one.process}"), (other, i)
             logs.setdefault(one.key, {})[one.result] = one.argument, i
             places.setdefault((one.key, one.argument), {})[one.result] = i
@@ -75,15 +75,15 @@ def _placed(found: Sequence[Operation], logs: Logs) -> Iterator[Fault]:
             begun, at = spare.get((key, message), []), places.setdefault((key, message), {})
             at.setdefault(offset, i)
             if first != message:
-                yield (f"offset {offset} of key {key} holds {first} for {found[by].process}, and {message} for "
-                       f"{who}"), (by, i)
+                yield (f"offset {offset} of key {key} contains {first} according to {found[by].process}, but {message} "
+                       f"according to {who}"), (by, i)
             elif is_new and begun and begun[0] <= end:
                 del begun[0]
             elif is_new and len(at) > 1:
-                yield (f"key {key} holds {message} more often than it had been sent: at the offsets "
+                yield (f"key {key} contains {message} more often than it was sent: at offsets "
                        f"{' and '.join(map(str, at))}"), tuple(at.values())
             elif is_new or found[by].invoked > end:
-                yield f"{who} polled {message} from key {key}, where it had not been sent", (i,)
+                yield f"{who} polled {message} from key {key}, although it had not been sent to that key", (i,)
 
 
 def _sends(found: Sequence[Operation]) -> Iterator[Fault]:
@@ -93,8 +93,8 @@ def _sends(found: Sequence[Operation]) -> Iterator[Fault]:
         if one.do == "send" and one.status == OK:
             before = newest.get((one.process, one.key))
             if before is not None and found[before].result >= one.result:
-                yield (f"{one.process}'s send to key {one.key} got offset {one.result}, after an earlier one had got "
-                       f"{found[before].result}"), (before, i)
+                yield (f"{one.process}'s send to key {one.key} was assigned offset {one.result}, although an earlier "
+                       f"send was assigned {found[before].result}"), (before, i)
             newest[one.process, one.key] = i
 
 
@@ -106,10 +106,10 @@ def _polls(found: Sequence[Operation], logs: Logs, offsets: dict[str, list[int]]
             for offset, _ in pairs:
                 poll = f"{one.process}'s poll of key {key} from offset {start}"
                 if offset < least:
-                    yield f"{poll} gives offset {offset}" + (f" after {least - 1}" if least > start else ""), (i,)
+                    yield f"{poll} returns offset {offset}" + (f" after {least - 1}" if least > start else ""), (i,)
                 elif (due := offsets[key][bisect_left(offsets[key], least)]) < offset:
                     message, by = logs[key][due]
-                    yield f"{poll} gives offset {offset}, but skips {due}, which holds {message}", (by, i)
+                    yield f"{poll} returns offset {offset} but skips offset {due}, which contains {message}", (by, i)
                 least = offset + 1
 
 
@@ -129,5 +129,5 @@ def _commits(found: Sequence[Operation], logs: Logs, offsets: dict[str, list[int
             known = offsets.get(key, [])
             place = bisect_right(known, highest[key]) if key in highest else 0
             if place < len(known) and known[place] < listed:
-                yield (f"{one.process} is told that key {key} is committed up to offset {listed}, but nobody had "
+                yield (f"{one.process} is told that key {key} is committed up to offset {listed}, but no client had "
                        f"committed offset {known[place]}"), (logs[key][known[place]][1], i)

@@ -41,13 +41,13 @@ def safety(workload: str, consistency: Consistency) -> Callable[[World], Violati
 
     named = " and ".join(models(workload, consistency)).replace("-", " ").capitalize()
     title = named or {"echo": "Right echoes", "unique-ids": "Unique ids"}.get(workload, "No wrong answer")
-    sentence = (f"No answer breaks the rules of {workload}. After the first {EACH_ANSWER}, answers are judged whenever "
-                "their number has doubled, and when the clients have finished.")
+    sentence = (f"No reply violates the rules of {workload}. After the first {EACH_ANSWER}, replies are checked each "
+                "time their number doubles, and again when the clients finish.")
     return _described(answers, title, sentence)
 
 
 def no_exit(world: World) -> Violation | None:
-    """No program ends by itself."""
+    """No program exits on its own."""
     how = getattr(world.changed, "exited", None)
     return violation(f"on {world.changed.id}, {how}", nodes=[world.changed.id]) if how else None
 
@@ -57,7 +57,7 @@ def progress(workload: str) -> list[Callable[[World], bool]]:
     def last_reads(world: World) -> bool:
         return _is_due(world, early=False) and judge(workload, world.history).verdict == LEGAL
 
-    sentence = "After the calm, the last reads show all that was acknowledged."
+    sentence = "After a period without faults, the final reads return everything that was acknowledged."
     return [_described(last_reads, "Complete in the end", sentence)] if workload in CONVERGING else []
 
 

@@ -19,13 +19,13 @@ from .values import SIMPLE
 
 ONLY_MEMORY = "threads can share only memory, so keep the value in memory[...]"
 REFUSED: dict[type, str] = {
-    **dict.fromkeys([ast.Try, ast.TryStar], "leave `try` out; `with memory.lock(...)` gives the lock back by itself"),
+    **dict.fromkeys([ast.Try, ast.TryStar], "remove `try`; `with memory.lock(...)` releases the lock automatically"),
     **dict.fromkeys([ast.Global, ast.Nonlocal], ONLY_MEMORY),
-    **dict.fromkeys([ast.Yield, ast.YieldFrom], "a thread is a plain function, so leave `yield` out"),
-    **dict.fromkeys([ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom], "write this above the function"),
-    ast.AsyncFunctionDef: "a thread is a plain function, so leave `async` out",
-    ast.Lambda: "write a function with `def` above this one in place of `lambda`",
-    ast.Match: "write `if` in place of `match`",
+    **dict.fromkeys([ast.Yield, ast.YieldFrom], "a thread must be a plain function, so remove `yield`"),
+    **dict.fromkeys([ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom], "move this above the function"),
+    ast.AsyncFunctionDef: "a thread must be a plain function, so remove `async`",
+    ast.Lambda: "instead of `lambda`, define a function with `def` above this one",
+    ast.Match: "use `if` instead of `match`",
 }
 
 
@@ -36,7 +36,7 @@ def definition(function: Any) -> tuple[ast.FunctionDef, dict[int, str]]:
         NodeError: it is no plain function, or its text is not known.
     """
     if type(function) is not FunctionType or function.__name__ == "<lambda>":
-        raise NodeError("a thread runs a function that is written with `def` and takes `memory` first")
+        raise NodeError("a thread's function must be defined with `def` and take `memory` as its first parameter")
     code = function.__code__
     lines = inspect.getblock(linecache.getlines(code.co_filename)[code.co_firstlineno - 1:])
     first = 1 if str(function.__module__).startswith("dslab.") else code.co_firstlineno
@@ -48,7 +48,7 @@ def definition(function: Any) -> tuple[ast.FunctionDef, dict[int, str]]:
     except (SyntaxError, IndexError):
         tree = None
     if getattr(tree, "name", None) != code.co_name:
-        raise NodeError(f"write `{code.co_name}` in a cell or a file, so that the lab can show its lines")
+        raise NodeError(f"define `{code.co_name}` in a cell or a file, so that the lab can show its lines")
     numbered = {number: line.removeprefix(text[:indent]).rstrip() for number, line in enumerate(lines, first)}
     return ast.increment_lineno(tree, first - 2), numbered
 
@@ -110,7 +110,7 @@ class Marked:
                 continue                        # Python's own NameError comes if the line runs
             home = "" if _constant(value) else module_of(value).partition(".")[0]
             if home in ("threading", "_thread", "multiprocessing", "asyncio"):
-                raise NodeError(f"{function.__name__} uses {name}, but these threads work with `memory` only")
+                raise NodeError(f"{function.__name__} uses {name}, but these threads can only use `memory`")
             if home in (*REMEDIES, "numpy") or any(value is getattr(builtins, one) for one in FORBIDDEN_BUILTINS):
                 raise NodeError(f"{function.__name__} uses {name}, but {NO_CHANCE}")
             if value is print:
@@ -120,7 +120,7 @@ class Marked:
                     value = self._made.get(value) or self._marked(value)
             elif not (_constant(value) or isinstance(value, type | ModuleType)
                       or isinstance(getattr(value, "__self__", None), ModuleType)):
-                raise NodeError(f"{function.__name__} uses {name}, which is outside of it: {ONLY_MEMORY}")
+                raise NodeError(f"{function.__name__} uses {name}, which is defined outside it: {ONLY_MEMORY}")
             names[name] = value
         return names
 

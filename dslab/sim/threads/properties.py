@@ -15,19 +15,19 @@ def lock_wait(memory: Any, name: str) -> str:
     """Says for which lock a thread waits."""
     lock = memory.threads[name]["next"][1]
     holder = memory.locks[lock]
-    return f"{name} waits for the lock {lock}, which {'it holds itself' if holder == name else f'{holder} holds'}"
+    return f"{name} is waiting for the lock {lock}, which {'it holds itself' if holder == name else f'{holder} holds'}"
 
 
 @title("No thread fails")
 def no_thread_fails(world: World) -> str | None:
-    """No line of a thread raises an error."""
+    """No thread raises an exception."""
     threads = world.servers[0].threads
     return next((f"{name} {thread['failed']}" for name, thread in threads.items() if thread["failed"]), None)
 
 
 @title("Some thread can go on")
 def no_deadlock(world: World) -> str | None:
-    """The threads never all wait for locks."""
+    """The threads are never all waiting for locks."""
     memory = world.servers[0]
     if not memory.waiting or len(memory.waiting) < sum(bool(thread["next"]) for thread in memory.threads.values()):
         return None
@@ -44,7 +44,7 @@ def alone_in(function: str) -> Property:
     """The property that a function is a critical section."""
     @title(f"One thread at a time in {function}")
     def one_at_a_time(world: World) -> str | None:
-        """Two threads are never inside this function together."""
+        """Two threads are never inside this function at the same time."""
         inside = [name for name, thread in world.servers[0].threads.items()
                   if any(call[0] == function for call in thread["calls"])]
         return f"{listed(inside)} are in `{function}` at once" if len(inside) > 1 else None
@@ -62,5 +62,5 @@ def ends_as(ends: Mapping[str, Any]) -> Property:
         cells = world.servers[0].cells
         return next((f"{cell} ends as {cells[cell]!r}, not {value!r}" for cell, value in ends.items()
                      if cells[cell] != value), None)
-    right_result.__doc__ = f"In every order, {words}."
+    right_result.__doc__ = f"Whatever the order of the steps, {words}."
     return right_result

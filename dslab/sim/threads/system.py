@@ -110,7 +110,7 @@ class Threads(System):
     def __init__(self, cells: Mapping[Any, Any], *, ends: Mapping[Any, Any] | None = None, alone: str = "",
                  lines: bool = False, **threads: Any) -> None:
         if not (isinstance(cells, Mapping) and isinstance(ends, Mapping | None) and threads):
-            raise NodeError('name cells and threads as in Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})')
+            raise NodeError('specify the cells and threads as in Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})')
         first, last = ({cell_name(cell): stored(value) for cell, value in one.items()} for one in (cells, ends or {}))
         if unknown := [cell for cell in last if cell not in first]:
             raise NodeError(f"`ends` names {unknown[0]!r}, but the cells are {', '.join(first)}")

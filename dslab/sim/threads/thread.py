@@ -56,7 +56,7 @@ class Thread:
         function, arguments = self.calls[call]
         key, view = stored(function.run(arguments, answers, self.cells, self.lines))
         if not (all(isinstance(view.get(name), kind) for name, kind in FIELDS.items()) and self._is_step(view["next"])):
-            raise NodeError("the thread asks for a step that memory does not have")
+            raise NodeError("the thread requested an operation that memory does not support")
         printed += view["printed"]
         if view["next"] is None and not view["failed"] and call + 1 < len(self.calls):
             return self._reach(call + 1, (), printed)
