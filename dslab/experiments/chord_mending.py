@@ -42,7 +42,8 @@ class Mending:
     search: Exploration
 
     def __str__(self) -> str:
-        words = {True: "a ring again in some of", False: "never a ring again in any of", None: "not decided after"}
+        words = {True: "the ring is repaired in some "
+                       "of", False: "the ring is not repaired in any of", None: "undecided after"}
         return f"{words[self.possible]} {self.search.states:,} states"
 
 
@@ -84,7 +85,7 @@ class Crowd:
 
     def __str__(self) -> str:
         return (f"{self.nodes:,} nodes, {self.changes} changes: {self.found} of {self.lookups} lookups found a node, "
-                f"{self.owners} the one that owns the key when all is over; {self.hops:.2f} hops on average")
+                f"and {self.owners} found the key's final owner; {self.hops:.2f} hops on average")
 
 
 def crowd(nodes: int = 1_000, *, changes: int = 16, lookups: int = 100, seed: int = 1) -> Crowd:

@@ -36,7 +36,7 @@ class Ring:
         self.bits = bits
         self.positions = np.unique(np.asarray(positions, dtype=np.int64))
         if not len(self.positions) or self.positions[0] < 0 or self.positions[-1] >= 1 << bits:
-            raise ValueError(f"a ring needs one position or more, from 0 to 2**{bits} - 1")
+            raise ValueError(f"a ring requires at least one position, and each must be from 0 to 2**{bits} - 1")
 
     @classmethod
     def random(cls, nodes: int, rng: np.random.Generator, bits: int = BITS) -> Ring:

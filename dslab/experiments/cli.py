@@ -29,66 +29,73 @@ def timeouts(text: str) -> tuple[float, float]:
     except ValueError:
         low = high = 0.0
     if not 1 <= low <= high <= LONGEST_TIMEOUT:
-        accepted = f"a range LOW-HIGH of ms from 1 to {LONGEST_TIMEOUT:,}, such as 150-300"
+        accepted = f"a LOW-HIGH range between 1 and {LONGEST_TIMEOUT:,} ms, such as 150-300"
         raise argparse.ArgumentTypeError(f"{text!r} is not {accepted}")
     return (int(low) if low.is_integer() else low, int(high) if high.is_integer() else high)
 
 
 def build_parser() -> Parser:
     """The parser of all experiments."""
-    parser = Parser(prog="python -m dslab experiment", description="Measure what a paper measured.")
+    parser = Parser(prog="python -m dslab experiment", description="Reproduce a measurement from a paper.")
     experiments = parser.add_subparsers(dest="experiment", metavar="NAME", required=True)
     about = "Raft paper, Figure 16: time without a leader"
-    raft = experiments.add_parser("raft-elections", help=about, description=f"{about}; a table and a picture.")
+    raft = experiments.add_parser("raft-elections", help=about, description=f"{about}. Prints a table and saves a "
+                                                                            "plot.")
     raft.add_argument(
         "--preset",
         choices=("figure-16", "wan"),
         default="figure-16",
-        help="a leader crashes in a local network (default), or the dissertation's wide-area simulation",
+        help="scenario: a leader crash on a local network (default), or the dissertation's wide-area simulation",
     )
     raft.add_argument(
         "--timeouts",
         type=timeouts,
         nargs="+",
         metavar="LOW-HIGH",
-        help="election timeouts, ms (default: all published ranges; with --json 150-300; wan: 300-600)",
+        help="election timeouts in ms (default: all published ranges; with --json: 150-300; with --preset wan: "
+             "300-600)",
     )
     raft.add_argument(
         "--trials",
         type=whole_number(1, 1_000_000),
         metavar="N",
-        help="per range (default: as published, 1000, wan 10000)",
+        help="trials per range (default: 1000, or 10000 with --preset wan, as published)",
     )
-    raft.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="(default: 1)")
+    raft.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: 1)")
     raft.add_argument(
-        "--servers", type=whole_number(3, 25), default=5, metavar="N", help="before the crash (default: 5)"
+        "--servers", type=whole_number(3, 25), default=5, metavar="N", help="number of servers before the crash "
+                                                                            "(default: 5)"
     )
     raft.add_argument(
-        "--failed", type=whole_number(0, 12), metavar="N", help="wan: how many servers are down (default: 1)"
+        "--failed", type=whole_number(0, 12), metavar="N", help="number of servers that are down, with --preset wan "
+                                                                "(default: 1)"
     )
     output = raft.add_mutually_exclusive_group()
-    output.add_argument("--json", action="store_true", help="print one JSON object, draw nothing")
+    output.add_argument("--json", action="store_true", help="print one JSON object and do not draw a plot")
     output.add_argument(
         "--out",
         type=Path,
         default=Path("raft-elections.png"),
         metavar="FILE",
-        help="where the picture goes (default: raft-elections.png)",
+        help="where to save the plot (default: raft-elections.png)",
     )
     raft.set_defaults(run=raft_elections, parser=raft)
 
-    about = "time without a leader on real processes, beside the simulator's prediction"
+    about = "time without a leader on real processes, compared with the simulator's prediction"
     live = experiments.add_parser("live-elections", help=about, description=f"Measure {about}.")
     live.add_argument(
-        "--kills", type=whole_number(1, 1000), default=20, metavar="N", help="of the leader, by SIGKILL (default: 20)"
+        "--kills", type=whole_number(1, 1000), default=20, metavar="N", help="number of times to kill the leader with "
+            "SIGKILL (default: 20)"
     )
     live.add_argument(
-        "--servers", type=whole_number(3, 9), default=5, metavar="N", help="one process each (default: 5)"
+        "--servers", type=whole_number(3, 9), default=5, metavar="N", help="number of servers, one process each "
+                                                                           "(default: 5)"
     )
     live.add_argument(
-        "--timeouts", type=timeouts, default=RECOMMENDED, metavar="LOW-HIGH", help="ms (default: 150-300)"
+        "--timeouts", type=timeouts, default=RECOMMENDED, metavar="LOW-HIGH", help="election timeout range in ms "
+            "(default: 150-300)"
     )
-    live.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="(default: 1)")
+    live.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: 1)")
     live.add_argument("--json", action="store_true", help="print one JSON object")
     live.set_defaults(run=live_elections, parser=live)
     registry_cli.add_parsers(experiments)
@@ -100,15 +107,15 @@ def setups(chosen: argparse.Namespace) -> list[Setup]:
     wan = chosen.preset == "wan"
     ranges = chosen.timeouts or ([(300, 600)] if wan else [RECOMMENDED] if chosen.json else list(RANGES))
     if chosen.json and len(ranges) > 1:
-        chosen.parser.error("--json measures one range of --timeouts at a time")
+        chosen.parser.error("--json supports only one --timeouts range at a time")
     if not wan:
         if chosen.failed is not None:
-            chosen.parser.error("--failed goes with --preset wan; in figure-16 it is the leader that fails")
+            chosen.parser.error("--failed requires --preset wan; in figure-16, only the leader fails")
         return [LeaderCrash(pair, chosen.servers) for pair in ranges]
     failed, most = 1 if chosen.failed is None else chosen.failed, (chosen.servers - 1) // 2
     if failed > most:
         chosen.parser.error(
-            f"--failed {failed} leaves no majority of {chosen.servers} servers; at most {most} may be down"
+            f"--failed {failed} does not leave a majority of the {chosen.servers} servers; at most {most} may be down"
         )
     return [FreshTimers(pair, chosen.servers, failed) for pair in ranges]
 
@@ -125,10 +132,10 @@ def raft_elections(chosen: argparse.Namespace) -> int:
     planned = setups(chosen)
     if not chosen.json and not chosen.out.resolve().parent.is_dir():
         chosen.parser.error(
-            f"--out {chosen.out}: there is no folder {chosen.out.resolve().parent}; make it first"
+            f"--out {chosen.out}: the folder {chosen.out.resolve().parent} does not exist; create it first"
         )
     if chosen.out.is_dir():
-        chosen.parser.error(f"--out {chosen.out} is a folder; name a file in it")
+        chosen.parser.error(f"--out {chosen.out} is a folder; pass a file name")
     try:
         if not chosen.json:
             check_file(chosen.out, ours=OURS)
@@ -158,10 +165,10 @@ def raft_elections(chosen: argparse.Namespace) -> int:
         print(json.dumps(as_dict(measured[0])))
     else:
         print(table(measured))
-        print(f"Picture: {save(measured, chosen)}")
+        print(f"Plot: {save(measured, chosen)}")
     if stopped:
         done = sum(len(elections.times) for elections in measured)
-        print(f"Stopped: the numbers are of the {done:,} trials that were done.", file=sys.stderr)
+        print(f"Interrupted: the results cover only the completed trials ({done:,}).", file=sys.stderr)
     return 130 if stopped else 0
 
 

@@ -85,11 +85,11 @@ def table(measured: Iterable[Elections]) -> str:
         lines.append(f"{range_text(elections.setup.timeouts):>9}{len(elections.times):>8,}{''.join(cells)}")
         if elections.given_up:
             notes.append(
-                f"{range_text(elections.setup.timeouts)}: {elections.given_up:,} of {len(elections.times):,} "
-                f"trials had no leader within {elections.limit / 1000:g} s and count as that long, so the "
-                "mean is too small."
+                f"{range_text(elections.setup.timeouts)}: {elections.given_up:,} of {len(elections.times):,} trials "
+                f"had no leader within {elections.limit / 1000:g} s and are counted as taking that long, so the mean "
+                "is an underestimate."
             )
-    return "\n".join([*lines, "Times without a leader in ms; in brackets the paper's.", *notes])
+    return "\n".join([*lines, "Times without a leader are in ms, with the paper's values in brackets.", *notes])
 
 
 def plot_elections(measured: Sequence[Elections]) -> Any:
@@ -144,7 +144,7 @@ def _panels(measured: Sequence[Elections]) -> list[tuple[str, list[Elections], s
         return [("", list(measured), "log")]
     return [
         ("More randomness ends split votes", first, "log"),
-        ("Shorter timeouts shorten the gap", doubled, "linear"),
+        ("Shorter timeouts reduce downtime", doubled, "linear"),
     ]
 
 

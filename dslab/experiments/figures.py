@@ -127,7 +127,7 @@ def figure_virtual_nodes(
             axis.plot(paper.keys(), paper.values(), color=colour, marker=marker, **PAPER)
         axis.set_xticks(points)
         axis.axhline(1, color=INK, linewidth=0.8)
-        axis.set(xlabel="points of each node on the ring", ylabel="keys of a node, times the mean", ylim=(-0.1, None))
+        axis.set(xlabel="ring points per node", ylabel="keys per node / mean", ylim=(-0.1, None))
     return figure
 
 
@@ -147,7 +147,7 @@ def figure_failures(
             axis.plot(shares, [getattr(one, name) for one in measured], color=colour, linestyle=style)
             paper = published.chord("without-stabilisation", name)
             axis.plot(paper.keys(), paper.values(), color=colour, marker=marker, **PAPER)
-            axis.set(xlabel="share of the nodes that failed", ylabel=f"{name} of a lookup, mean")
+            axis.set(xlabel="fraction of nodes that failed", ylabel=f"mean {name} per lookup")
             _from_zero(axis)
     return figure
 
@@ -173,7 +173,7 @@ def figure_hops(
             line = [hops(size, k, lookups=lookups, seed=seed).mean for size in nodes]
             axis.plot(nodes, line, color=colour, linestyle=style, marker=marker, label=f"k = {k}")
         axis.plot(nodes, [log2(size) / 2 for size in nodes], color=INK, linestyle=":", label="half of log2 N")
-        axis.set(xscale="log", xlabel="nodes N", ylabel="hops, mean")
+        axis.set(xscale="log", xlabel="nodes N", ylabel="mean hops")
         _from_zero(axis)
     return figure
 
@@ -197,8 +197,8 @@ def figure_rumours(most: int = 5, *, trials: int = 50, seed: int = 1) -> Any:
                 line = [numbers[name] for numbers in paper.values()]
                 axis.plot(list(paper), line, color=colour, marker=marker, **PAPER)
                 axis.set(xlabel="k", xticks=list(ks))
-        axes[0].set(yscale="log", ylabel="share of the sites that never hear it")
-        axes[1].set(ylabel="messages for each site")
+        axes[0].set(yscale="log", ylabel="fraction of sites never reached")
+        axes[1].set(ylabel="messages per site")
     return figure
 
 

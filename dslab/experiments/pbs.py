@@ -143,7 +143,7 @@ def measure(
         ValueError: a quorum is not from 1 to n.
     """
     if not (1 <= r <= n and 1 <= w <= n):
-        raise ValueError(f"R={r} and W={w} must be from 1 to N={n}")
+        raise ValueError(f"R and W must be from 1 to N={n}, got R={r} and W={w}")
     rng = np.random.default_rng(seed)
     parts: list[Sequence[np.ndarray]] = []
     for first in range(0, trials, CHUNK):

@@ -43,7 +43,7 @@ def learn(threshold: float, mean: float, sd: float, *, window: int = 1000, loss:
 def table(thresholds: Sequence[float], *, mean: float, sd: float) -> str:
     """For each threshold: the timeout, and the false alarms in a million heartbeats, by the paper and measured."""
     if not all(0 < threshold <= 100 for threshold in thresholds) or mean <= 0 or sd <= 0:
-        raise ValueError("mean, sd and each threshold must be above 0, and a threshold at most 100")
+        raise ValueError("mean, sd and all thresholds must be positive, and no threshold may exceed 100")
     rows = [f"{one:>9g}{crossing(one, mean, sd):>9.1f} ms{10 ** (6 - one):>15,.0f}"
             f"{learn(one, mean, sd).false_alarms * 10**6:>12,.0f}" for one in thresholds]
-    return "\n".join([f"{'false alarms in a million':>48}", "threshold     timeout      in theory    measured", *rows])
+    return "\n".join([f"{'false alarms per million':>48}", "threshold     timeout      in theory    measured", *rows])

@@ -111,7 +111,7 @@ def bounded_loads(
         ValueError: c is not above 1.
     """
     if not c > 1:
-        raise ValueError(f"c must be above 1, or there is no room for all keys; it is {c}")
+        raise ValueError(f"c must be greater than 1 to leave room for all keys, got {c}")
     rng = np.random.default_rng(seed)
     capacity = ceil(Fraction(str(c)) * keys / nodes)
     largest, hops, unbounded = 0, 0, []

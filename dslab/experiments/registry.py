@@ -169,7 +169,8 @@ def _swim(nodes: int, live: float, loss: float, helpers: int, seed: int, trials:
 
 def _check_swim_news(nodes: int, trials: int, **_: object) -> None:
     if nodes * trials > 2_000_000:
-        raise ValueError("so many servers and trials take too long; keep --nodes times --trials within 2,000,000")
+        raise ValueError("this many servers and trials would take too long; --nodes times --trials must be at most "
+                         "2,000,000")
 
 
 def _swim_news(nodes: int, factor: float, pings: str, loss: float, seed: int, trials: int) -> Row:
@@ -229,27 +230,28 @@ def _choice(*names: str, usual: Sequence[str], about: str = "") -> Option:
 
 
 MILLION = 1_000_000
-NODES = Option(whole_number(2, MILLION), (10_000,), "size of the network")
-KEYS = Option(whole_number(1, 10 * MILLION), (500_000,), "in all")
-LOSS = Option(number(0, 0.9), (0.0,), "chance that a message is lost")
+NODES = Option(whole_number(2, MILLION), (10_000,), "number of nodes")
+KEYS = Option(whole_number(1, 10 * MILLION), (500_000,), "total number of keys")
+LOSS = Option(number(0, 0.9), (0.0,), "probability that a message is lost")
 EXPERIMENTS = {
     "pbs": Experiment(
         "Bailis et al. 2012, table 4: staleness of partial quorums",
         {
-            "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",), about="the delays: "),
-            "n": Option(whole_number(1, 100), (3,), "replicas"),
-            "r": Option(whole_number(1, 100), (1,), "answers that a read waits for"),
-            "w": Option(whole_number(1, 100), (1,), "acknowledgements that a write waits for"),
+            "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",), about="latency "
+                "distribution: "),
+            "n": Option(whole_number(1, 100), (3,), "number of replicas"),
+            "r": Option(whole_number(1, 100), (1,), "number of replies that a read waits for"),
+            "w": Option(whole_number(1, 100), (1,), "number of acknowledgements that a write waits for"),
         },
         _pbs,
-        (400_000, "writes, each with a read"),
+        (400_000, "number of writes, each followed by a read"),
         "figure_pbs",
     ),
     "chord-paths": Experiment(
-        "Stoica et al. 2001, Figure 10: hops of a lookup",
+        "Stoica et al. 2001, Figure 10: hops per lookup",
         {"nodes": NODES._replace(usual=tuple(2**k for k in range(3, 15)))},
         _chord_paths,
-        (100, "lookups for each node"),
+        (100, "lookups per node"),
         "figure_paths",
     ),
     "chord-load": Experiment(
@@ -257,89 +259,89 @@ EXPERIMENTS = {
         {
             "nodes": NODES,
             "keys": KEYS._replace(usual=(MILLION,)),
-            "virtual": Option(whole_number(1, 1000), (1, 2, 5, 10, 20), "points of each node on the ring"),
+            "virtual": Option(whole_number(1, 1000), (1, 2, 5, 10, 20), "ring points per node"),
         },
         _chord_load,
-        (5, "rings"),
+        (5, "number of rings"),
         "figure_virtual_nodes",
     ),
     "chord-failures": Experiment(
         "Stoica et al. 2001, section 6.3, and 2003, table II: many nodes fail at once",
         {
-            "failed": Option(number(0, 0.9), (0.0, 0.1, 0.2, 0.3, 0.4, 0.5), "share of the nodes that fails"),
+            "failed": Option(number(0, 0.9), (0.0, 0.1, 0.2, 0.3, 0.4, 0.5), "fraction of nodes that fail"),
             "nodes": NODES,
         },
         _chord_failures,
-        (10_000, "lookups, a hundred times as many after stabilisation"),
+        (10_000, "number of lookups; 100 times as many are run after stabilisation"),
         "figure_failures",
     ),
     "chord-churn": Experiment(
-        "Stoica et al. 2001, Figure 12, and 2003, table III: nodes join and fail all the time",
+        "Stoica et al. 2001, Figure 12, and 2003, table III: nodes join and fail continuously",
         {
-            "rules": Option(_one_of("2001", "2003"), ("2003",), "2001 (no successor lists), 2003"),
+            "rules": Option(_one_of("2001", "2003"), ("2003",), "protocol version: 2001 (no successor lists) or 2003"),
             "rate": Option(number(0, 1), (0.05, 0.2, 0.4), "joins per second, and failures per second"),
         },
         _chord_churn,
         (120, "simulated minutes"),
     ),
     "kademlia-hops": Experiment(
-        "Cai and Devroye 2013: hops of a lookup by the size of a bucket",
+        "Cai and Devroye 2013: hops per lookup, by bucket size",
         {
             "nodes": NODES._replace(usual=(256, 1024, 4096, 16_384)),
-            "k": Option(whole_number(1, 100), (1, 8, 20), "size of a bucket"),
+            "k": Option(whole_number(1, 100), (1, 8, 20), "bucket size"),
         },
         _kademlia,
-        (100_000, "lookups"),
+        (100_000, "number of lookups"),
         "figure_hops",
     ),
     "consistent-hashing": Experiment(
-        "Karger et al. 1997: the largest arc, and what one more node moves",
+        "Karger et al. 1997: the largest arc, and how much moves when a node joins",
         {"nodes": NODES._replace(usual=(10, 100, 1000))},
         _arcs,
-        (100, "rings"),
+        (100, "number of rings"),
     ),
     "bounded-loads": Experiment(
         "Mirrokni et al. 2018: capacity of c times the mean load",
         {
             "nodes": NODES._replace(usual=(1000,)),
             "keys": KEYS._replace(usual=(100_000,)),
-            "c": Option(number(1.001, 100), (1.1, 1.25, 1.5, 2.0), "capacity, times the mean load"),
+            "c": Option(number(1.001, 100), (1.1, 1.25, 1.5, 2.0), "capacity as a multiple of the mean load"),
         },
         _bounded,
-        (20, "rings"),
+        (20, "number of rings"),
     ),
     "two-choices": Experiment(
-        "Mitzenmacher 2001: mean time of a request that joins the shortest of a few queues, in units of its work",
+        "Mitzenmacher 2001: mean response time, in service times, when requests join the shortest of a few queues",
         {
-            "load": Option(number(0.001, 0.999), (0.9,), "share of its time for which a server has work"),
-            "choices": Option(whole_number(1, MILLION), (2,), "different servers that a request compares"),
-            "servers": Option(whole_number(1, MILLION), (100,), "in all"),
+            "load": Option(number(0.001, 0.999), (0.9,), "fraction of time that a server is busy"),
+            "choices": Option(whole_number(1, MILLION), (2,), "number of distinct servers compared per request"),
+            "servers": Option(whole_number(1, MILLION), (100,), "number of servers"),
         },
         _two_choices,
-        (5_000, "thousands of requests; 20 times as many with one choice, and fewer at loads below 0.5"),
+        (5_000, "number of requests, in thousands; 20 times as many with one choice, and fewer at loads below 0.5"),
         check=_check_two_choices,
     ),
     "balls-into-bins": Experiment(
-        "Azar et al. 1994: the fullest of n bins when each of n balls takes the emptiest of a few",
+        "Azar et al. 1994: the fullest of n bins when each of n balls goes into the emptiest of a few",
         {
-            "bins": Option(whole_number(1, 10 * MILLION), (256, 4096, 65_536), "and as many balls"),
-            "choices": Option(whole_number(1, 100), (1, 2, 3), "bins that a ball compares"),
+            "bins": Option(whole_number(1, 10 * MILLION), (256, 4096, 65_536), "number of bins, and of balls"),
+            "choices": Option(whole_number(1, 100), (1, 2, 3), "number of bins compared per ball"),
         },
         _bins,
-        (40, "trials"),
+        (40, "number of trials"),
         check=_check_bins,
     ),
     "gossip": Experiment(
-        "Pittel 1987, Karp et al. 2000: rounds until everybody knows",
+        "Pittel 1987, Karp et al. 2000: rounds until every node has the update",
         {
             "nodes": NODES._replace(usual=(100, 1000, 10_000)),
             "direction": _choice("push", "pull", "push-pull", usual=("push", "push-pull")),
         },
         _gossip,
-        (200, "trials"),
+        (200, "number of trials"),
     ),
     "rumours": Experiment(
-        "Demers et al. 1987, tables 1 to 3: sites that a rumour misses, among 1000",
+        "Demers et al. 1987, tables 1 to 3: how many of 1000 sites a rumour misses",
         {
             "k": Option(whole_number(1, 50), (1, 2, 3, 4, 5), "how soon sites lose interest"),
             "direction": _choice("push", "pull", usual=("push",)),
@@ -347,42 +349,44 @@ EXPERIMENTS = {
                                 usual=("feedback-counter", "blind-coin")),
         },
         _rumours,
-        (100, "trials"),
+        (100, "number of trials"),
         "figure_rumours",
     ),
     "phi": Experiment(
-        "Hayashibara et al. 2004: when phi reaches a threshold, and the false alarms for each heartbeat",
+        "Hayashibara et al. 2004: when phi reaches a threshold, and false alarms per heartbeat",
         {
-            "threshold": Option(number(0.001, 300), (1.0, 2.0, 3.0, 5.0, 8.0, 12.0), "value of phi"),
-            "mean": Option(number(0.001, 100 * MILLION), (100.0,), "of the gaps between heartbeats, ms"),
-            "sd": Option(number(0, 100 * MILLION), (10.0,), "their standard deviation, ms"),
-            "window": Option(whole_number(2, MILLION), (1000,), "gaps from which the detector learns both"),
+            "threshold": Option(number(0.001, 300), (1.0, 2.0, 3.0, 5.0, 8.0, 12.0), "threshold for phi"),
+            "mean": Option(number(0.001, 100 * MILLION), (100.0,), "mean gap between heartbeats, in ms"),
+            "sd": Option(number(0, 100 * MILLION), (10.0,), "standard deviation of the gaps, in ms"),
+            "window": Option(whole_number(2, MILLION), (1000,), "number of gaps used to estimate the mean and standard "
+                                                                "deviation"),
             "loss": LOSS,
         },
         _phi,
-        (MILLION, "heartbeats"),
+        (MILLION, "number of heartbeats"),
     ),
     "swim": Experiment(
         "Das et al. 2002: periods until a crashed server is pinged, and false alarms about a running one in that time",
         {
-            "nodes": Option(whole_number(2, 1000 * MILLION), (10, 50, 500), "size of the group"),
-            "live": Option(number(0.01, 1), (1.0,), "share of the other servers that run"),
+            "nodes": Option(whole_number(2, 1000 * MILLION), (10, 50, 500), "group size"),
+            "live": Option(number(0.01, 1), (1.0,), "fraction of the other servers that are running"),
             "loss": LOSS._replace(kind=number(0, 1)),
-            "helpers": Option(whole_number(0, 100), (3,), "servers that are asked when an ack is late"),
+            "helpers": Option(whole_number(0, 100), (3,), "number of servers asked to help when an ack is late"),
         },
         _swim,
-        (200_000, "crashes, and ten times as many periods for false alarms"),
+        (200_000, "number of crashes; false alarms are measured over ten times as many periods"),
     ),
     "swim-news": Experiment(
-        "Das et al. 2002: servers that miss updates on pings and acks, and false alarms that are not denied in time",
+        "Das et al. 2002: servers that miss piggybacked updates, and false alarms that are not refuted in time",
         {
-            "nodes": Option(whole_number(2, 10_000), (50, 500), "size of the group"),
+            "nodes": Option(whole_number(2, 10_000), (50, 500), "group size"),
             "factor": Option(number(0.5, 10), (0.75, 1.0, 1.25), "updates spread for factor times ln(nodes) periods"),
-            "pings": Option(_one_of("regular", "random"), ("regular",), "regular, or random as in the paper's formula"),
+            "pings": Option(_one_of("regular", "random"), ("regular",),
+                            "ping pattern: regular, or random as in the paper's formula"),
             "loss": LOSS,
         },
         _swim_news,
-        (200, "trials"),
+        (200, "number of trials"),
         check=_check_swim_news,
     ),
 }

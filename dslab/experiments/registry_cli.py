@@ -18,7 +18,8 @@ from .registry import EXPERIMENTS, MILLION, Experiment, Row
 def add_parsers(experiments: Any) -> None:
     """Adds the listed experiments to the parsers of all experiments."""
     for name, experiment in EXPERIMENTS.items():
-        about = f"{experiment.what}. Of several values of an option each is measured, in a row of its own."
+        about = (f"{experiment.what}. If you pass several values for an option, each is measured and shown in its own "
+                 "row.")
         parser = experiments.add_parser(name, help=experiment.what, description=about)
         for option, (kind, usual, what) in experiment.options.items():
             shown = " ".join(str(value) for value in usual)
@@ -33,11 +34,12 @@ def add_parsers(experiments: Any) -> None:
         number_of, what = experiment.trials
         what = f"{what} (default: {number_of})"
         parser.add_argument("--trials", type=whole_number(1, 10 * MILLION), default=number_of, metavar="N", help=what)
-        parser.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="(default: 1)")
+        parser.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: "
+            "1)")
         output = parser.add_mutually_exclusive_group()
-        output.add_argument("--json", action="store_true", help="print one JSON object, draw nothing")
+        output.add_argument("--json", action="store_true", help="print one JSON object and do not draw a plot")
         if experiment.figure:
-            output.add_argument("--out", type=Path, metavar="FILE", help="draw the usual picture into this file too")
+            output.add_argument("--out", type=Path, metavar="FILE", help="also save the standard plot to this file")
         parser.set_defaults(run=run, parser=parser)
 
 
@@ -57,7 +59,7 @@ def run(chosen: argparse.Namespace) -> int:
             chosen.parser.error(str(error))
     out = getattr(chosen, "out", None)
     if out is not None and (out.is_dir() or not out.resolve().parent.is_dir()):
-        chosen.parser.error(f"--out {out}: name a file in a folder that exists")
+        chosen.parser.error(f"--out {out}: expected a file name in an existing folder")
     rows: list[Row] = []
     stopped = False
     for case in tqdm(cases, unit=" rows", leave=False, disable=not sys.stderr.isatty()):
@@ -74,9 +76,9 @@ def run(chosen: argparse.Namespace) -> int:
     else:
         print(table(rows))
         if out is not None and not stopped:
-            print(f"Picture: {_draw(experiment, chosen)}")
+            print(f"Plot: {_draw(experiment, chosen)}")
     if stopped:
-        print(f"Stopped: these are {len(rows)} of {len(cases)} rows.", file=sys.stderr)
+        print(f"Interrupted after {len(rows)} of {len(cases)} rows.", file=sys.stderr)
     return 130 if stopped else 0
 
 
@@ -103,7 +105,7 @@ def table(rows: Sequence[Row]) -> str:
         for row in [{name: name for name in names}, *({name: row.get(name, "") for name in names} for row in cells)]
     ]
     if any("paper" in row for row in rows):
-        lines.append("In brackets the paper's numbers.")
+        lines.append("The paper's values are in brackets.")
     return "\n".join(lines)
 
 

@@ -62,12 +62,12 @@ def check_supermarket(load: float, choices: int, servers: int, requests: int) ->
     if not 0 < load < 1:
         raise ValueError(f"the load must be above 0 and below 1, not {load}")
     if not 1 <= choices <= servers:
-        raise ValueError(f"choices must be from 1 to the number of servers, which is {servers}, not {choices}")
+        raise ValueError(f"choices must be from 1 to the number of servers ({servers}), not {choices}")
     if requests > MOST_REQUESTS:
-        raise ValueError(f"{requests:,} requests take too long; measure at most {MOST_REQUESTS:,}")
+        raise ValueError(f"{requests:,} requests would take too long; measure at most {MOST_REQUESTS:,}")
     if _warm_up(load, choices, servers) > MOST_REQUESTS:
-        raise ValueError(f"at load {load}, the queues of {servers:,} servers take too long to fill; "
-                         "choose a lower load or fewer servers")
+        raise ValueError(f"at load {load}, the queues of {servers:,} servers would take too long to fill; choose a "
+                         "lower load or fewer servers")
 
 
 def _warm_up(load: float, choices: int, servers: int) -> int:
@@ -169,4 +169,4 @@ def check_bins(bins: int, choices: int, trials: int) -> None:
     if min(bins, choices, trials) < 1:
         raise ValueError(f"bins, choices and trials must be at least 1, not {bins}, {choices} and {trials}")
     if max(bins, 100) * choices * trials > MOST_REQUESTS:
-        raise ValueError("so many balls take too long; choose fewer bins, choices or trials")
+        raise ValueError("this many balls would take too long; choose fewer bins, choices or trials")

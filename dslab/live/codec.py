@@ -52,7 +52,7 @@ def encode(value: Any) -> Any:
         return {"t": [encode(item) for item in value]}
     if kind in SETS:
         return {"s" if isinstance(value, set) else "f": [encode(item) for item in value]}
-    raise MessageError(f"a {kind.__name__} cannot leave its process; use {ALLOWED}")
+    raise MessageError(f"a value of type {kind.__name__} cannot be sent to another process; use {ALLOWED}")
 
 
 def full_name(message_class: type[Message]) -> str:
@@ -99,7 +99,7 @@ class Codec:
             return self._classes[name]
         except KeyError:
             raise MessageError(f"a {name.partition(':')[2]} arrived, but this process has no message class of that "
-                               f"name; define the class beside its node, not inside a handler") from None
+                               "name; define the class next to the node class, not inside a handler") from None
 
 
 def dumps(data: Any) -> bytes:

@@ -160,7 +160,7 @@ def _trial(system: System, dice: Random) -> float:
     later = sim.now_us / 1000 + dice.uniform(500, 1500)      # all have heard of it; at any point between two heartbeats
     leader = led(Simulation(system, seed, record=False).run(later))
     if leader is None:
-        raise LiveError(f"{system.name} has no leader that lasts a second in the simulator; nothing can be predicted")
+        raise LiveError(f"cannot make a prediction: in the simulator, no leader of {system.name} lasts a full second")
     crash = {"at": later, "do": "crash", "node": leader}
     sim = Simulation(system, seed, [crash], record=False)
     sim.run(later + LIMIT, stop=lambda sim: sim.now_us > later * 1000 and led(sim, but=leader) is not None)
@@ -213,4 +213,4 @@ def compare_with_processes(system: System, *, kills: int = 20, trials: int = TRI
     twin.disk = machine["disk"]
     told = ", ".join(f"{name} {low:.2f} to {high:.2f} ms" for name, (low, high) in machine.items())
     return Downtimes({"processes": without_leader(trace), "simulator": predicted(twin, trials=trials, seed=seed)},
-                     f"The simulator was given what this machine needed: {told}."), trace
+                     f"The simulator used the delays measured on this machine: {told}."), trace

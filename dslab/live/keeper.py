@@ -46,7 +46,7 @@ class Keeper:
 
     def __init__(self, without: tuple[str, ...] = ()) -> None:
         if os.name != "posix":
-            raise ServiceError("real services need Linux or macOS; on Windows run the course in WSL")
+            raise ServiceError("real services require Linux or macOS; on Windows, run the course in WSL")
         self._process, self._socket = connect_module("dslab.live.keeper", without=without, stdout=subprocess.DEVNULL)
         self._close = weakref.finalize(self, self._socket.close)
         try:
@@ -100,7 +100,7 @@ class Keeper:
         try:
             answer: dict[str, Any] = json.loads(receive_block(self._socket))
         except (EOFError, OSError):
-            raise ServiceError("the process that runs these programs has ended; start them again") from None
+            raise ServiceError("the process that runs these programs has exited; start them again") from None
         if "error" in answer:
             raise ServiceError(answer["error"])
         return answer
@@ -181,7 +181,7 @@ def main() -> None:
             finally:
                 kept.stop()
     except OSError as error:
-        sock.sendall(block(dumps({"error": f"there is no folder for the programs' data: {error}"})))
+        sock.sendall(block(dumps({"error": f"cannot create a folder for the programs' data: {error}"})))
 
 
 if __name__ == "__main__":

@@ -81,7 +81,7 @@ class Looking:
             self._raise_failure()                            # the states of a run that has failed may lack anything
             return condition(self.states())
 
-        return self._until(look, seconds, "the condition to come true")
+        return self._until(look, seconds, "the condition to become true")
 
     def _until(self, condition: Callable[[], Any], seconds: float, what: str) -> Any:
         wire = self._wire
@@ -115,7 +115,7 @@ class Looking:
         wire, until = self._wire, 0
         if wire.thread.is_alive() and wire.failure is None:
             until = self._ask({})["time"]
-            self._until(wire.records.caught_up, VERB_SECONDS, "the nodes to tell what they sent")
+            self._until(wire.records.caught_up, VERB_SECONDS, "the nodes to report what they sent")
         with wire.news:
             return wire.records.trace(wire.ended_us or until, whole=wire.ended_us is not None)
 
@@ -144,7 +144,7 @@ class Looking:
         self._raise_failure()
         with suppress(OSError):                              # then it has ended, which is told below
             wire.sock.sendall(block(dumps({"ask": number, **question})))
-        answer = self._until(lambda: wire.answers.pop(number, None), VERB_SECONDS, "an answer")
+        answer = self._until(lambda: wire.answers.pop(number, None), VERB_SECONDS, "a reply")
         self.pids = answer.get("pids", self.pids)
         if "error" in answer:
             self._raise_failure()

@@ -115,8 +115,8 @@ class Merge:
                 heapq.heappush(heads, (streams[number][done[number]].time, number))
         if whole and waiting:
             sender, message = next(iter(waiting))
-            raise TraceError(f"the record of {sender} is damaged: others received its message {message}, which it "
-                             f"does not mention")
+            raise TraceError(f"{sender}'s record is corrupt: it does not contain message {message}, which other nodes "
+                             "received")
         return self.recorder.trace(max(self.now, self.until_us))
 
     # ---- streams

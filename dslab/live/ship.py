@@ -64,8 +64,8 @@ def shipped(cls: type[Node], options: dict[str, Any], others: Sequence[type[Node
         except Exception as error:
             for other in others:        # name the class that is at fault
                 shipped(other, options)
-            raise NodeError(f"class {cls.__name__} cannot be copied into a process of its own: {error}. Keep open "
-                            f"files, locks and connections out of the class and of the globals that it uses") from None
+            raise NodeError(f"class {cls.__name__} cannot be copied into a separate process: {error}. Keep open files, "
+                            "locks and connections out of the class and of the globals that it uses") from None
 
 
 def shipped_nodes(system: System) -> dict[str, str]:

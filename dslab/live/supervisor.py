@@ -232,7 +232,7 @@ def main() -> None:
         with private_folder() as folder:
             asyncio.run(serve(sock, folder))
     except OSError as error:
-        sock.sendall(block(dumps({"answer": 0, "error": f"there is no folder for the nodes' disks: {error}"})))
+        sock.sendall(block(dumps({"answer": 0, "error": f"cannot create a folder for the nodes' disks: {error}"})))
 
 
 if __name__ == "__main__":

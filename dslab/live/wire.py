@@ -65,10 +65,11 @@ class Wire:
         self._clean_up()
         with self.news:
             if self.ended_us is None and self.failure is None:
-                self.failure = LiveError("the process that ran the nodes has ended; start the run again" + self._said())
+                self.failure = LiveError("the process that ran the nodes has exited; start the run "
+                                         "again" + self._said())
             self.sock.close()
             self.errors.close()
-            self._answer_none(self.failure or LiveError("the run was stopped before the answer came"))
+            self._answer_none(self.failure or LiveError("the run was stopped before the reply arrived"))
             self.news.notify_all()
 
     def _take(self, heard: dict[str, Any]) -> None:
@@ -113,7 +114,7 @@ class Wire:
         """A client that has crashed answers nothing any more."""
         for request in [r for r, asked in self.clients.items() if asked == client]:
             del self.clients[request]
-            self.futures.pop(request).set_exception(LiveError(f"{client} crashed before the answer came"))
+            self.futures.pop(request).set_exception(LiveError(f"{client} crashed before the reply arrived"))
 
     def _said(self) -> str:
         self.errors.seek(0)

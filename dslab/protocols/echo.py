@@ -38,7 +38,7 @@ def echoes(world):
     server = world.changed
     if server is None or getattr(server, "heard", None) == getattr(server, "said", None):
         return None
-    return violation(f"{server.id} heard {server.heard!r} and said {server.said!r}", nodes=[server.id])
+    return violation(f"{server.id} received {server.heard!r} but replied with {server.said!r}", nodes=[server.id])
 
 
 @copyable()
@@ -77,7 +77,7 @@ def echoing(answer, nodes=1, *, clients=1):
 CALLS = (
     Case(
         "two-calls",
-        "A client sends two texts and a number, one after the other.",
+        "A client sends two strings and a number, one after the other.",
         [
             {"at": 50, "do": "request", "command": "hello"},
             {"at": 150, "do": "request", "command": "is anybody there?"},

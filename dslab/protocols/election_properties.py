@@ -27,13 +27,14 @@ def electors(world):
 @title("One leader")
 @assumes(RELIABLE, TIMELY, CRASH_STOP)
 def one_leader(world):
-    """Two running servers never lead at the same time."""
+    """No two running servers are leader at the same time."""
     server = world.changed
     if server is None or getattr(server, "role", None) != "leader" or server.status != "up":
         return None
     for other in electors(world):
         if other is not server and other.role == "leader" and other.status == "up":
-            return violation(f"{other.id} and {server.id} lead at the same time", nodes=[other.id, server.id],
+            return violation(f"{other.id} and {server.id} are both leader at the same "
+                             "time", nodes=[other.id, server.id],
                              expected="one leader", found=f"{other.id} and {server.id}")
     return None
 
@@ -46,7 +47,7 @@ def nobody_follows_lower(world):
         return None
     leader = world.nodes.get(server.leader)
     if leader is None or _number(leader) < _number(server):
-        return violation(f"{server.id}, number {_number(server)}, follows {server.leader}", nodes=[server.id],
+        return violation(f"{server.id}, whose number is {_number(server)}, follows {server.leader}", nodes=[server.id],
                          expected=f"a number of {_number(server)} or more", found=f"{server.leader}")
     return None
 
@@ -60,7 +61,7 @@ def highest_leads(world):
         return None
     highest = max(electors(world), key=_number)
     if highest is not server:
-        return violation(f"{server.id} leads with the number {_number(server)}, but {highest.id} has the number "
+        return violation(f"{server.id} is leader with number {_number(server)}, but {highest.id} has number "
                          f"{_number(highest)}", nodes=[server.id, highest.id], expected=highest.id, found=server.id)
     return None
 
@@ -77,4 +78,4 @@ def somebody_leads(world: World) -> bool | str:
     """A running server is the leader."""
     if any(server.status == "up" and getattr(server, "role", None) == "leader" for server in world.servers):
         return True
-    return "no running server leads"
+    return "no running server is leader"

@@ -55,7 +55,7 @@ class Append:
 
 @message
 class Put:
-    """{target} is to write {record} at position {position}."""
+    """{target} is asked to write {record} at position {position}."""
 
     position: int
     record: object

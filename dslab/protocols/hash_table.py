@@ -85,14 +85,14 @@ def entries_in_their_buckets(world):
                 return violation(f"{server.id} has {key!r} in bucket {number}, but it belongs in bucket {wanted}",
                                  nodes=[server.id], expected=f"bucket {wanted}", found=f"bucket {number}")
     if len(set(keys)) < len(keys) or server.size != len(keys):
-        return violation(f"{server.id} counts {server.size} entries and has {len(set(keys))} keys in {len(keys)} "
-                         f"entries", nodes=[server.id])
+        return violation(f"{server.id} counts {server.size} entries, but actually has {len(set(keys))} keys in "
+                         f"{len(keys)} entries", nodes=[server.id])
     return None
 
 
 @title("The table has grown")
 def table_has_grown(world):
-    """Some table has more buckets than at first."""
+    """Some table has more buckets than it started with."""
     return any(len(getattr(server, "buckets", ())) > BUCKETS for server in world.servers)
 
 

@@ -26,13 +26,13 @@ def place_servers(nodes: int, bits: int, positions: Sequence[int] | None, absent
     """
     names = [f"n{i}" for i in range(1, nodes + 1)]
     if positions is not None and len(positions) != nodes:
-        raise NodeError(f"positions has {len(positions)} identifiers for {nodes} servers: give one for each")
+        raise NodeError(f"positions must have one identifier per server: expected {nodes}, got {len(positions)}")
     placed = dict(zip(names, positions)) if positions else {name: identifier(name, bits) for name in names}
     for name, position in placed.items():
         if not 0 <= position < 1 << bits:
-            raise NodeError(complaint or f"{name} has the position {position}; choose one from 0 to 2**{bits} - 1")
+            raise NodeError(complaint or f"{name}'s position must be from 0 to 2**{bits} - 1, not {position}")
     if len(set(placed.values())) < nodes:
-        raise NodeError(complaint or f"two of {nodes} servers have the same position; change positions or use more "
+        raise NodeError(complaint or f"two of the {nodes} servers have the same position; change positions or use more "
                                      "bits")
     present = [name for name in names if name not in absent]
     members = sorted(present, key=placed.__getitem__)

@@ -90,9 +90,9 @@ def peers(k: int) -> System:
 
 DELETED = Case(
     "deleted",
-    "Three sites hold tea, and one takes it out of its store. For death_certificates.Erasing, contents=(('tea', '1'), "
+    "Three sites hold tea, and one removes it from its store. Use death_certificates.Erasing, contents=(('tea', '1'), "
     "('milk', '2')), cycle=(150, 250).",
     [at(100, "request", command="delete tea", to="n1"), at(700, "request", command="tea", to="n1")],
     until=900,
-    question="What does a site that compares with n1 see: that tea was deleted, or that it was never there?",
+    question="When a site compares its store with n1's, does it see that tea was deleted, or that it was never there?",
 )

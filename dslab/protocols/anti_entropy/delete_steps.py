@@ -113,8 +113,8 @@ def newest_counts(world: Any) -> Any:
         version, value = replica.newest.get(key, [0, None])
         if found != value:
             change = f"delete {key}" if value is None else f"{key}={value}"
-            why = (f"The newest change that it has heard of is `{change}`, with version {version}" if version else
-                   "Nobody has written this key")
+            why = (f"The newest change it has seen is `{change}`, with version {version}" if version else
+                   "This key has never been written")
             return violation(f"a read of {key} at {replica.id} returns {found!r} instead of {value!r}. {why}",
                              nodes=[replica.id], expected=repr(value), found=repr(found))
     return None
@@ -156,19 +156,20 @@ def _apart(name: str, story: str, question: str, *requests: tuple[int, str, str]
 
 
 CASES = (
-    Case("write", "A client writes jam=4 at n1, and changes tea to 3 at n2. Nothing is deleted.",
+    Case("write", "A client writes jam=4 at n1 and changes tea to 3 at n2. Nothing is deleted.",
          [at(10, "request", command="jam=4", to="n1"), at(40, "request", command="tea=3", to="n2")], 300,
-         question="Which entry should a replica keep when a store arrives, and what should a read make of it?"),
+         question="Which entry should a replica keep when it receives another replica's store, and what should a read "
+                  "then return?"),
     _apart("away", "n3 is cut off while a client deletes tea at n1. Then the network heals.",
            "How can a replica tell from two stores that the delete is newer than the value?", (10, "n1", "delete tea")),
     _apart("again", "A client deletes tea at n1. Later, it writes tea=3 at n2.",
-           "A tombstone meets a value that was written after the delete. Which one should stay?",
+           "A tombstone is merged with a value that was written after the delete. Which one should stay?",
            (10, "n1", "delete tea"), (200, "n2", "tea=3")),
     _apart("unseen", "n3 is cut off and misses the write jam=4. A client then deletes jam at n3.",
            "n3 has no entry for jam. What will it need when the older write arrives?",
            (10, "n1", "jam=4"), (100, "n3", "delete jam")),
     _apart("missed", "n3 is cut off and misses the write tea=3. A client then deletes tea at n3.",
-           "The delete is newer than the write. Does the version of your tombstone say so?",
+           "The delete is newer than the write. Does the version of your tombstone reflect that?",
            (10, "n1", "tea=3"), (100, "n3", "delete tea")),
     _apart("passed-on", "A client writes jam=4 at n3, which is cut off. It then writes and deletes jam at n1. "
            "n1 tells n2 and crashes.",
@@ -176,7 +177,8 @@ CASES = (
            (10, "n3", "jam=4"), (35, "n1", "jam=5"), (60, "n1", "delete jam"), crash="n1"),
     _apart("deleted-twice", "A client deletes tea at n1, writes tea=3 at n3, which is cut off, and deletes tea at n1 "
            "again. n1 tells n2 and crashes.",
-           "The write is newer than the first delete, but older than the second. Which version has your tombstone?",
+           "The write is newer than the first delete, but older than the second. Which version does your tombstone "
+           "have?",
            (10, "n1", "delete tea"), (35, "n3", "tea=3"), (115, "n1", "delete tea"), crash="n1"),
     _apart("two-digits", "A client deletes milk, which has version 2, and writes tea=0.",
            "Do you compare versions as numbers, so that 11 is newer than 2?",
@@ -191,4 +193,4 @@ def random_case(seed: int) -> Case:
     requests = [(10 + 45 * step, f"n{random.randint(1, 3)}",
                  random.choice(("delete {}", f"{{}}={step}")).format(random.choice(keys))) for step in range(10)]
     return _apart(f"seed-{seed}", "Clients write and delete keys while n3 is cut off, and afterwards.",
-                  "Which change of this key is the newest?", *requests)._replace(seed=seed)
+                  "What is the newest change to this key?", *requests)._replace(seed=seed)

@@ -35,7 +35,8 @@ def differing(answer, nodes=2, **options):
 
         def descend(self, mine, theirs):
             found = answer(dict(mine), dict(theirs), self.depth)
-            wanted = f"{answer.__name__} must return two lists of nodes: what to ask for next, and which leaves differ"
+            wanted = (f"{answer.__name__} must return two lists of nodes: those to request next, and the leaves that "
+                      "differ")
             if not isinstance(found, (tuple, list)) or len(found) != 2:
                 raise TypeError(f"{wanted}. For the hashes {dict(theirs)!r} it returned {found!r}")
             below, leaves = found
@@ -46,8 +47,8 @@ def differing(answer, nodes=2, **options):
                     raise TypeError(f"{answer.__name__} returned {given!r}, which names a node twice")
             short = [node for node in leaves if len(node) != self.depth]
             if short:
-                raise TypeError(f"{answer.__name__} returned {short[0]!r} among the leaves, which has {len(short[0])} "
-                                f"bits; leaves have {self.depth}")
+                raise TypeError(f"{answer.__name__} returned {short[0]!r} as a leaf, but it has {len(short[0])} bits; "
+                                f"leaves have {self.depth}")
             return list(below), list(leaves)
 
     return _named(Asking, f"differing({answer.__name__}, ", nodes, options)
@@ -77,12 +78,12 @@ def _apart(name, shows, changes, question, **about):
 SAME = _apart("same", "Both sites hold the same entries.", [],
               "The two root hashes are equal. What does that tell you about the nodes below them?")
 ONE = _apart("one", "The two sites differ in one entry.", [("n1", "k3=new")],
-             "The root's hashes differ. Which of the 31 hashes of the tree can differ, and which cannot?")
-VALUE = _apart("value", "n1 and n2 have given the same key different values.", [("n1", "k5=a"), ("n2", "k5=b")],
+             "The root hashes differ. Which of the tree's 31 hashes can differ, and which cannot?")
+VALUE = _apart("value", "n1 and n2 have written different values to the same key.", [("n1", "k5=a"), ("n2", "k5=b")],
                "Both sites hold the key. Why do their hashes differ?")
 SEVERAL = _apart("several", "The two sites differ in five entries, and each site has written some of them.",
                  [("n1", "k1=a"), ("n2", "k4=b"), ("n1", "k7=c"), ("n2", "new=d"), ("n1", "delete k9")],
-                 "Two hashes came back and both differ. How many subtrees hold a difference?")
+                 "Two hashes came back and both differ. How many subtrees contain a difference?")
 MANY = _apart("many", "n2 has written ten entries that n1 lacks.", [("n2", f"m{i}={i}") for i in range(10)],
               "How many leaves differ, and how many hashes lie above them?")
 DIFFER = (SAME, ONE, VALUE, SEVERAL, MANY)

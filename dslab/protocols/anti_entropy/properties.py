@@ -9,17 +9,18 @@ from .merkle import hashes_compared, leaf_of
 
 @title("No way back")
 def no_way_back(world):
-    """A running site never replaces an entry by an older one, and never brings back an entry that it deleted."""
+    """A running site never replaces an entry with an older one, and never restores an entry that it deleted."""
     site = world.changed
     if getattr(site, "store", None) is None or _crashed(world, site):
         return None
     for key, entry in site.store.items():
         newest, deleted = world.memory.get((site.id, key), [[-1, ""], False])
         if entry[0] < newest:
-            what = "shows again what was deleted" if deleted else "replaces a newer entry"
-            return violation(f"{site.id} {what}: {key} is {entry[1]} of {_told(entry[0])}, and was "
-                             f"{'deleted' if deleted else 'newer'} at {_told(newest)}", nodes=[site.id],
-                             expected=f"nothing older than {_told(newest)}", found=f"{entry[1]} of {_told(entry[0])}")
+            what = "restores a deleted value" if deleted else "overwrites a newer entry"
+            return violation(f"{site.id} {what}: {key} is {entry[1]} with timestamp {_told(entry[0])}, but was "
+                             f"{'deleted' if deleted else 'updated'} at {_told(newest)}", nodes=[site.id],
+                             expected=f"nothing older than {_told(newest)}", found=f"{entry[1]} with timestamp "
+                                 f"{_told(entry[0])}")
         world.memory[site.id, key] = [list(entry[0]), entry[1] is None]
     return None
 
@@ -55,7 +56,8 @@ def deletes_last(world):
         gone = [stamp for (_, what, about), stamp in world.memory.items() if what == "gone" and about == key]
         shown = [getattr(other, "store", {}).get(key) for other in world.servers]
         if all(one is not None and one[1] is not None and one[0] <= max(gone) for one in shown):
-            return violation(f"{key} was deleted, and all sites show {entry[1]} of {_told(entry[0])} again",
+            return violation(f"{key} was deleted, but all sites show {entry[1]} again, with timestamp "
+                             f"{_told(entry[0])}",
                              nodes=[other.id for other in world.servers], expected="nothing", found=f"{entry[1]}")
     return None
 
@@ -66,7 +68,7 @@ def _told(stamp):
 
 @title("One stamp, one value")
 def one_value_per_stamp(world):
-    """Two sites that hold an entry of the same stamp hold the same value."""
+    """Two sites that hold an entry with the same timestamp hold the same value."""
     site = world.changed
     if getattr(site, "store", None) is None:
         return None
@@ -74,8 +76,8 @@ def one_value_per_stamp(world):
         for key, theirs in getattr(other, "store", {}).items():
             mine = site.store.get(key)
             if mine is not None and mine[0] == theirs[0] and mine[1] != theirs[1]:
-                return violation(f"{site.id} holds {key}={mine[1]} and {other.id} {key}={theirs[1]}, both of "
-                                 f"{_told(mine[0])}", nodes=[site.id, other.id], expected=f"{theirs[1]}",
+                return violation(f"{site.id} holds {key}={mine[1]} and {other.id} holds {key}={theirs[1]}, both with "
+                                 f"timestamp {_told(mine[0])}", nodes=[site.id, other.id], expected=f"{theirs[1]}",
                                  found=f"{mine[1]}")
     return None
 
@@ -93,7 +95,7 @@ def finds_what_differs(world):
     if not wrong and not lost:
         return None
     what = (f"reports that leaf {wrong[0]} differs from {partner.id}'s, but the two are equal" if wrong else
-            f"has compared with {partner.id} and missed leaf {lost[0]}, which differs")
+            f"compared its tree with {partner.id}'s but missed leaf {lost[0]}, which differs")
     return violation(f"{site.id} {what}", nodes=[site.id, partner.id], expected=" ".join(differ) or "none",
                      found=" ".join(leaves) or "none")
 

@@ -32,7 +32,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "delete <key x>")
 
 @message
 class Entries:
-    """{source} sends {target} entries: {entries}."""
+    """{source} sends {target} these entries: {entries}."""
 
     entries: dict
     answer: bool
@@ -40,7 +40,7 @@ class Entries:
 
 @message
 class Fetch:
-    """{source} asks {target} for all it has."""
+    """{source} asks {target} for all its entries."""
 
 
 @message
@@ -53,7 +53,7 @@ class Ask:
 
 @message
 class Hashes:
-    """{source} tells {target} hashes: {hashes} (exchange {number})."""
+    """{source} sends {target} these hashes: {hashes} (exchange {number})."""
 
     number: int
     hashes: dict
@@ -61,7 +61,7 @@ class Hashes:
 
 @message
 class Leaves:
-    """{source} sends {target} its entries in {leaves} and wants the other's: {entries} (exchange {number})."""
+    """{source} sends {target} its entries in {leaves} and asks for {target}'s: {entries} (exchange {number})."""
 
     number: int
     leaves: list
@@ -70,7 +70,7 @@ class Leaves:
 
 @message
 class Rest:
-    """{source} sends {target} what it lacked: {entries} (exchange {number})."""
+    """{source} sends {target} the missing entries: {entries} (exchange {number})."""
 
     number: int
     entries: dict

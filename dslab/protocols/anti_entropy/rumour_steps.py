@@ -21,7 +21,7 @@ SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)
 
 @message
 class News:
-    """{source} tells {target} the update."""
+    """{source} tells {target} about the update."""
 
     tint = "knows"
 
@@ -93,14 +93,16 @@ def _round(name: str, answers: list[bool] | None, k: int, sent: Sequence[Any]) -
     if answers is None:
         return (f"{name} has not heard the update, but it sends a message.",
                 "Which peers have something to tell?") if sent else None
-    got = f"The answers to {name} so far say: {', '.join('knew' if one else 'did not know' for one in answers)}."
-    got = got if answers else f"{name} has the update, and has got no answer yet."
+    got = (f"So far, {name} has received these answers: "
+           f"{', '.join('knew' if one else 'did not know' for one in answers)}.")
+    got = got if answers else f"{name} has the update and has not received an answer yet."
     if answers[-k:] == [True] * k:
         return (f"{got} It still makes a call.",
-                "When should a peer stop, and may anything make it start again?") if sent else None
+                "When should a peer stop, and should anything make it start again?") if sent else None
     if not sent:
-        return f"{got} It makes no call in this round.", (
-            "How many of its calls in a row were useless?" if answers else "What should a peer do once it has heard?")
+        return f"{got} It does not make a call in this round.", (
+            "How many of its calls in a row were useless?" if answers else "What should a peer do once it has heard "
+                                                                           "the update?")
     if [m.type for m in sent] != ["News"] or sent[0].target == name:
         return (f"{name} sends {', '.join(f'{m.type} to {m.target}' for m in sent)} in one round.",
                 "How many other peers should it tell in a round?")
@@ -111,10 +113,10 @@ def _called(name: str, caller: str, knew: bool, sent: Sequence[Any]) -> tuple[st
     """What is wrong with the messages of a peer that has just been told the update."""
     if [(m.type, m.target) for m in sent] != [("Answer", caller)]:
         what = ", ".join(f"{m.type} to {m.target}" for m in sent) or "nothing"
-        return f"{caller} tells {name}, which sends {what}.", "Which one message does the caller wait for?"
+        return f"{caller} calls {name}, which sends {what}.", "Which single message is the caller waiting for?"
     if sent[0].fields["knew"] != knew:
-        return (f"{caller} tells {name}, which {'already knew' if knew else 'did not know yet'}. "
-                f"It answers {sent[0].fields['knew']!r}.", "Does your answer say what the peer knew before this call?")
+        return (f"{caller} calls {name}, which {'already knew' if knew else 'did not know yet'}. It answers "
+                f"{sent[0].fields['knew']!r}.", "Does your answer say what the peer knew before this call?")
     return None
 
 
@@ -125,9 +127,9 @@ def _not_random(trace: Trace) -> list[str]:
             calls.setdefault(m.source, []).append(m.target)
     pairs = [pair for targets in calls.values() for pair in pairwise(targets)]
     if len(pairs) >= MANY_CALLERS and len(trace.servers) > MANY_CALLERS and all(one == two for one, two in pairs):
-        fact = "Each peer calls the same peer again and again."
+        fact = "Each peer keeps calling the same peer."
     elif len(calls) >= MANY_CALLERS and len({targets[0] for targets in calls.values()}) <= 2:
-        fact = "All peers begin their calls with the same one or two peers."
+        fact = "All peers start by calling the same one or two peers."
     else:
         return []
     return feedback_lines(f"  {fact}", question="Does a peer choose at random in every round?")

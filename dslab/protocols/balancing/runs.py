@@ -68,10 +68,10 @@ def run(system: System, title: str = "", *, seed: int = 1, schedule: Sequence[An
 def _of_the_function(error: DslabError) -> BaseException:
     """An error for the author of a policy, who has seen neither nodes nor handlers."""
     if isinstance(error, DeterminismError):
-        return DslabError("Your function uses random numbers or a clock, so its runs would differ. "
-                          "Use only its arguments.")
+        return DslabError("Your function uses random numbers or a clock, so its runs are not reproducible. Use only "
+                          "its arguments.")
     if isinstance(error, BudgetError):
-        return DslabError("The run does not end. Look for an endless loop in your function.")
+        return DslabError("The run does not end. Look for an infinite loop in your function.")
     return error.__cause__ or DslabError(str(error).removeprefix(f"{error.place}: "))
 
 

@@ -54,23 +54,23 @@ def _shop(rule: Callable[..., Any], lose: int, crash: int = 0) -> Run:
     return cases.lost_database(rule, names[:int(lose)], names[len(names) - int(crash):])
 
 
-_MEAN = "The mean time is {}", lambda run: f"{run.mean():,.0f} ms"
+_MEAN = "The mean response time is {}", lambda run: f"{run.mean():,.0f} ms"
 
 OLD_REPORTS = Scene(
     cases.old_reports, (("every", "Report every", 1_000, 200, 5_000, 200, "ms"),), cases.REPORTS_MS,
     ("Four balancers share eight servers", "Each server reports its load every {every:,.0f} ms."),
-    (_MEAN, ("The longest queue of the run has about {}.", _longest_queue)))
+    (_MEAN, ("The longest queue in this run holds about {}.", _longest_queue)))
 POPULAR_VIDEO = Scene(
     cases.popular_video, (("popular", "Popular video", 40, 0, 60, 10, "%"),), cases.VIDEOS_MS,
-    ("Six servers share 120 videos", "One video gets {popular:.0f}% of the requests."),
-    (_MEAN, ("The share of cache misses is {}.", _misses)))
+    ("Six servers share 120 videos", "One video receives {popular:.0f}% of the requests."),
+    (_MEAN, ("The cache miss rate is {}.", _misses)))
 BOUNDED_LOADS = POPULAR_VIDEO._replace(
     run=_with_factor, sliders=(*POPULAR_VIDEO.sliders, ("factor", "Factor", 1.5, 1, 6, 0.25, "×")))
 DATABASE_DOWN = Scene(
     lambda rule: _shop(rule, cases.SHOP_SERVERS), (), cases.SHOP_MS,
-    ("Six servers share one database", "The database stops after one second."),
-    (("Of all requests, {} fail", lambda run: f"{run.failed() / len(run.requests):.0%}"),
-     ("Of the six servers, the balancer still uses {}.", _servers_used)))
+    ("Six servers share one database", "The database goes down after one second."),
+    (("{} of all requests fail", lambda run: f"{run.failed() / len(run.requests):.0%}"),
+     ("The balancer still uses {} of the six servers.", _servers_used)))
 SOME_CUT_OFF = DATABASE_DOWN._replace(
     run=_shop, sliders=(("lose", "Without database", 1, 0, 6, 1, ""), ("crash", "Crashed", 0, 0, 3, 1, "")),
     opening=(DATABASE_DOWN.opening[0], "After one second, {lose:.0f} of them can no longer reach it."))

@@ -45,7 +45,8 @@ class OldReports(NamedTuple):
         most = MEAN_WITH_SLOW_MS if self.slow else MEAN_MS
         if round(mean) <= most:
             return None
-        return f"a mean time of at most {most:,} ms", f"a mean time of {mean:,.0f} ms", self._question(picks)
+        return (f"a mean response time of at most {most:,} "
+                "ms"), f"a mean response time of {mean:,.0f} ms", self._question(picks)
 
     def _question(self, picks: list[tuple[str, dict[str, int]]]) -> str:
         got = {name: sum(server == name for server, _ in picks) for name in picks[0][1] if name != f"s{self.slow}"}
@@ -53,8 +54,8 @@ class OldReports(NamedTuple):
         better = sum(load < loads[server] for server, loads in picks for load in loads.values())
         worse = sum(load > loads[server] for server, loads in picks for load in loads.values())
         if got[rarest] < len(picks) / 50 and better and (worse > better / 2 or not got[rarest]):
-            return (f"{rarest} got {got[rarest]} of the {len(picks):,} requests. "
-                    "How can `order` and `loads` give every server a chance?")
+            return (f"{rarest} received {got[rarest]} of the {len(picks):,} requests. How can `order` and `loads` give "
+                    "every server a chance?")
         if better > 1.5 * worse:
             return "Your policy mostly picked servers with a high load. Which server should win a comparison?"
         if better > worse / 1.5:
@@ -89,7 +90,7 @@ def full_servers(seed: int = 0) -> list[tuple[Any, ...]]:
 
 def _situation(loads: dict[str, int], order: list[str], factor: float) -> tuple[Any, ...]:
     right, most = first_with_room(loads, order, factor), limit(loads, factor)
-    story = (f"With the new request, {len(loads)} servers have {count(sum(loads.values()) + 1, 'request')}. "
+    story = (f"Including the new request, the {len(loads)} servers have {count(sum(loads.values()) + 1, 'request')}. "
              f"The factor is {factor:g}, so the limit is {most}.")
     room = f"With this request, {right} would have {loads[right] + 1}, which is allowed."
     counted = f"{room} Does your limit count the new request, and is it rounded up?"
@@ -115,7 +116,7 @@ class LostDatabase(NamedTuple):
     @property
     def story(self) -> str:
         faults = [f"{listed(names)} {what}." for names, what in
-                  ((self.lose, "lost the database"), (self.crash, "crashed")) if names]
+                  ((self.lose, "lost the connection to the database"), (self.crash, "crashed")) if names]
         return " ".join(faults) or "All six servers were healthy."
 
     def allows(self, found: Any, arguments: tuple[Any, ...]) -> bool:
@@ -135,12 +136,12 @@ class LostDatabase(NamedTuple):
 
     def _question(self, used: list[str], passing: int) -> str:
         if dead := [server for server in used if server in self.crash]:
-            return f"{dead[0]} was silent in its check. What happens to a request that goes there?"
+            return f"{dead[0]} was silent during its health check. What happens to a request that is sent there?"
         if passing >= 3 and (bad := [server for server in used if server in self.lose]):
             return f"Orders fail at {bad[0]}, and {passing} servers passed their checks. Does the shop need {bad[0]}?"
         if not used:
             return ('Some servers have "passed" in `checks`. Why are they not in your list?' if passing else
-                    "The balancer had no server left. Which servers could still send pages?")
+                    "The balancer had no server left. Which servers could still serve pages?")
         if len(used) < 3:
             return (f"{count(len(used), 'server')} can't carry the load, so users gave up waiting. "
                     "Which other servers could help?")

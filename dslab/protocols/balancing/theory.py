@@ -49,7 +49,7 @@ def beside_the_formula(policy: Policy) -> str:
         except DslabError as error:
             return str(error)
         except Exception as error:
-            return f"Your function raises {type(error).__name__}: {error}. The check above says more."
+            return f"Your function raises {type(error).__name__}: {error}. See the check above for details."
         one, two, three = (WORK * limit_time(load, choices) for choices in (1, 2, 3))
         lines.append(f"{load:4.0%}{one:8.0f} ms{two:9.0f} ms{three:9.0f} ms{own:11.0f} ms")
     return "\n".join(lines)
@@ -123,41 +123,43 @@ def _counts(world: World) -> tuple[int, int, int, int]:
 
 @title("Step 1")
 def gets_its_share(world: World) -> Violation | None:
-    """s3 has got at least a third of all requests, less one."""
+    """s3 has received at least a third of all requests, minus one."""
     arrived, got, _, _ = _counts(world)
-    return violation(f"s3 has got only {got} of {arrived} requests", nodes=["s3"]) if got < arrived / 3 - 1 else None
+    return violation(f"s3 has received only {got} of {arrived} "
+                     "requests", nodes=["s3"]) if got < arrived / 3 - 1 else None
 
 
 @title("Step 2")
 def limited_speed(world: World) -> Violation | None:
-    """s3 has finished at most 20 requests for each second."""
+    """s3 has finished at most 20 requests per second."""
     if _counts(world)[2] > SLOW_RATE * world.time_us / 1e6:
-        return violation(f"s3 has finished more than {SLOW_RATE} requests a second", nodes=["s3"])
+        return violation(f"s3 has finished more than {SLOW_RATE} requests per second", nodes=["s3"])
     return None
 
 
 @title("Step 3")
 def keeps_the_rest(world: World) -> Violation | None:
-    """s3 holds every request that it has got and not finished."""
+    """s3 holds every request that it has received but not finished."""
     _, got, done, load = _counts(world)
     if load != got - done:
-        return violation(f"s3 has got {got} requests and finished {done}, but holds only {load}", nodes=["s3"])
+        return violation(f"s3 has received {got} requests and finished {done}, but holds only {load}", nodes=["s3"])
     return None
 
 
 @title("Step 5")
 def keep_coming(world: World) -> Violation | None:
-    """For each second, 90 requests have arrived, less two."""
+    """After t seconds, at least 90t - 2 requests have arrived."""
     arrived, due = _counts(world)[0], RATE * world.time_us / 1e6
-    return violation(f"the servers have got only {arrived} requests, not {int(due)}") if arrived < due - 2 else None
+    return violation(f"the servers have received only {arrived} requests, not "
+                     f"{int(due)}") if arrived < due - 2 else None
 
 
 @title("The queue grows")
 def queue_grows(world: World) -> Violation | None:
-    """s3 holds at least 10 requests for each second, less two."""
+    """After t seconds, s3 holds at least 10t - 2 requests."""
     load, due = _counts(world)[3], (RATE / 3 - SLOW_RATE) * world.time_us / 1e6
     if load < due - 2:
-        return violation(f"the queue of s3 does not keep growing, and its length is {load}", nodes=["s3"])
+        return violation(f"s3's queue does not keep growing: its length is {load}", nodes=["s3"])
     return None
 
 

@@ -21,7 +21,7 @@ FALL = RISE = 2  # checks in a row that mark a server down, and up again
 
 @message
 class HealthCheck:
-    """{source} asks {target} whether it works."""
+    """{source} asks {target} whether it is healthy."""
 
     number: int
     label = "check"
@@ -29,7 +29,7 @@ class HealthCheck:
 
 @message
 class Healthy:
-    """{source} answers the health check of {target}."""
+    """{source} replies to {target}'s health check."""
 
     number: int
     label = "ok"

@@ -15,7 +15,7 @@ def _slow(*links, by=400):
 
 CALM = Case(
     "calm",
-    "Nothing fails. Two of three servers begin with 0.",
+    "Nothing fails. Two of the three servers start with 0.",
     [_at(20, "request", command="what is decided?", to="n1")],
     until=1_000,
     question="Who decides in the first round, and what does it know then?",
@@ -27,44 +27,44 @@ ONE_DOWN = Case(
     [_at(1, "crash", node="n3"), _at(10, "request", command="what is decided?", to="n1")],
     until=30_000,
     catalogue="C35",
-    question="n3 says nothing. Can n1 tell whether it is slow?",
+    question="n3 is silent. Can n1 tell whether it is just slow?",
 )
 
 SPLIT = Case(
     "split",
-    "Two of four servers begin with 0, and two with 1. No server hears a majority.",
+    "Two of the four servers start with 0, and two with 1. No server sees a majority.",
     [_at(20, "request", command="what is decided?", to="n1")],
     until=30_000,
     nodes=4,
     catalogue="C30",
-    question="Every server hears both values. What could make the next round different from this one?",
+    question="Every server receives both values. What could make the next round different from this one?",
 )
 
 TWO_MAJORITIES = Case(
     "two-majorities",
-    "Of four servers, n1 and n3 hear 0, 0 and 1. n2 and n4 hear 1, 1 and 0.",
+    "There are four servers. n1 and n3 receive 0, 0 and 1, while n2 and n4 receive 1, 1 and 0.",
     _slow(("n4", "n1"), ("n4", "n3"), ("n3", "n2"), ("n3", "n4")),
     until=300,
     nodes=4,
     progress=False,
     catalogue="C32",
-    question="Two of the three values that n1 hears are 0. Is that a majority of all servers?",
+    question="Two of the three values that n1 receives are 0. Is that a majority of all servers?",
 )
 
 ONE_PROPOSAL = Case(
     "one-proposal",
-    "n1 has heard a majority for 0 and proposes it. n2 and n3 hear nothing of that and toss coins.",
+    "n1 has seen a majority for 0 and proposes it. n2 and n3 are unaware of this and toss coins.",
     _slow(("n2", "n1"), ("n1", "n2"), ("n1", "n3")),
     until=300,
     seed=2,                              # both coins show 1
     progress=False,
     catalogue="C15",
-    question="n1 hears of one proposal, its own. Who else must have heard of it before n1 may decide?",
+    question="n1 knows of only one proposal, its own. Who else must know of it before n1 may decide?",
 )
 
 LEFT_BEHIND = Case(
     "left-behind",
-    "n1 and n3 decide in the first round. n2 has heard one proposal only, and needs another round.",
+    "n1 and n3 decide in the first round. n2 has received only one proposal and needs another round.",
     [
         *_slow(("n2", "n1"), ("n2", "n3"), by=50),
         *_slow(("n3", "n2"), by=60),
@@ -72,7 +72,7 @@ LEFT_BEHIND = Case(
     ],
     until=280,
     catalogue="C15",
-    question="n2 knows what it prefers now. Whom does it need in order to decide?",
+    question="n2 now knows which value it prefers. Which servers does it need in order to decide?",
 )
 
 CASES = (CALM, ONE_DOWN, SPLIT, TWO_MAJORITIES, ONE_PROPOSAL, LEFT_BEHIND)

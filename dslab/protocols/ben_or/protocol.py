@@ -147,7 +147,7 @@ def agreement(world):
         return None
     who, first = world.memory.setdefault("decided", (server.id, server.decided))
     if first != server.decided:
-        return violation(f"{who} decided {first}, and {server.id} {server.decided}", nodes=[who, server.id],
+        return violation(f"{who} decided {first}, but {server.id} decided {server.decided}", nodes=[who, server.id],
                          expected=f"{first}", found=f"{server.decided}")
     return None
 
@@ -162,13 +162,13 @@ def validity(world):
     begun.setdefault(server.id, server.value)
     if server.decided is None or server.decided in begun.values():
         return None
-    return violation(f"{server.id} decided {server.decided}, with which nobody began", nodes=[server.id],
+    return violation(f"{server.id} decided {server.decided}, but no server started with that value", nodes=[server.id],
                      expected=f"one of {sorted(set(begun.values()))}", found=f"{server.decided}")
 
 
 @title("All decide")
 def all_decide(world):
-    """Every server that runs has decided."""
+    """Every running server has decided."""
     return all(getattr(s, "decided", None) is not None for s in world.servers if s.status == "up")
 
 

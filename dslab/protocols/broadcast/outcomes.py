@@ -104,7 +104,7 @@ def _endless(trace: Trace) -> tuple[str, str]:
     for m in trace.messages:
         if m.fate == "delivered" and m.type == "News" and getattr(nodes[m.target], "news", None) is None:
             flaw = "other value" if m.fields.get("text") is None else "not stored"
-            return flaw, f"{m.target} gets News({m.fields.get('text')!r}), and its self.news stays None. {facts}"
+            return flaw, f"{m.target} receives News({m.fields.get('text')!r}), but its self.news is still None. {facts}"
     return "endless", facts
 
 
@@ -120,7 +120,7 @@ def _all_or_none(trace: Trace, servers: list[Any], sender: Any, news: str) -> tu
         if has is not None and has not in versions:
             return "other value", f"The message is {news!r}, but {server.id} ends with self.news = {repr(has)[:60]}."
         if has is not None and not heard:
-            return "not received", f"{server.id} has delivered the message, but no other server has sent it there."
+            return "not received", f"{server.id} has delivered the message, but never received it from another server."
         if has is None and heard and not trace.schedule:
             return "not stored", f"{server.id} receives the message, but ends with self.news = None."
         holders.setdefault(has, []).append(server.id)
@@ -128,7 +128,7 @@ def _all_or_none(trace: Trace, servers: list[Any], sender: Any, news: str) -> tu
         return None
     parts = [f"{listed(names)} {'has' if len(names) == 1 else 'have'} {'nothing' if has is None else repr(has)}"
              for has, names in holders.items()]
-    return "split", f"In the end, {', but '.join(parts)}."
+    return "split", f"At the end of the run, {', but '.join(parts)}."
 
 
 def told(trace: Trace) -> str:
@@ -145,9 +145,9 @@ def told(trace: Trace) -> str:
         case "delay_next":
             return f"{messages} {'takes' if number == 1 else 'take'} {first['latency']:,} ms."
         case "link":
-            return f"The link from {first['source']} to {first['target']} takes {first['latency']} ms."
+            return f"The link from {first['source']} to {first['target']} has a latency of {first['latency']} ms."
         case "partition":
-            return f"For a while, the others can't reach {listed(first['groups'][0])}."
+            return f"For a while, the others cannot reach {listed(first['groups'][0])}."
     return f"{first['node']} {'lies' if 'fields' in first else 'sends nothing'} to {listed(first['to'])}."
 
 
@@ -160,7 +160,7 @@ def excuse(error: DslabError) -> str:
     """Why a search could not judge a class."""
     if isinstance(error.__cause__, NotImplementedError):
         return UNANSWERED
-    return f"Your class stops with an error. {error}"
+    return f"Your class raised an error. {error}"
 
 
 def search(server: type[Node], setting: str, **options: Any) -> Finding | str:

@@ -81,7 +81,7 @@ def rightly_sure(world: Any) -> Violation | None:
     sure = [server.id for server in world.servers if getattr(server, "sure", False)]
     unaware = [server.id for server in working(world) if server.news is None] if sure else []
     if unaware:
-        return violation(f"{sure[0]} is sure, but {unaware[0]} lacks the message", nodes=[sure[0], unaware[0]])
+        return violation(f"{sure[0]} is sure, but {unaware[0]} does not have the message", nodes=[sure[0], unaware[0]])
     return None
 
 

@@ -109,18 +109,19 @@ class Setting(NamedTuple):
 
 
 SETTINGS = {
-    "reliable": Setting("links", f"Every message arrives, here after {LATENCY} ms.", _reliable),
-    "slow": Setting("links", f"One link takes {SLOW} ms.", _slow),
+    "reliable": Setting("links", f"Every message arrives, in this case after {LATENCY} ms.", _reliable),
+    "slow": Setting("links", f"One link has a latency of {SLOW} ms.", _slow),
     "lossy": Setting("links", "Messages may be lost.", partial(_against_each_server, fault=lose)),
-    "partitioned": Setting("links", "For a while, two groups can't reach each other.", _partitioned),
-    "crash": Setting("servers", "Servers may stop for ever (crash-stop).", partial(combinations, faults=_crashes)),
-    "omission": Setting("servers", "One server leaves out messages.", partial(_one_faulty, fault=_omit)),
+    "partitioned": Setting("links", "For a while, two groups cannot reach each other.", _partitioned),
+    "crash": Setting("servers", "Servers may stop forever (crash-stop).", partial(combinations, faults=_crashes)),
+    "omission": Setting("servers", "One server omits messages.", partial(_one_faulty, fault=_omit)),
     "Byzantine": Setting("servers", "One server lies.", partial(_one_faulty, fault=lie)),
     "synchronous": Setting("time", f"No message takes more than {LIMIT} ms. Servers never pause, and clocks are exact.",
                            partial(_late, calm=0)),
-    "partially synchronous": Setting("time", f"The limit of {LIMIT} ms holds from some unknown moment on.",
+    "partially synchronous": Setting("time", f"The limit of {LIMIT} ms holds from some unknown time onwards.",
                                      partial(_late, calm=CALM)),
-    "asynchronous": Setting("time", "Every message arrives, but there is no limit.", partial(_late, calm=float("inf"))),
+    "asynchronous": Setting("time", "Every message arrives, but there is no limit on the "
+                                    "delay.", partial(_late, calm=float("inf"))),
 }
 
 

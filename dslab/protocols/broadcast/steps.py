@@ -12,10 +12,10 @@ from .outcomes import Outcome, examine, system_of
 
 QUESTIONS = {
     "endless": "How can a server tell that it has already done its part?",
-    "not sent": "If your class has its own on_start, does that call super().on_start()?",
+    "not sent": "If your class has its own on_start, does it call super().on_start()?",
     "other value": "Which part of the message is the text, and what do you store and send?",
     "not received": "How can the message get from one server to another?",
-    "not stored": "Where does your on_news keep the text?",
+    "not stored": "Where does your on_news store the text?",
 }
 
 
@@ -26,8 +26,8 @@ def crashes(server: Any, seed: int = 1, **options: Any) -> Finding:
     if outcome.flaw:
         text = with_question(outcome.story, QUESTIONS.get(outcome.flaw) or _question(outcome))
     else:
-        text = (f"The check tried {outcome.runs} runs. In each one, all correct servers "
-                "delivered the message, or none did. It no longer depends on its sender.")
+        text = (f"The check tried {outcome.runs} runs. In each one, all correct servers delivered the message, or none "
+                "did. Delivery no longer depends on the sender.")
     return Finding(bool(outcome.flaw), text, system, outcome.case(server.__name__), outcome.runs)
 
 
@@ -39,7 +39,7 @@ def _question(outcome: Outcome) -> str:
     lacks = next((name for name, state in survivors.items() if not state.get("news")), None)
     if heard := next((m for m in trace.messages if m.target == lacks), None):
         sent = ", ".join(map(repr, heard.fields.values()))[:60]
-        return f"{lacks} got {heard.type}({sent}) from {heard.source}. Why is its self.news None?"
+        return f"{lacks} received {heard.type}({sent}) from {heard.source}. Why is its self.news None?"
     source = next((m.source for m in trace.messages if m.target == knows), None)
     if source and not any(m.source == knows for m in trace.messages):
         return f"{knows} received the message from {source} and sent nothing. When does your on_news send?"

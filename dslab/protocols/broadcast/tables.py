@@ -17,7 +17,7 @@ from .variants import Acknowledging, Waiting
 
 AN_HOUR = 3_600_000
 LONGEST_WAIT = 60_000      # well below settings.CALM, because no server may count on that moment
-SURE = {"": "✓ right", "wrongly sure": "✗ may be wrong", "never sure": "✗ may wait for ever"}
+SURE = {"": "✓ right", "wrongly sure": "✗ may be wrong", "never sure": "✗ may wait forever"}
 CELL = 'style="text-align:left;vertical-align:top"'
 
 
@@ -43,7 +43,7 @@ class Table:
 def when_sure(wait: float = 50) -> Table:
     """In which networks is the sender right if it waits `wait` ms, or for acknowledgements, and is then sure?"""
     if type(wait) not in (int, float) or not 0 <= wait <= LONGEST_WAIT:
-        raise ScheduleError(f"wait must be a number of ms from 0 to {LONGEST_WAIT:,}, not {wait!r}")
+        raise ScheduleError(f"wait must be a number of milliseconds from 0 to {LONGEST_WAIT:,}, not {wait!r}")
     systems = {f"n1 waits {wait:g} ms": cluster(server=Waiting, wait=wait),
                f"sends an hour later, waits {wait:g} ms": cluster(server=Waiting, wait=wait, announce_at=AN_HOUR),
                "n1 waits for four replies": cluster(server=Acknowledging)}
@@ -59,6 +59,6 @@ def try_all_settings(server: type[Node]) -> Table | None:
     except DslabError as error:
         print(excuse(error))
         return None
-    return Table([f"{server.__name__}: the same message for all, or for none?"], {
+    return Table([f"{server.__name__}: do all deliver the same message, or none?"], {
         name: [f"✗ No. {outcome.story}" if outcome.flaw else f"✓ Yes, in {count(outcome.runs, 'run')}."]
         for name, outcome in outcomes.items()})

@@ -18,12 +18,12 @@ LATENCY, DISK = bully.LATENCY, (1, 3)        # ms one way; ms per durable write
 
 @message
 class Register:
-    """{source} tells the store that it leads now."""
+    """{source} tells the store that it is now leader."""
 
 
 @message
 class Epoch:
-    """The store gives {target} the number {epoch}."""
+    """The store assigns epoch {epoch} to {target}."""
 
     epoch: int
     label = "epoch {epoch}"
@@ -42,7 +42,7 @@ class Write:
 
 @message
 class Written:
-    """The store has written request {number} of {client}."""
+    """The store has written {client}'s request {number}."""
 
     client: str
     number: int
@@ -50,7 +50,7 @@ class Written:
 
 @message
 class Refused:
-    """The store refuses epoch {epoch} of {target}: there has been a later one."""
+    """The store rejects {target}'s epoch {epoch}, because a later epoch has begun."""
 
     epoch: int
 
@@ -142,7 +142,7 @@ def epochs_grow(world):
     for epoch, command, leader in store.written[already:]:
         if epoch != store.epoch:
             return violation(f"{leader}, leader of epoch {epoch}, wrote {command} in epoch {store.epoch}",
-                             nodes=[store.id, leader], expected=f"writes of epoch {store.epoch}",
+                             nodes=[store.id, leader], expected=f"writes from epoch {store.epoch}",
                              found=f"epoch {epoch}")
     return None
 

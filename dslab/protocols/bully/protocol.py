@@ -38,7 +38,7 @@ class Answer:
 
 @message
 class Coordinator:
-    """{source} tells {target} that it leads now."""
+    """{source} tells {target} that it is now leader."""
 
     label = "I lead"
 

@@ -19,7 +19,7 @@ def all_delivered(world: World) -> bool | str:
 
 
 OFFER = Offer(
-    "Causal broadcast", "Drop a copy of the first message: its receiver holds back all that depends on it.",
+    "Causal broadcast", "Drop a copy of the first message: its receiver holds back everything that depends on it.",
     part="causal-broadcast", build=protocol.group, sizes=(3, 3, 6), faults=("slow", "pause", "loss", "duplicate"),
     requests=(Request("Write a message", lambda number: f"Hi {number}"),),
     variants={

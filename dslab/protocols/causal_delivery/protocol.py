@@ -103,7 +103,8 @@ def no_needless_waiting(world: World) -> Violation | None:
     peer = world.changed
     for line in getattr(peer, "held", []):
         if not missing(world, line, peer.window):
-            return violation(f"{peer.id} holds back “{line.text}”, but has all that {line.author} had seen",
+            return violation(f"{peer.id} holds back “{line.text}”, but already has everything that {line.author} had "
+                             "seen",
                              nodes=[peer.id])
     return None
 

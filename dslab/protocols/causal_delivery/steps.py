@@ -58,7 +58,7 @@ def _small_clocks() -> Iterator[tuple[Any, ...]]:
         unseen = [max(0, theirs - mine) for mine, theirs in zip(clock, stamp, strict=True)]
         if unseen[author] and 0 in unseen:
             story = f"A message from {chat.PEERS[author]} arrives at {chat.PEERS[unseen.index(0)]}."
-            question = "Which messages does the stamp count that are not in this window yet?"
+            question = "Which of the messages counted in the stamp are not in this window yet?"
             yield story, (clock, author, stamp), sum(unseen) == 1, dict.fromkeys((False, True), question)
 
 
@@ -74,7 +74,7 @@ def _next_arrivals(world: Any) -> Iterator[tuple[Any, ...]]:
             if line not in peer.window:
                 seen, lacks = missing(world, line, []), missing(world, line, peer.window)
                 story = (f"{peer.id}'s window {_holds(peer.window, 'has', 'is')}. Now “{line.text}” arrives from "
-                         f"{line.author}, whose window {_holds(seen, 'had', 'was')} before.")
+                         f"{line.author}, whose window {_holds(seen, 'had', 'was')} before it wrote this.")
                 arguments = list(peer.clock), chat.PEERS.index(line.author), list(line.stamp)
                 yield story, arguments, not lacks, {bool(lacks): _question(peer, line, seen, lacks), TypeError: KINDS}
 
@@ -88,9 +88,9 @@ def _holds(window: list[chat.Line], has: str, be: str) -> str:
 
 def _question(peer: Any, line: chat.Line, seen: list[chat.Line], lacks: list[chat.Line]) -> str:
     if others := [other for other in lacks if other.author != line.author]:
-        return f"{line.author} had read “{others[0].text}”, and {peer.id} has not. Which entry of the stamp shows that?"
+        return f"{line.author} had read “{others[0].text}”, but {peer.id} has not. Which entry of the stamp shows that?"
     if lacks:
         return f"{line.author} wrote “{lacks[0].text}” first. How can {peer.id} tell that it is missing?"
     if more := [other for other in peer.window if other not in seen]:
         return f"{peer.id} has “{more[0].text}”, which {line.author} had not seen. Is that a reason to wait?"
-    return f"The stamp also counts “{line.text}” itself. For which other message could {peer.id} still wait?"
+    return f"The stamp also counts “{line.text}” itself. What other message could {peer.id} still be waiting for?"

@@ -21,7 +21,7 @@ class SkipsOthers(Peer):
 
 @title("Order of stamps")
 def stamps_are_exact(world: World) -> Violation | None:
-    """One vector timestamp is less than another exactly if its event happened before the other."""
+    """One vector timestamp is less than another if and only if its event happened before the other."""
     if any(hasattr(peer, "held") for peer in world.servers):
         return None
     return vector_clocks.stamps_tell_order(vector_clocks.earlier)(world)
@@ -37,7 +37,7 @@ def fifo_order(world: World) -> Violation | None:
         lines = [line for line in peer.window if line.author == author]
         for due, line in enumerate(lines, 1):
             if line.stamp[position] != due:
-                return violation(f"{peer.id} delivers “{line.text}” when {author}'s message {due} is due",
+                return violation(f"{peer.id} delivers “{line.text}” when {author}'s message {due} should come next",
                                  nodes=[peer.id])
     return None
 

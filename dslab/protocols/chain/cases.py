@@ -16,5 +16,5 @@ ON_ITS_WAY = Case(
     until=2_500,
     clients=2,
     catalogue="S3",
-    question="Which of the two operations was over before the other began?",
+    question="Which of the two operations finished before the other began?",
 )

@@ -19,7 +19,7 @@ class Ping:
 
 @message
 class Configuration:
-    """{source} tells {target} configuration {number}: the chain {chain}, each with the number in which it joined."""
+    """{source} sends {target} configuration {number}, listing each server and when it joined: {chain}."""
 
     number: int
     chain: list

@@ -18,7 +18,7 @@ class Behind:
 
 @message
 class History:
-    """{source} gives {target} all updates so far: {hist} (configuration {number})."""
+    """{source} sends {target} all updates so far: {hist} (configuration {number})."""
 
     number: int
     hist: list

@@ -5,7 +5,7 @@ from ..primary_backup import variants
 from . import protocol
 
 OFFER = Offer(
-    "Chain replication", "Write x, crash the tail, and read x: the master m names a new tail, which answers.",
+    "Chain replication", "Write x, crash the tail, and read x: the master m appoints a new tail, which answers.",
     part="chain", build=protocol.cluster, linearizable=True,
     sizes=(2, 3, 7), requests=(PUT, GET), faults=("crash", "restart", "partition", "heal", "loss", "duplicate"),
     variants={"head-answers": Variant("The head answers writes", {"server": variants.HeadAnswers}),

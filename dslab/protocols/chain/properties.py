@@ -21,10 +21,10 @@ def update_propagation(world):
                 and a.since == joined and b.since == next_joined):
             continue
         if list(a.hist[:len(b.hist)]) != list(b.hist):
-            return violation(f"{b.id} has updates that its predecessor {a.id} has not, in configuration "
-                             f"{node.number}", nodes=[a.id, b.id],
-                             expected=f"the first of {a.id}'s {len(a.hist)} updates",
-                             found=f"{len(b.hist)} updates, some of them others")
+            return violation(f"in configuration {node.number}, {b.id} has updates that its predecessor {a.id} "
+                             "lacks", nodes=[a.id, b.id],
+                             expected=f"a prefix of {a.id}'s {len(a.hist)} updates",
+                             found=f"{len(b.hist)} updates, not all of which match")
     return None
 
 
@@ -34,7 +34,8 @@ def acknowledged_is_everywhere(world):
     node = world.changed
     if node is None or not hasattr(node, "hist") or node.acknowledged <= len(node.hist):
         return None
-    return violation(f"{node.id} believes that {node.acknowledged} updates are at the tail and has {len(node.hist)}",
+    return violation(f"{node.id} believes that {node.acknowledged} updates have reached the tail, but has only "
+                     f"{len(node.hist)} itself",
                      nodes=[node.id], expected=f"at most {len(node.hist)}", found=f"{node.acknowledged}")
 
 

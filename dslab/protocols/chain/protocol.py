@@ -25,7 +25,7 @@ COMMANDS = Commands(*WRITE_AND_READ)
 
 @message
 class Update:
-    """{source} passes on to {target} update {place} of configuration {number}: {request}."""
+    """{source} forwards update {place} of configuration {number} to {target}: {request}."""
 
     number: int
     place: int

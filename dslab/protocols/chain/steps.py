@@ -13,8 +13,8 @@ from dslab.sim.feedback import feedback_lines
 from . import protocol
 from .steps_cases import CASES, SETTLED, random_case  # noqa: F401
 
-RIGHT = "Every write got its reply, and the tail had every write that was confirmed."
-SENDING = "`me.pass_on` needs the name of one server and an index. What does your line give it?"
+RIGHT = "Every write received a reply, and the tail had every confirmed write."
+SENDING = "`me.pass_on` takes the name of one server and an index. What does your code pass to it?"
 
 
 class BareServer(protocol.Server):
@@ -43,7 +43,7 @@ class BareServer(protocol.Server):
 
     def _place(self, index: int) -> int:
         if not isinstance(index, int) or not -len(self.hist) <= index < len(self.hist):
-            raise IndexError(f"{index!r} is not an index of me.hist, which has the length {len(self.hist)}")
+            raise IndexError(f"{index!r} is not an index of me.hist, which has length {len(self.hist)}")
         return index % len(self.hist) + 1
 
 
@@ -76,7 +76,7 @@ def judge_exception(trace: Trace, told: str) -> list[str]:
     if "not in list" in told:
         question = "The master has removed this server. What may it still do?"
     elif "list index out of range" in told:
-        question = "Does every server have a next one, and is your index in its list?"
+        question = "Does every server have a successor, and is your index within the list?"
     elif "is not an index" in told:
         question = "Which positions in `me.hist` hold the open writes, if you count from 0?"
     else:
@@ -93,7 +93,7 @@ def _wrong_updates(trace: Trace) -> Iterator[tuple[str, str]]:
         servers, command = chains.get(m.fields["number"], []), m.fields["request"][2]
         if (m.source, m.target) not in pairwise(servers):
             yield (f"{m.source} sent {command} to {m.target} when the chain was {', '.join(servers)}.",
-                   "A write must not skip a server. From which server may each one get its writes?")
+                   "A write must not skip a server. From which server may each one receive its writes?")
         elif m.fields["place"] == 1 and m.sent_us > SETTLED * 1000:
             yield (f"{m.source} sent {command} again, long after the tail had acknowledged it.",
                    "How can a server tell which of its writes the tail already has?")
@@ -106,7 +106,8 @@ def _wrong_replies(case: Case, trace: Trace) -> Iterator[tuple[str, str]]:
         client, command = request["client"], request["command"]
         key, is_write, value = command.partition("=")
         if request["completed_us"] is None:
-            yield f"{client} never got a reply to its {'write' if is_write else 'read of'} {command}.", case.question
+            yield (f"{client} never received a reply to its {'write' if is_write else 'read of'} "
+                   f"{command}."), case.question
         elif is_write:
             confirmed[key] = value
         elif request["result"] != confirmed.get(key):

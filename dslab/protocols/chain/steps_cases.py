@@ -38,13 +38,13 @@ CASES = (
           writes=("x=2", "y=3")),
     _case("last-server", "n2 and n3 crashed, so x=2 and y=3 are only on n1.", [_crash("n2", 295), _crash("n3", 295)],
           "n1 is now the whole chain. Which server can still confirm these writes?", writes=("x=2", "y=3"), tail="n1"),
-    _case("head-crashes", "n1 got x=2, but its messages to n2 were lost. Then n1 crashed.",
+    _case("head-crashes", "n1 received x=2, but its messages to n2 were lost. Then n1 crashed.",
           [_cut("n1", "n2"), _crash("n1")], "n2 is now the head. Does it still pass writes on?"),
-    _case("tail-crashes", "The link from n1 to n2 lost x=2 and was mended later. The tail n3 crashed.",
+    _case("tail-crashes", "The link from n1 to n2 lost x=2 and was later repaired. The tail, n3, crashed.",
           [_cut("n1", "n2"), _crash("n3", 295), at(700, "link", source="n1", target="n2", loss=0)],
           "n1 has the same neighbour as before. Does that neighbour have the write?", tail="n2"),
-    _case("head-removed", "The messages of n1 to n2 and to the master were lost. n1 got x=2, and then heard that the "
-          "master had removed it.", [_cut("n1", "n2"), _cut("n1", "m")],
+    _case("head-removed", "n1's messages to n2 and to the master were lost. n1 received x=2 and then learned that the "
+                          "master had removed it from the chain.", [_cut("n1", "n2"), _cut("n1", "m")],
           "n2 is now the head. Does it still pass writes on?", written=480),
     _case("middle-resends", "In a chain of four, x=2 got as far as n3, and then n3 crashed.",
           [_cut("n3", "n4"), _crash("n3")], "Which server is now just before the tail, and what does it send?",

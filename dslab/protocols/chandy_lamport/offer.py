@@ -16,12 +16,13 @@ def _banks(nodes: int, payments: int, starters: int, server: type[protocol.Bank]
 @assumes(RELIABLE)
 @title("The snapshot ends")
 def snapshot_ends(world: World) -> bool | str:
-    """Every bank records its balance and gets all markers."""
-    return protocol.snapshot_complete(world) or "a bank still waits for a marker"
+    """Every bank records its balance and receives all markers."""
+    return protocol.snapshot_complete(world) or "a bank is still waiting for a marker"
 
 
 OFFER = Offer(
-    "Chandy–Lamport snapshot", "Let several banks start, and pause one for a while: the money still adds up.",
+    "Chandy–Lamport snapshot", "Let several banks start the snapshot and pause one for a while: the money still adds "
+                               "up.",
     part="snapshots", build=_banks, sizes=(2, 3, 5), faults=("slow", "pause"),
     variants={
         "balances-only": Variant("Records no channels", {"server": variants.BalancesOnly}),

@@ -21,15 +21,15 @@ HOURS = 7_200_000       # ms
 
 # n1 starts at 100 ms. Its markers arrive at 200 ms, and those of n2 and n3 at 300 ms.
 STORIES = {
-    "no-payment": ("Nobody pays.", ()),
+    "no-payment": ("No payments are made.", ()),
     "on-its-way": ("n2 pays 20 to n1 before it hears of the snapshot.", ((160, "n2", "n1", 20),)),
-    "arrived-before": ("Earlier, n2 has paid 20 to n3.", ((20, "n2", "n3", 20),)),
+    "arrived-before": ("Earlier, n2 paid 20 to n3.", ((20, "n2", "n3", 20),)),
     "behind-the-marker": ("Then it pays 10 to n3.", ((130, "n1", "n3", 10),)),
     "two-on-their-way": ("n2 pays 20 and 5 to n3 before it hears of the snapshot.",
                          ((140, "n2", "n3", 20), (160, "n2", "n3", 5))),
-    "empty-bank": ("Earlier, it has paid all its money to n3. Later, n2 pays 20 to n1.",
+    "empty-bank": ("Earlier, it paid all its money to n3. Later, n2 pays 20 to n1.",
                    ((50, "n1", "n3", 100), (160, "n2", "n1", 20))),
-    "afterwards": ("n2 pays 20 to n1 when the snapshot is complete.", ((350, "n2", "n1", 20),)),
+    "afterwards": ("n2 pays 20 to n1 after the snapshot is complete.", ((350, "n2", "n1", 20),)),
     "many-on-their-way": ("n2 pays 1 to n1 seventy times before it hears of the snapshot.",
                           tuple((ms, "n2", "n1", 1) for ms in range(110, 180))),
 }
@@ -63,7 +63,7 @@ def judge(case: Case, trace: Trace) -> list[str]:
         return wrong
     if not any(m.type == "Marker" for m in trace.messages):
         return feedback_lines("  No bank has started the snapshot.",
-                              question="Does your class replace `on_start` without calling `super().on_start()`?")
+                              question="Does your class override `on_start` without calling `super().on_start()`?")
     return []
 
 
@@ -134,12 +134,12 @@ class _Books:
         if recorded != self.recorded:
             again = recorded == balance and self.recorded is not None and "marker" in self.story[-1]
             return _differs("recorded", self.recorded, recorded,
-                            once if again else f"At which single moment must {bank} record its balance?")
+                            once if again else f"At exactly what point must {bank} record its balance?")
         due = [] if self.recorded is None else self.peers
         if sorted(self.markers) != sorted(due):
             return (f"markers sent to {', '.join(due) or 'nobody'}",
                     f"markers sent to {', '.join(self.markers) or 'nobody'}",
-                    f"Each call of `self.record()` sends markers. {once}" if len(self.markers) > len(due) else
+                    f"Each call to `self.record()` sends markers. {once}" if len(self.markers) > len(due) else
                     "Every other bank waits for a marker from this one. Which method sends them?")
         if not isinstance(waiting, list | tuple | set | frozenset) or sorted(waiting, key=str) != sorted(self.waiting):
             return _differs("waiting", self.waiting, waiting, f"From which banks does {bank} still expect a marker?")
@@ -160,7 +160,7 @@ class _Books:
         if not found:
             zero = f"{self.bank} has recorded 0, which `if` treats like None. " if self.recorded == 0 else ""
             return f"{zero}This money is in neither bank's recorded balance. Where must the snapshot count it?"
-        return f"Which transfers from {peer} were on their way, and how much is that together?"
+        return f"Which transfers from {peer} were in transit, and what is their total?"
 
 
 def _differs(name: str, expected: Any, found: Any, question: str) -> tuple[str, str, str]:

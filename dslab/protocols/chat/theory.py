@@ -70,13 +70,13 @@ def _not_above(event: _Event, earlier: _Event | None) -> Violation | None:
 
 @title("Step 1")
 def grows_in_a_process(world: World) -> Violation | None:
-    """Each event of a peer has a higher timestamp than its event before."""
+    """Each event at a peer has a higher timestamp than that peer's previous event."""
     return _not_above(event, event.previous) if (event := _event(world)) else None
 
 
 @title("Step 2")
 def grows_along_a_message(world: World) -> Violation | None:
-    """The receipt of a message has a higher timestamp than its send."""
+    """A message's receive event has a higher timestamp than its send event."""
     return _not_above(event, event.send) if (event := _event(world)) else None
 
 

@@ -41,13 +41,13 @@ def without_fingers(server: Any):
 
 GONE_BETWEEN = Case(
     "gone-between",
-    "n2 joins between n1 and n3, tells n3, and fails.",
+    "n2 joins between n1 and n3, notifies n3, and fails.",
     [_at(100, "join", node="n2", to="n1"), _at(190, "timeout", node="n2", timer="stabilize"),
      _at(260, "crash", node="n2")],
     until=12_000,
     clients=0,
     catalogue="S14",
-    question="n3 takes n2 for its predecessor. Who may take its place, and who is asked?",
+    question="n3 believes that n2 is its predecessor. Which server may replace n2, and which server is asked?",
 )
 
 LOSES_ITS_ONLY_ONE = Case(
@@ -57,7 +57,7 @@ LOSES_ITS_ONLY_ONE = Case(
     until=12_000,
     clients=0,
     catalogue="S14",
-    question="Which names does n2 know when n3 is gone, and who knows n2?",
+    question="Which servers does n2 know once n3 has failed, and which servers know n2?",
 )
 
 CASES = (GONE_BETWEEN, LOSES_ITS_ONLY_ONE)         # for `three`; Chord2001 does not get over them

@@ -15,8 +15,8 @@ from dslab.sim.feedback import feedback_lines
 from . import protocol as chord
 from .cases import three
 
-RIGHT = "Your servers forgot each crashed predecessor, and kept each running one."
-SENDING = "A question is sent with `self.send(name, Ping())`. Does your server always have a name to send it to?"
+RIGHT = "Your servers forgot each crashed predecessor and kept each running one."
+SENDING = "A ping is sent with `self.send(name, Ping())`. Does your server always have a name to send it to?"
 IN_TIME = 3_000         # ms after a crash; at least four checks run in this time
 FIVE = (4, 17, 28, 40, 57)
 
@@ -49,13 +49,13 @@ CASES = (
     Case("no-crash", "n2 joins between n1 and n3. No server crashes, and no message is lost.",
          [_JOIN, at(105, "timeout", node="n2", timer="check_predecessor")], 2_500, clients=0,
          question="The predecessor replies to every `Ping`. Where does your server take note of that?"),
-    Case("gone-between", "n2 joins between n1 and n3, becomes the predecessor of n3, and crashes.",
+    Case("gone-between", "n2 joins between n1 and n3, becomes n3's predecessor, and crashes.",
          [_JOIN, at(200, "crash", node="n2")], 3_300, clients=0,
-         question="A crashed server sends nothing. In which method can your server notice that no reply has come?"),
+         question="A crashed server sends nothing. In which method can your server notice that no reply has arrived?"),
     Case("crashes-later", "n2 joins between n1 and n3. It works for a while, and then it crashes.",
          [_JOIN, at(1_700, "crash", node="n2")], 4_800, clients=0,
          question="n2 did reply before its crash. For how long does your server trust an old reply?"),
-    Case("replaced", "n1 crashes, and n3 checks it. Before the next check, n2 joins and becomes the predecessor of n3.",
+    Case("replaced", "n1 crashes, and n3 checks it. Before the next check, n2 joins and becomes n3's predecessor.",
          [at(20, "crash", node="n1"), at(50, "timeout", node="n3", timer="check_predecessor"),
           at(60, "join", node="n2", to="n3")], 1_800, clients=0,
          question="One server has not replied to n3. Is that the server that n3 forgets?"),
@@ -77,7 +77,7 @@ def random_case(seed: int) -> Case:
     schedule = [_JOIN, at(early, "crash", node=first), at(late, "crash", node=second)]
     return Case(f"seed-{seed}", f"n2 joins a ring of four servers. Then {first} and {second} crash.", schedule,
                 late + IN_TIME + 100, nodes=5, clients=0, seed=seed,
-                question="Which server was asked last, and has it replied?")
+                question="Which server was pinged last, and has it replied?")
 
 
 def judge(case: Case, trace: Trace) -> list[str]:
@@ -97,7 +97,7 @@ def judge(case: Case, trace: Trace) -> list[str]:
     for name, kept in known.items():
         if name not in crashes and kept in trace.servers and crashes.get(kept, case.until) + IN_TIME < case.until:
             return _lines(f"{name} forgets {kept}, so that a running server can take its place.",
-                          f"Three seconds after the crash, {kept} is still the predecessor of {name}.", case.question)
+                          f"Three seconds after the crash, {kept} is still {name}'s predecessor.", case.question)
     return []
 
 
@@ -109,7 +109,7 @@ def _why_forgotten(case: Case, trace: Trace, name: str, forgotten: str, time_us:
                if event.kind == "deliver" and event.node == name and event.time_us <= time_us]
     if any(m.source == forgotten and m.type == "Pong" for m in arrived):
         return case.question
-    return f"No `Pong` from {forgotten} has arrived yet. Has {forgotten} been asked, and has it had time to reply?"
+    return f"No `Pong` from {forgotten} has arrived yet. Has {forgotten} been pinged, and has it had time to reply?"
 
 
 def _lines(expected: str, found: str, question: str) -> list[str]:

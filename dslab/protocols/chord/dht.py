@@ -35,7 +35,7 @@ class Compare:
 
 @message
 class Compared:
-    """{source} sends the keys that it owns, and has taken the replicas that {target} need not keep."""
+    """{source} sends the keys that it owns, and has taken over the replicas that {target} need not keep."""
 
     items: dict
     surplus: dict

@@ -18,7 +18,7 @@ TRIES = 12              # servers that may be silent before a lookup is given up
 
 @message
 class FindSuccessor:
-    """{source} asks {target} who owns {key}, or who is closer to it; not one of {avoid}."""
+    """{source} asks {target} who owns {key}, or who is closer to it, excluding {avoid}."""
 
     number: int
     key: int
@@ -28,7 +28,7 @@ class FindSuccessor:
 
 @message
 class SuccessorIs:
-    """{source} says that {node} owns what lookup {number} looks for."""
+    """{source} says that {node} owns the key of lookup {number}."""
 
     number: int
     node: str
@@ -37,7 +37,7 @@ class SuccessorIs:
 
 @message
 class AskNext:
-    """{source} sends lookup {number} on to {node}, the closest that it knows before the key."""
+    """{source} refers lookup {number} to {node}, the closest server it knows that precedes the key."""
 
     number: int
     node: str

@@ -17,7 +17,7 @@ def ring_closes(world: World) -> bool | str:
 
 
 OFFER = Offer(
-    "Chord", "Crash a server, and watch its neighbours close the ring. Then restart it.",
+    "Chord", "Crash a server and watch its neighbours close the ring. Then restart it.",
     part="placement", build=lambda nodes, **options: protocol.cluster(nodes, **spread_evenly(nodes), **options),
     sizes=(3, 8, 16), faults=("crash", "restart", "leave", "join"),
     requests=(PUT, GET, Request("Store a new key", lambda number: f"key{number}={number}"),

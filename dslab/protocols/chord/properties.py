@@ -56,7 +56,7 @@ def _gaps_are_shorter(setting: str, system: System, trace: Trace, end: Event) ->
 
 
 ANSWERS_ARRIVE = (CONNECTED, TIMELY._replace(tolerates=_answers_are_awaited), RELIABLE)
-A_SUCCESSOR_SURVIVES = Assumption("the servers of a full successor list do not all fail within a short time",
+A_SUCCESSOR_SURVIVES = Assumption("the servers in a full successor list do not all fail within a short time",
                                   ("crash", "leave"), holds_at=partial(_gaps_are_shorter, "list_length"))
 A_REPLICA_SURVIVES = Assumption("a key's replicas do not all fail before they are replaced", ("crash", "leave"),
                                 holds_at=partial(_gaps_are_shorter, "copies"))
@@ -82,7 +82,7 @@ def disorder(world):
         after = [*names[i + 1:], *names[:i]]
         found, wanted = list(server.successors), after[:server.list_length]
         if found != wanted:
-            return violation(f"the servers after {server.id} on the ring are {', '.join(wanted)}, but it names "
+            return violation(f"the servers after {server.id} on the ring are {', '.join(wanted)}, but it lists "
                              f"{', '.join(found) or 'no server'}", nodes=[server.id],
                              expected=", ".join(wanted), found=", ".join(found) or "nobody")
         if server.predecessor != after[-1]:
@@ -108,7 +108,7 @@ def calm_ms(world):
 
 @title("Successors run clockwise")
 def successors_in_order(world):
-    """A server lists its successors in clockwise order. The list names no server twice, and not the server itself."""
+    """A server lists its successors in clockwise order. The list has no duplicates and excludes the server itself."""
     server = world.changed
     if server is None or not getattr(server, "successors", None):
         return None
@@ -116,14 +116,14 @@ def successors_in_order(world):
     ways = [0, *(way(server.position, places[name], server.bits) for name in server.successors if name in places)]
     if all(near < far for near, far in pairwise(ways)):
         return None
-    return violation(f"{server.id} names {', '.join(server.successors)} as its successors, which is not their order on "
+    return violation(f"{server.id} lists {', '.join(server.successors)} as its successors, which is not their order on "
                      "the ring", nodes=[server.id])
 
 
 @assumes(*ANSWERS_ARRIVE)
 @title("Lookups find the owner")
 def lookups_find_the_owner(world):
-    """A lookup that begins and ends while the ring is in order names the owner of its key."""
+    """A lookup that begins and ends while the ring is in order returns the owner of its key."""
     server, memory = world.changed, world.memory
     if server is None or not hasattr(server, "lookups"):
         return None
@@ -145,8 +145,8 @@ def lookups_find_the_owner(world):
             continue
         if ordered and began == memory.get("upsets", 0) and lookup["owner"] != (
                 owner := owner_of(lookup["key"], running(world)).id):
-            return violation(f"{owner} owns {lookup['key']}, but the lookup of {server.id} by way of "
-                             f"{', '.join(lookup['path'])} ends with {lookup['owner'] or 'no server'}",
+            return violation(f"{owner} owns {lookup['key']}, but {server.id}'s lookup via {', '.join(lookup['path'])} "
+                             f"returns {lookup['owner'] or 'no server'}",
                              nodes=[server.id], expected=owner, found=lookup["owner"] or "no server")
     return None
 
@@ -173,7 +173,7 @@ def mends_within(ms):
     @title("Answered writes stay")
     @needs_clock
     def keys_stay(world):
-        """Once the ring has mended, every key whose write was answered is with its owner."""
+        """Once the ring is repaired, every key whose write was acknowledged is stored by its owner."""
         asked, kept = world.memory.setdefault("asked", {}), world.memory.setdefault("kept", {})
         client = world.changed
         if client is not None and hasattr(client, "command"):
@@ -189,7 +189,8 @@ def mends_within(ms):
             key = identifier(name, servers[0].bits)
             owner = owner_of(key, servers)
             if key not in owner.keys:
-                return violation(f"{owner.id} owns {name!r} ({key}), whose write was answered, and does not have it",
+                return violation(f"{owner.id} owns {name!r} ({key}) but does not have it, although the write was "
+                                 "acknowledged",
                                  nodes=[owner.id])
         return None
 
@@ -199,7 +200,7 @@ def mends_within(ms):
 @assumes(*ANSWERS_ARRIVE)
 @title("Lookups are short")
 def hops_halve(world):
-    """If all fingers are right, each hop of a lookup at least halves the distance to the last server before the key."""
+    """If all fingers are correct, each lookup hop at least halves the distance to the last server before the key."""
     server = world.changed
     if server is None or not getattr(server, "lookups", None):
         return None

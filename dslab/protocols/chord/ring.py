@@ -17,12 +17,12 @@ from .tables import PERIOD  # noqa: F401
 
 @message
 class GetPredecessor:
-    """{source} asks its successor {target} who stands before it."""
+    """{source} asks its successor, {target}, for that server's predecessor."""
 
 
 @message
 class PredecessorIs:
-    """{source} says that {predecessor} stands before it and {successors} after it."""
+    """{source} says that its predecessor is {predecessor} and its successor list is {successors}."""
 
     predecessor: object
     successors: list

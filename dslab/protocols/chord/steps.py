@@ -86,7 +86,7 @@ def routing(answer, nodes, **options):
 @assumes(*ANSWERS_ARRIVE, NO_CRASH)
 @title("The closest one is named")
 def closest_named(world):
-    """A server names the last server before the key among those that it knows, including itself."""
+    """A server returns the last server before the key among those that it knows, including itself."""
     if world.changed is None or hasattr(world.changed, "named"):
         return None                                      # first the lookup goes on: a long way tells more
     for server in (one for one in world.servers if hasattr(one, "named")):
@@ -95,8 +95,8 @@ def closest_named(world):
             last = min(known, key=lambda name: way(world.nodes[name].position, int(key) - 1, server.bits))
             if chosen != last:
                 here, there = (world.nodes[name].position for name in (chosen, last))
-                return violation(f"{server.id}, at {server.position}, is asked for {key} and names {chosen}, at "
-                                 f"{here}, but {last}, at {there}, comes last before the key",
+                return violation(f"{server.id} (at {server.position}) is asked for {key} and returns {chosen} (at "
+                                 f"{here}), but {last} (at {there}) precedes the key most closely",
                                  nodes=[server.id, chosen, last], expected=last, found=chosen)
     return None
 
@@ -119,13 +119,12 @@ FAR = Case(
     _lookups((54, "n2")),
     until=700,
     nodes=10,
-    question="Go clockwise from the server that is asked to the key. Which of the servers that it knows do you pass "
-             "last?",
+    question="Go clockwise from the queried server to the key. Of the servers it knows, which do you pass last?",
 )
 
 OVER_ZERO = Case(
     "over-zero",
-    "Lookups start shortly before the end of the circle and look for keys shortly after its beginning.",
+    "Lookups start just before the ring wraps around to zero, and look for keys just after zero.",
     _lookups((7, "n9"), (2, "n10"), (12, "n8")),
     until=1_700,
     nodes=10,
@@ -145,7 +144,7 @@ ON_A_SERVER = Case(
 
 NEXT_DOOR = Case(
     "next-door",
-    "The keys lie between the asked server's neighbours.",
+    "The keys lie between the queried server's neighbours.",
     _lookups((20, "n1"), (36, "n3"), (4, "n5")),
     until=1_700,
     nodes=6,
@@ -154,7 +153,7 @@ NEXT_DOOR = Case(
 
 BETWEEN_FINGERS = Case(
     "between-fingers",
-    "The last server before the key is in the asked server's successor list, and no finger names it.",
+    "The last server before the key is in the queried server's successor list, but no finger points to it.",
     _lookups((15, "n2"), (40, "n10")),
     until=1_300,
     nodes=16,
@@ -211,7 +210,7 @@ class Stabilized(Skeleton):
 @assumes(*ANSWERS_ARRIVE, CRASH_STOP)
 @title("Predecessors come nearer")
 def predecessors_come_nearer(world):
-    """A server replaces a running predecessor only by a nearer one."""
+    """A server replaces a running predecessor only with a closer one."""
     server = world.changed
     if server is None or not hasattr(server, "predecessor"):
         return None
@@ -222,13 +221,14 @@ def predecessors_come_nearer(world):
     far, near = (way(world.nodes[name].position, server.position, server.bits) for name in (before, now))
     if near < far:
         return None
-    return violation(f"{server.id} replaces its predecessor {before}, at distance {far}, by {now}, at distance {near}",
+    return violation(f"{server.id} replaces its predecessor {before}, at distance {far}, with {now}, at distance "
+                     f"{near}",
                      nodes=[server.id, before, now], expected=before, found=now)
 
 
 @title("A nearer successor has answered")
 def successors_have_answered(world):
-    """A server takes a nearer server as its successor only after that server has answered."""
+    """A server adopts a closer server as its successor only after that server has answered."""
     server = world.changed
     if server is None or not hasattr(server, "answerer"):
         return None
@@ -282,7 +282,7 @@ THREE_AT_ONCE = Case(
     until=12_000,
     nodes=8,
     catalogue="S14",
-    question="All three have the same successor at first. Which of them should become its predecessor, and how do the "
+    question="All three initially have the same successor. Which of them should become its predecessor, and how do the "
              "others find out?",
 )
 
@@ -293,12 +293,12 @@ ONE_FAILS = Case(
      *[_at(8_000 + 400 * i, "request", command="x", to=f"n{i}") for i in (1, 2, 3)]],
     until=14_000,
     nodes=5,
-    question="n4 drops n5 from its list. Where did the other names of its list come from, and when?",
+    question="n4 drops n5 from its list. Where did the other names in its list come from, and when?",
 )
 
 OVER_THE_END = Case(
     "over-the-end",
-    "n6 and n1 join between n5 and n2, on both sides of zero.",
+    "n6 and n1 join between n5 and n2, on either side of zero.",
     [_at(300, "join", node="n6", to="n3"), _at(900, "join", node="n1", to="n4"),
      _at(5_000, "request", command="#50", to="n3"), _at(5_400, "request", command="#62", to="n4")],
     until=8_000,

@@ -13,7 +13,7 @@ from .lookup import Router
 
 @message
 class Store:
-    """{source} writes {value} under {name} at its owner {target}."""
+    """{source} asks the owner, {target}, to store {value} under {name}."""
 
     number: int
     name: str
@@ -22,14 +22,14 @@ class Store:
 
 @message
 class Stored:
-    """{source} and the next servers have the write of lookup {number}."""
+    """{source} and its successors have stored the write for lookup {number}."""
 
     number: int
 
 
 @message
 class Refused:
-    """{source} does not own what lookup {number} is about, or does not have all of it yet."""
+    """{source} does not own the key of lookup {number}, or does not have all its data yet."""
 
     number: int
 
@@ -53,7 +53,7 @@ class Fetched:
 
 @message
 class Keep:
-    """{source} gives {target} its keys in ({low}, {high}]."""
+    """{source} sends {target} its keys in ({low}, {high}]."""
 
     low: int
     high: int
@@ -70,7 +70,7 @@ class Kept:
 
 @message
 class Leaving:
-    """{source} leaves: {predecessor} stood before it, {successors} after it, and here is what it kept."""
+    """{source} leaves and hands over its keys (predecessor: {predecessor}; successors: {successors})."""
 
     predecessor: object
     successors: list

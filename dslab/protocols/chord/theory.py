@@ -33,7 +33,7 @@ def only_to_the_new_server(world: World) -> Violation | None:
     """When a server joins, no key moves between two old servers."""
     server = world.changed
     if getattr(server, "got", 0) and server.id not in ABSENT[ONE_MORE.nodes]:
-        return violation(f"the old server {server.id} gets keys from another old server", nodes=[server.id])
+        return violation(f"the old server {server.id} receives keys from another old server", nodes=[server.id])
     return None
 
 
@@ -61,8 +61,8 @@ def finger_fits(world: World) -> Violation | None:
     for one, _, last, i in _hops(world):
         finger = world.nodes.get(one.fingers[i][1])     # a restart since the hop has emptied the table
         if finger is not None and not 2 ** i <= _distance(one, finger) <= _distance(one, last):
-            return violation(f"a finger of {one.id} should be {2 ** i} to {_distance(one, last)} positions ahead, "
-                             f"but it is {finger.id}, {_distance(one, finger)} ahead", nodes=[one.id, finger.id])
+            return violation(f"one of {one.id}'s fingers should be {2 ** i} to {_distance(one, last)} positions ahead, "
+                             f"but it points to {finger.id}, {_distance(one, finger)} ahead", nodes=[one.id, finger.id])
     return None
 
 
@@ -90,10 +90,10 @@ def distance_halves(world: World) -> Violation | None:
 
 @title("Step 8")
 def names_the_owner(world: World) -> Violation | None:
-    """A lookup ends with the owner of its key."""
+    """A lookup returns the owner of its key."""
     for lookup in _lookups(world):
         if lookup["owner"] not in (None, owner := owner_of(lookup["key"], running(world)).id):
-            return violation(f"the lookup of {lookup['key']} ends with {lookup['owner']}, but the owner is {owner}",
+            return violation(f"the lookup of {lookup['key']} returns {lookup['owner']}, but the owner is {owner}",
                              nodes=[lookup["owner"], owner])
     return None
 

@@ -28,7 +28,7 @@ def _puts(count, clients, servers, start=100):
 
 ONE_MORE = Case(
     "one-more",
-    "Sixty keys are on five servers. Then a sixth one joins, and some keys are read.",
+    "Sixty keys are stored on five servers. Then a sixth one joins, and some keys are read.",
     [*_puts(60, 4, 5), _at(3_000, "join", node="n6", to="n1"),
      *[_at(4_000 + 50 * i, "request", command=f"key{7 * i}", to=f"n{i % 6 + 1}") for i in range(8)]],
     until=6_500,
@@ -40,7 +40,7 @@ ONE_MORE = Case(
 
 CROWDED = Case(
     "crowded",
-    "A hundred and twenty keys are put on eight servers.",
+    "Eight servers store 120 keys.",
     [*_puts(120, 4, 8), _at(4_500, "request", command="key0", to="n1")],
     until=5_500,
     nodes=8,

@@ -11,14 +11,14 @@ PATIENCE = 100          # ms until the next contact or keeper is asked, and unti
 
 @message
 class Enter:
-    """{source} asks {target} to let it in, or for the newest members."""
+    """{source} asks {target} for admission, or for the latest member list."""
 
     joining: bool
 
 
 @message
 class Members:
-    """{source} tells {target} that membership {epoch} is {names}; before it was {before}."""
+    """{source} tells {target} that membership {epoch} is {names}; previously it was {before}."""
 
     epoch: int
     names: list

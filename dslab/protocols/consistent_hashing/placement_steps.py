@@ -43,7 +43,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "#<number 5>=<value a>", "#<number 5>")
 
 @message
 class Put:
-    """{source} gives {target} a replica of {key}."""
+    """{source} sends {target} a replica of {key}."""
 
     key: str
     value: object
@@ -53,7 +53,7 @@ class Put:
 
 @message
 class Kept:
-    """{source} has its replica."""
+    """{source} has stored its replica."""
 
     client: str
     number: int
@@ -70,7 +70,7 @@ class Get:
 
 @message
 class Got:
-    """{source} has {value} for it."""
+    """{source} replies with {value}."""
 
     value: object
     client: str
@@ -153,7 +153,7 @@ def owned(world):
         owner = clockwise(points, position)[0]
         if owner != server.id:
             point = min((p for p, node in points if node == owner), key=lambda p: (p - position) % 2**BITS)
-            return violation(f"{server.id} stores the key at position {position}. But the first point clockwise from "
+            return violation(f"{server.id} stores the key at position {position}, but the first point clockwise from "
                              f"there is {point}, which belongs to "
                              f"{owner}", nodes=[server.id, owner], expected=owner, found=server.id)
     return None
@@ -166,7 +166,7 @@ def _placements(world):
 
 @title("Replicas are on different hosts")
 def on_different_hosts(world):
-    """Two replicas of a key are never on one host."""
+    """Two replicas of a key are never on the same host."""
     for position, nodes in _placements(world):
         hosts = [world.nodes[node].host for node in nodes]
         for index, host in enumerate(hosts):
@@ -181,7 +181,7 @@ def on_different_hosts(world):
 
 @title("There are enough replicas")
 def enough_copies(world):
-    """A key has as many replicas as were asked for, or one on each host if there are fewer hosts."""
+    """A key has as many replicas as requested, or one per host if there are fewer hosts."""
     hosts = len({server.host for server in world.servers if hasattr(server, "host")})
     for position, nodes in _placements(world):
         wanted = min(world.changed.copies, hosts)
@@ -202,7 +202,7 @@ def nearest_copies(world):
             wanted.setdefault(world.nodes[node].host, node)
         right = list(wanted.values())[:world.changed.copies]
         if list(nodes) != right:
-            return violation(f"the key at position {position} is stored on {', '.join(nodes)}. But the next nodes on "
+            return violation(f"the key at position {position} is stored on {', '.join(nodes)}, but the next nodes on "
                              "different hosts are "
                              f"{', '.join(right)}", nodes=nodes, expected=", ".join(right), found=", ".join(nodes))
     return None
@@ -265,7 +265,7 @@ def copying(answer, nodes=6, *, clients=1):
 
         def place(self, position):
             found = answer(list(self.points), dict(self.hosts), position, self.copies)
-            _check(answer, found, self.points, f"a list of nodes' names. For position {position} it returned {found!r}")
+            _check(answer, found, self.points, f"a list of node names. For position {position} it returned {found!r}")
             return list(found)
 
     return _system(Placer, nodes, clients, SPREAD, f"copying({answer.__name__}, {nodes})")

@@ -16,7 +16,7 @@ PAST_THE_LAST = Case(
     until=600,
     nodes=5,
     catalogue="S13",
-    question="Go clockwise from the key, past the highest position. Which point do you meet first?",
+    question="Go clockwise from the key, past the highest position. Which point do you reach first?",
 )
 
 ON_A_POINT = Case(
@@ -26,7 +26,7 @@ ON_A_POINT = Case(
     until=600,
     nodes=5,
     catalogue="S13",
-    question="A node owns a range that ends with its point. Is the end part of it?",
+    question="A node owns a range that ends at its point. Does the range include that point?",
 )
 
 SECOND_POINT = Case(
@@ -55,7 +55,7 @@ OTHER_OWNERS = (
         for i, position in enumerate((8, 55, 81, 100, 128, 135, 185, 200, 220, 240))]),
     PAST_THE_LAST._replace(name="past-the-last-of-seven", nodes=7,
                            schedule=[_asks(10, "#255=a"), _asks(80, "#241=b")]),
-    ON_A_POINT._replace(name="the-ends", shows="The ring has points at its first and at its last position.", nodes=4,
+    ON_A_POINT._replace(name="the-ends", shows="The ring has points at its first and last positions.", nodes=4,
                         schedule=[_asks(10 + 60 * i, f"#{position}=a", f"n{1 + i % 4}")
                                   for i, position in enumerate((0, 1, 221, 230, 255))]),
 )
@@ -72,7 +72,7 @@ NEIGHBOURS = Case(
     until=1_000,
     nodes=6,
     catalogue="S15",
-    question="Which machines hold a replica, and what is left when one of them loses its power?",
+    question="Which machines hold a replica, and what is left when one of them loses power?",
 )
 
 OWN_POINT_AGAIN = Case(
@@ -113,7 +113,7 @@ TWO_COPIES = Case(
     until=1_000,
     nodes=5,
     catalogue="S15",
-    question="How many replicas were asked for this time?",
+    question="How many replicas were requested this time?",
 )
 
 WHOLE_ROUND = Case(

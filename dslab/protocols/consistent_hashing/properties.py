@@ -41,7 +41,7 @@ def copies_on_distinct_hosts(world):
     for key, found in hosts.items():
         if len(found) < wanted:
             return violation(f"all replicas of key {key} are on host{'s' if len(found) > 1 else ''} "
-                             f"{', '.join(found)}: there are to be {wanted}", nodes=found.values(),
+                             f"{', '.join(found)}, but {wanted} distinct hosts are required", nodes=found.values(),
                              expected=f"{wanted} hosts", found=f"{len(found)}")
     return None
 
@@ -83,7 +83,7 @@ def loads_are_even(world):
         return None
     most = max(loads, key=lambda node: loads[node])
     if loads[most] > CROWDED * average:
-        return violation(f"{most} has {loads[most]} keys, and the average is {average:.1f}", nodes=[most],
+        return violation(f"{most} has {loads[most]} keys, but the average is {average:.1f}", nodes=[most],
                          expected=f"at most {CROWDED * average:.0f}", found=str(loads[most]))
     return None
 

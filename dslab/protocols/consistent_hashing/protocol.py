@@ -111,7 +111,7 @@ def cluster(nodes=5, *, absent=(), hosts=None, server=Server, clients=1, latency
     """
     names = [f"n{i}" for i in range(1, nodes + 1)]
     if hosts is not None and len(hosts) != nodes:
-        raise NodeError(f"hosts names {len(hosts)} hosts for {nodes} servers: give one for each")
+        raise NodeError(f"hosts must have one entry per server: expected {nodes}, got {len(hosts)}")
     inside: dict[str, object] = {"first_members": FrozenList(name for name in names if name not in absent)}
     if hosts:
         inside["hosts"] = FrozenDict(zip(names, hosts, strict=True))

@@ -36,9 +36,9 @@ def _small_arrivals() -> Iterator[tuple[Any, ...]]:
 SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("Three keys arrive, and every server has room.", (_THREE, [100, 10, 150], 2), ["n2", "n1", "n3"],
      [(["n1", "n2", "n3"], "The first key is at 100. Which server owns it, and where is that server in your list?"),
-      (["n1", "n3", "n2"], "The first key is at 100. Which point do you meet first when you go clockwise?")]),
+      (["n1", "n3", "n2"], "The first key is at 100. Which point do you reach first when you go clockwise?")]),
     ("Two keys lie exactly on points.", (_THREE, [120, 40], 2), ["n2", "n1"],
-     [(["n3", "n2"], "Which server owns the position of its own point?")]),
+     [(["n3", "n2"], "Which server owns a key that lies exactly on a point?")]),
     ("A key lies after the last point.", (_THREE, [230], 2), ["n1"],
      [*_ENDS, (["n3"], _ROUND), ([], _ROUND), ([None], _ROUND)]),
     ("n1 owns three keys, but the limit is two.", (_THREE, [10, 20, 30], 2), ["n1", "n1", "n2"],
@@ -46,21 +46,21 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
       (["n1", "n2", "n3"], "n1 has one key when the second arrives. Is it full?"),
       (["n1", "n1"], "The third key must be stored, too. Where does it go?")]),
     ("The owner of the last key is full, and so is the next server.", (_THREE, [100, 10, 20], 1), ["n2", "n1", "n3"],
-     [(["n2", "n1", "n2"], "The last key passes n1. Does your function test whether n2 has room?")]),
+     [(["n2", "n1", "n2"], "The last key skips n1. Does your function test whether n2 has room?")]),
     ("n2 takes a key for which n1 has no room. Then a key of its own arrives.", (_THREE, [10, 20, 100], 1),
-     ["n1", "n2", "n3"], [(["n1", "n2", "n2"], "For which server does your function count the key at 20?")]),
+     ["n1", "n2", "n3"], [(["n1", "n2", "n2"], "Towards which server's load does your function count the key at 20?")]),
     ("The server with the last point is full.", (_THREE, [150, 160], 1), ["n3", "n1"],
      [*_ENDS, (["n3"], _ROUND), (["n3", "n2"], _ROUND), (["n3", "n3"], _ROUND), (["n3", None], _ROUND)]),
     ("The servers with the last point and with the first point are both full.", (_THREE, [150, 10, 160], 1),
      ["n3", "n1", "n2"],
-     [(wrong, "The last key passes n3 and n1. Does your function go on from there?")
+     [(wrong, "The last key skips n3 and n1. Does your function go on from there?")
       for wrong in (["n3", "n1"], ["n3", "n1", "n1"], ["n3", "n1", None], StopIteration)]),
     ("n1 is full when the last key arrives. n2 has one key, and n3 has none.", (_THREE, [100, 10, 20, 30], 2),
      ["n2", "n1", "n1", "n2"],
      [(["n2", "n1", "n1", "n3"], "A reader goes clockwise and stops at a server with room. Would it find this key?")]),
     ("n1 has two points, and one key arrives at each.", (_TWICE, [10, 150], 1), ["n1", "n3"],
      [(["n1", "n1"], "Does the limit apply to each point or to each server?"),
-      (["n1", "n2"], "The key at 150 passes the point at 160. Which point comes next?")]),
+      (["n1", "n2"], "The key at 150 skips the point at 160. Which point comes next?")]),
     *_small_arrivals(),
     ("Two different keys have the same position.", (_THREE, [10, 10], 1), ["n1", "n2"],
      [(wrong, "Each key needs room of its own. How does your function tell these two apart?")
@@ -76,7 +76,7 @@ def measure(answer: Callable[..., Any], limit: int) -> str:
         limit: the most keys that a server may have.
     """
     if limit * len(SERVERS) < KEYS:
-        return f"With this limit, the servers have no room for {KEYS} keys. Choose {KEYS // len(SERVERS)} or more."
+        return f"With this limit, the servers do not have room for {KEYS} keys. Choose {KEYS // len(SERVERS)} or more."
     positions = [identifier(f"key{i}", BITS) for i in range(KEYS)]
     lines = []
     for each in 1, 16:
@@ -87,12 +87,12 @@ def measure(answer: Callable[..., Any], limit: int) -> str:
         except NotImplementedError:
             return "The exercise is not answered yet. Write your function above, run its cell, and then run this one."
         if not isinstance(placed, list) or len(placed) != KEYS or any(name not in SERVERS for name in placed):
-            return "Your function must return a list with one server for each key. What does the check above say?"
+            return "Your function must return a list with one server per key. What does the check above say?"
         away = sum(name != owner for name, owner in zip(placed, owners, strict=True))
         lines += [_row("1 point each" if each == 1 else f"{each} points each", SERVERS),
                   _row("  without a limit", map(owners.count, SERVERS)),
                   _row("  your function", map(placed.count, SERVERS)),
-                  f"  Keys that are not with their owner: {away} of {KEYS}", ""]
+                  f"  Keys not stored on their owner: {away} of {KEYS}", ""]
     return "\n".join(lines).rstrip()
 
 

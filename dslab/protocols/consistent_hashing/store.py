@@ -18,7 +18,7 @@ BITS = 16
 
 @message
 class Keep:
-    """{source} gives {target} keys to store (delivery {number})."""
+    """{source} sends {target} keys to store (delivery {number})."""
 
     number: int
     items: dict

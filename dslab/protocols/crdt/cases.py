@@ -38,7 +38,7 @@ _case = partial(Case, nodes=2, clients=2)
 
 TWO_COUNT = _case(
     "two-count",
-    "n1 adds 3 and n2 adds 5. Then n1 sends its state, and after that n2 does.",
+    "n1 adds 3 and n2 adds 5. Then n1 sends its state, followed by n2.",
     [_asks(10, "inc 3", "n1"), _asks(15, "inc 5", "n2", "c2"), _sends(60, "n1"), _sends(100, "n2"),
      _asks(140, "read", "n1")],
     until=200,
@@ -58,27 +58,27 @@ DELIVERED_TWICE = _case(
 
 BOTH_SELL = _case(
     "both-sell",
-    "One piece is in stock, and both replicas know it. Both sell it before they hear of each other.",
+    "One item is in stock, and both replicas know it. Both sell it before they hear from each other.",
     [_asks(10, "inc 1", "n1"), _sends(40, "n1"), _asks(100, "dec 1", "n1"), _asks(100, "dec 1", "n2", "c2"),
      *_each_sends(150), _asks(300, "read", "n1")],
     until=400,
     catalogue="S18",
-    question="Each replica checked the stock before it sold. Could either of them have known about the other sale?",
+    question="Each replica checked the stock before selling. Could either of them have known about the other sale?",
 )
 
 RIGHT_GIVEN = _case(
     "right-given",
-    "n1 adds 1, gives the right to take it away to n2, and takes it away itself before n2 does.",
+    "n1 adds 1 and gives n2 the right to subtract it, but then subtracts it itself before n2 does.",
     [_asks(10, "inc 1", "n1"), _asks(40, "give 1 n2", "n1"), _sends(70, "n1"), _asks(100, "dec 1", "n1"),
      _asks(110, "dec 1", "n2", "c2"), *_each_sends(150), _asks(300, "read", "n1")],
     until=400,
     catalogue="S18",
-    question="n1 gave a right away. How does it know that it must not use it any more, if n2 may be out of reach?",
+    question="n1 gave a right away. How does it know that it must not use it any more, if n2 may be unreachable?",
 )
 
 TWO_CARTS = _case(
     "two-carts",
-    "A customer's cart is written at n1 and at n2 before they hear of each other.",
+    "A customer's cart is written at n1 and at n2 before they hear from each other.",
     [_asks(10, "write milk", "n1"), _asks(15, "write bread", "n2", "c2"), *_each_sends(60), _asks(220, "read", "n1")],
     until=300,
     catalogue="S9",
@@ -87,13 +87,13 @@ TWO_CARTS = _case(
 
 OVERWRITTEN = _case(
     "overwritten",
-    "n2 has seen n1's write and overwrites it. Then an old state of n1 arrives.",
+    "n2 has seen n1's write and overwrites it. Then an old state from n1 arrives.",
     [_asks(10, "write milk", "n1"), _at(35, "link", source="n1", target="n2", latency=200), _sends(40, "n1"),
      _at(45, "link", source="n1", target="n2", latency=10), _sends(50, "n1"), _asks(80, "write bread", "n2", "c2"),
      _asks(280, "read", "n2", "c2")],
     until=350,
     catalogue="S9",
-    question="n2 receives milk after it has written bread. What says which of the two has seen the other?",
+    question="n2 receives milk after it has written bread. How can it tell which of the two writes has seen the other?",
 )
 
 ADDED_AGAIN = _case(
@@ -114,12 +114,12 @@ ADD_AND_REMOVE = _case(
      _asks(230, "remove milk", "n1"), *_each_sends(270), _asks(430, "read", "n1")],
     until=490,
     catalogue="S19",
-    question="n1 had not seen n2's second add. Can its remove have been about that one?",
+    question="n1 had not seen n2's second add. Could its remove have applied to that add?",
 )
 
 SECOND_HAND = _case(
     "second-hand",
-    "n1 adds milk. n2 hears of it and removes it. A state that n1 sent before reaches n3 after n2's.",
+    "n1 adds milk. n2 hears of it and removes it. An earlier state from n1 reaches n3 after n2's.",
     [_asks(10, "add milk", "n1"), _at(35, "link", source="n1", target="n3", latency=200), _sends(40, "n1"),
      _asks(70, "remove milk", "n2", "c2"), _sends(100, "n2"), _sends(300, "n3"), _asks(340, "read", "n3", "c2")],
     until=400,
@@ -136,7 +136,8 @@ REMOVED_BEFORE_ADDED = _case(
     until=300,
     nodes=3,
     catalogue="S20",
-    question="n3 is to remove milk that it has never heard of. What does the remove say about what came before it?",
+    question="n3 is asked to remove milk that it has never heard of. What does the remove say about what came before "
+             "it?",
 )
 
 COUNTED_TWICE = _case(
@@ -162,11 +163,11 @@ LOST_OPERATION = _case(
 
 TWO_TYPE = _case(
     "two-type",
-    "n1 types a and b. At the same place and time, n2 types x and y.",
+    "n1 types a and b. At the same time, n2 types x and y at the same position.",
     [_asks(10, "insert 0 a", "n1"), _asks(15, "insert 0 x", "n2", "c2"), _asks(40, "insert 1 b", "n1"),
      _asks(45, "insert 1 y", "n2", "c2"), *_each_sends(80), _asks(240, "read", "n1")],
     until=300,
-    question="Both say `insert 1`. Is that the same place?",
+    question="Both operations say `insert 1`. Do they refer to the same position?",
 )
 
 # type or class of the right system: the runs that ask about it

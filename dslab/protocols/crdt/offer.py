@@ -12,12 +12,12 @@ from . import protocol, variants
 
 @title("Every update arrives")
 def updates_arrive(world: World) -> bool | str:
-    """An update that one running replica includes is included by all of them."""
+    """If one running replica has an update, all running replicas have it."""
     running = [replica for replica in world.servers if replica.status == "up"]
     for replica, other in permutations(running, 2):
         for author, count in other.seen.items():
             if replica.seen.get(author, 0) < count:
-                return f"{replica.id} lacks update {count} of {author}, which {other.id} has"
+                return f"{replica.id} is missing {author}'s update {count}, which {other.id} has"
     return True
 
 

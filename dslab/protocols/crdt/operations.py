@@ -21,7 +21,7 @@ from .sets import ORSet, union
 
 @message
 class Update:
-    """{source} tells {target}: update {number} of {replica} is {effect}. It depends on {after}."""
+    """{source} tells {target}: {replica}'s update {number} is {effect}. It depends on {after}."""
 
     replica: str
     number: int
@@ -33,7 +33,7 @@ class Update:
 
 @message
 class Have:
-    """{source} tells {target} how many updates of each replica it has: {seen}."""
+    """{source} tells {target} how many updates it has from each replica: {seen}."""
 
     seen: dict
     clock: int

@@ -28,8 +28,8 @@ def _known(world, replica):
 def _told(updates):
     words = [f"{one.do} {_words(one.argument)} at {one.replica}" for one in updates]
     if not words:
-        return "no update"
-    return ", ".join(words) if len(words) < 7 else f"{len(words)} updates, the last {', '.join(words[-3:])}"
+        return "no updates"
+    return ", ".join(words) if len(words) < 7 else f"{len(words)} updates, ending with {', '.join(words[-3:])}"
 
 
 def _words(argument):
@@ -38,7 +38,7 @@ def _words(argument):
 
 @title("Same updates, same value")
 def strong_convergence(world):
-    """Two replicas that include the same updates show the same value."""
+    """Two replicas that have seen the same updates show the same value."""
     replica = world.changed
     if getattr(replica, "seen", None) is None or replica not in world.servers:
         return None
@@ -47,7 +47,7 @@ def strong_convergence(world):
             continue
         mine = {name: count for name, count in replica.seen.items() if count}
         if mine == {name: count for name, count in other.seen.items() if count} and replica.value != other.value:
-            return violation(f"{other.id} and {replica.id} include the same updates, but {other.id} shows "
+            return violation(f"{other.id} and {replica.id} have seen the same updates, but {other.id} shows "
                              f"{other.value} and {replica.id} shows {replica.value}", nodes=[other.id, replica.id],
                              expected=f"{other.value}", found=f"{replica.value}")
     return None
@@ -55,7 +55,7 @@ def strong_convergence(world):
 
 @title("Every update counts, once")
 def follows_the_updates(world):
-    """A replica's value is the result of exactly the updates that it has heard of, each counted once."""
+    """A replica's value is the result of exactly the updates that it has seen, each counted once."""
     replica = world.changed
     if getattr(replica, "seen", None) is None or replica not in world.servers:
         return None
@@ -64,7 +64,7 @@ def follows_the_updates(world):
     if wanted is None or wanted.value == replica.value:
         return None
     return violation(f"{replica.id} shows {replica.value} instead of {wanted.value}", nodes=[replica.id],
-                     expected=f"{wanted.value} (it has heard of {_told(updates)})", found=f"{replica.value}")
+                     expected=f"{wanted.value} (it has seen {_told(updates)})", found=f"{replica.value}")
 
 
 @title("Never below zero")
@@ -79,7 +79,7 @@ def never_below_zero(world):
 
 @title("All have heard all")
 def all_heard(world):
-    """After some update, all replicas include all updates."""
+    """After some update, all replicas have seen all updates."""
     total = {s.id: len(getattr(s, "issued", ())) for s in world.servers}
     return any(total.values()) and all(getattr(s, "seen", {}).get(name, 0) == count
                                        for s in world.servers for name, count in total.items())

@@ -29,7 +29,7 @@ BOUNDS = {"requests": ["add a", "remove a"], "timeouts": 3}     # of an explorat
 
 @message
 class State:
-    """{source} tells {target} its state {state} (updates seen: {seen})."""
+    """{source} sends {target} its state {state} (updates seen: {seen})."""
 
     state: object
     seen: dict

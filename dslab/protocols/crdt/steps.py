@@ -105,8 +105,8 @@ def _state(name, method, state):
     try:
         return own(_copy(state))
     except HelperError as error:
-        raise TypeError(f"{name}.{method} returned a state that holds an object of type {error.kind}, which cannot be "
-                        f"sent: {REMEDY}") from None
+        raise TypeError(f"{name}.{method} returned a state that contains an object of type {error.kind}, which cannot "
+                        f"be sent: {REMEDY}") from None
 
 
 def counting(answer, nodes=3, **options):

@@ -17,7 +17,7 @@ STORM_MS, QUIET_MS = 1_500, 1_500        # of a random run: with faults, and wit
 
 TWO_ADD = _case(
     "two-add",
-    "n1 adds 3 and n2 adds 5 before they hear of each other. n1 reads.",
+    "n1 adds 3 and n2 adds 5 before they hear from each other. Then n1 reads.",
     [_asks(10, "inc 3", "n1"), _asks(20, "inc 5", "n2", "c2"), _asks(600, "read", "n1")],
     until=800,
     catalogue="S17",
@@ -27,7 +27,7 @@ TWO_ADD = _case(
 
 ARRIVES_TWICE = _case(
     "arrives-twice",
-    "n1 adds 3. Every message of n1 arrives twice.",
+    "n1 adds 3. Every message from n1 arrives twice.",
     [
         _at(1, "link", source="n1", target="n2", duplicate=1.0),
         _asks(10, "inc 3", "n1"),
@@ -35,7 +35,7 @@ ARRIVES_TWICE = _case(
     ],
     until=800,
     catalogue="S16",
-    question="n2 has merged a state and receives the same state again. What should the second time change?",
+    question="n2 has merged a state and receives the same state again. What should the second merge change?",
 )
 
 ADDS_AGAIN = _case(
@@ -67,7 +67,7 @@ OLDER_OVERTAKES = _case(
 
 THROUGH_ANOTHER = _case(
     "through-another",
-    "n1 and n3 cannot talk. n2 can talk to both.",
+    "n1 and n3 cannot reach each other, but n2 can reach both.",
     [
         *(_at(1, "cut", source=source, target=target) for source, target in (("n1", "n3"), ("n3", "n1"))),
         _asks(10, "inc 3", "n1"),
@@ -77,14 +77,14 @@ THROUGH_ANOTHER = _case(
     ],
     until=1_200,
     nodes=3,
-    question="n2 passes on what it has heard from n1. How does n3 know which amount n1 has added?",
+    question="n2 passes on what it has heard from n1. How does n3 know how much n1 has added?",
 )
 
 IN_TURN = TWO_ADD._replace(
     name="in-turn",
     shows="n1 adds 3. n2 hears of it and then adds 5. n1 reads.",
     schedule=[_asks(10, "inc 3", "n1"), _asks(300, "inc 5", "n2", "c2"), _asks(600, "read", "n1")],
-    question="n2 knows of n1's 3 when it adds 5. How often does its state contain the 3 afterwards?",
+    question="n2 knows of n1's 3 when it adds 5. How many times does its state contain the 3 afterwards?",
 )
 
 ELEVEN = _case(
@@ -93,7 +93,7 @@ ELEVEN = _case(
     [*(_asks(10, "inc 3", replica) for replica in ("n1", "n10", "n11")), _asks(10, "inc 0", "n2", "c2")],
     until=1_000,
     nodes=11,
-    question="Does your state keep exactly what each replica has added, under that replica's whole name?",
+    question="Does your state keep exactly what each replica has added, under that replica's full name?",
 )
 
 COUNTER = (ARRIVES_TWICE, TWO_ADD, ADDS_AGAIN, OLDER_OVERTAKES, THROUGH_ANOTHER, IN_TURN, ELEVEN)
@@ -157,7 +157,7 @@ REMOVED_UNSEEN = _case(
 
 TWO_ADD_ONE_REMOVES = _case(
     "two-add-one-removes",
-    "n1 and n2 both add milk while they are apart. n3 hears of both, and removes milk.",
+    "n1 and n2 both add milk while they are cut off from each other. n3 hears of both adds and removes milk.",
     [
         _at(1, "partition", groups=[["n1"], ["n2", "n3"]]),
         _asks(10, "add milk", "n1"),
@@ -168,7 +168,7 @@ TWO_ADD_ONE_REMOVES = _case(
     ],
     until=1_500,
     nodes=3,
-    question="There are two adds of milk, and n3 has seen both. How many does its remove take away?",
+    question="There are two adds of milk, and n3 has seen both. How many does its remove undo?",
 )
 
 OFTEN_REMOVED = _case(
@@ -199,7 +199,7 @@ BOTH_REMOVE = _case(
         _asks(1_000, "read", "n1"),
     ],
     until=1_200,
-    question="Each replica knows of one remove. What should the set hold after they have merged their states?",
+    question="Each replica knows of one remove. What should the set contain after they have merged their states?",
 )
 
 SIMILAR_NAMES = _case(
@@ -208,7 +208,7 @@ SIMILAR_NAMES = _case(
     [*(_asks(10, f"add {element}", "n1") for element in ("oat milk", "Milk", "crème: 0.2 l, low-fat")),
      *(_asks(20, command, "n1") for command in ["add milk", "remove milk"] * 5)],
     until=900,
-    question="An element can be any text. Does your set keep and compare each element and each tag as a whole?",
+    question="An element can be any string. Does your set store and compare each element and each tag as a whole?",
 )
 
 SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMOVES, OFTEN_REMOVED, BOTH_REMOVE,

@@ -21,8 +21,8 @@ MISSING = (KeyError, "A name is missing from a dictionary until there is somethi
 SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("n1 has received 3 bicycles and has sold 1.", ("n1", {"n1": 3}, {"n1": 1}, {}), 2,
      [(3, "Can n1 sell the same bicycle again?"), MISSING]),
-    ("n1 has received the only bicycle. n2 has heard of it, and gets an order.", ("n2", {"n1": 1}, {}, {}), 0,
-     [(1, "What happens if n1 gets an order at the same moment?"), MISSING]),
+    ("n1 has received the only bicycle. n2 knows this and receives an order.", ("n2", {"n1": 1}, {}, {}), 0,
+     [(1, "What happens if n1 receives an order at the same moment?"), MISSING]),
     ("n1 has received 5 bicycles, and n2 has received 4. n2 has sold 3.", ("n1", {"n1": 5, "n2": 4}, {"n2": 3}, {}), 5,
      [(2, "Whose share did n2 use for its sales?"), MISSING]),
     ("n1 has received 5 bicycles, and has given n2 the right to sell 2.", ("n1", {"n1": 5}, {}, {"n1": {"n2": 2}}), 3,
@@ -30,13 +30,13 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
       (7, "Which of the two names in `given` is the giver?"), MISSING]),
     ("n2 has heard that n1 has given it the right to sell 2.", ("n2", {"n1": 5}, {}, {"n1": {"n2": 2}}), 2,
      [(0, "n1 no longer uses these 2 rights. Which replica can use them?"), MISSING]),
-    ("n3 has got rights from n1 and from n2, and has sold 1. n1 has also given a right to n2.",
+    ("n3 has received rights from n1 and from n2, and has sold 1. n1 has also given a right to n2.",
      ("n3", {"n1": 6, "n2": 4}, {"n3": 1}, {"n1": {"n2": 1, "n3": 2}, "n2": {"n3": 4}}), 5,
      [(6, "Which of these rights were given to n3, and how many has it used?"),
       *((wrong, "How many replicas have given rights to n3?") for wrong in (1, 3)), MISSING]),
-    ("n2 has got 6 rights from n1. It has given 1 back, has passed 2 on to n3, and has sold 1.",
+    ("n2 has received 6 rights from n1. It has given 1 back, has passed 2 on to n3, and has sold 1.",
      ("n2", {"n1": 7}, {"n2": 1, "n3": 2}, {"n1": {"n2": 6}, "n2": {"n1": 1, "n3": 2}}), 2,
-     [*((wrong, "How many rights has n2 given away in all?") for wrong in (3, 4, 5)), MISSING]),
+     [*((wrong, "How many rights has n2 given away in total?") for wrong in (3, 4, 5)), MISSING]),
 )
 
 # The replicas exchange their states, and then a network partition separates them.
@@ -64,7 +64,7 @@ def _shop(answer: Callable[..., Any]) -> type[protocol.Replica]:
 def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
     """What becomes of orders at n1 and n2, which share five bicycles and are cut off from each other meanwhile."""
     if not set(orders) <= {"n1", "n2"}:
-        return 'Each order goes to "n1" or to "n2".'
+        return 'Each order must go to "n1" or to "n2".'
     schedule = [at(10 + 30 * step, "request", command=command, to=to) for step, (to, command) in enumerate(_BEFORE)]
     schedule += [at(70, "timeout", node="n1", timer="gossip"), at(90, "partition", groups=[["n1"], ["n2"]])]
     schedule += [at(100 + 30 * step, "request", command="dec 1", to=to) for step, to in enumerate(orders)]
@@ -75,8 +75,8 @@ def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
         trace = simulate(cases.stage(server=_shop(answer), clients=1), seed=1, schedule=schedule, until=end + 100)
     except DslabError as error:
         if isinstance(error.__cause__, NotImplementedError):
-            return "This cell needs your function. Answer the exercise, and run this cell again."
-        return f"Your function stopped the shop with {error.__cause__!r}. Run the check above to find out why."
+            return "This cell needs your function. Answer the exercise, then run this cell again."
+        return f"Your function raised {error.__cause__!r}. Run the check above to find out why."
     *results, stock = [request["result"] for request in trace.history[len(_BEFORE):]]
     lines = [f"order at {to}: {'sold' if result == 'ok' else result}"
              for to, result in zip(orders, results, strict=True)]

@@ -14,7 +14,7 @@ from dslab.sim import System
 
 from . import shared_text
 
-RIGHT = "Laptops that have the same letters read the same text, in whatever order the letters have arrived."
+RIGHT = "Laptops that have the same letters show the same text, regardless of the order in which the letters arrived."
 Row = tuple[Any, Any, str, bool]
 _TAGS = shared_text.Tags()
 
@@ -45,30 +45,32 @@ def _situation(story: str, state: dict[str, Any], *questions: tuple[Any, str]) -
     return story, (rows(state),), _TAGS.value(state), questions
 
 
-_TIE = "Both letters follow the same one, and their tags have the same number. Which tag is higher?"
-_WHOLE = "Which letters must be in the text before the next letter that follows the same one?"
+_TIE = "Both letters follow the same letter, and their tags have the same number. Which tag is higher?"
+_WHOLE = "When two letters follow the same letter, which letters must appear in the text before the second one?"
 
 SITUATIONS = (
-    _situation('Ana has typed "at".', _merged("at"), ("ta", "Does a letter stand before or after the one it follows?")),
-    _situation('Ana has put an h after the c of "cat".', _merged("cat", ("n1", [(1, "h")])),
+    _situation('Ana has typed "at".', _merged("at"), ("ta", "Does a letter appear before or after the one it "
+                                                            "follows?")),
+    _situation('Ana has inserted an h after the c of "cat".', _merged("cat", ("n1", [(1, "h")])),
                ("cath", "The a and the h both follow the c. Which of them comes first?"),
                ("caht", _WHOLE), ("ch", "How many letters follow the c?"), ("cat", "How many letters follow the c?")),
-    _situation('Ben has deleted the a of "cat", while Ana has put an r after it.',
+    _situation('Ben has deleted the a of "cat", while Ana has inserted an r after it.',
                _merged("cat", ("n2", [(1, "")]), ("n1", [(2, "r")])),
                ("c", "The a is hidden. What becomes of the letters that follow it?"),
                ("cart", "Should a reader see a hidden letter?")),
-    _situation('Ana has put an h in front of "at", and Ben a c. Ana\'s edit has arrived first.',
+    _situation("Ana has inserted an h before \"at\", and Ben a c. Ana's edit arrived first.",
                _merged("at", ("n1", [(0, "h")]), ("n2", [(0, "c")])), ("hcat", _TIE)),
-    _situation('Ana has put an h in front of "at", and Ben a c. Ben\'s edit has arrived first.',
+    _situation("Ana has inserted an h before \"at\", and Ben a c. Ben's edit arrived first.",
                _merged("at", ("n2", [(0, "c")]), ("n1", [(0, "h")])), ("hcat", _TIE)),
     _situation('After the a, Ana has typed "ll", while Ben has typed "nd".',
                _merged("a", ("n1", [(1, "l"), (2, "l")]), ("n2", [(1, "n"), (2, "d")])),
                ("anldl", _WHOLE), ("anlld", _WHOLE)),
-    _situation('Ana has put an r after the b of "beakfasts".', _merged("beakfasts", ("n1", [(1, "r")])),
+    _situation('Ana has inserted an r after the b of "beakfasts".', _merged("beakfasts", ("n1", [(1, "r")])),
                ("beakfastsr", "Which is higher, a tag with the number 10 or one with the number 2?")),
     _situation("Nobody has typed anything yet.", {}),
     _situation('Ana has typed " Zoë 0 ", with a space at each end.', _merged(" Zoë 0 "),
-               *((wrong, "Ana has typed these spaces. Where do you lose them?") for wrong in ("Zoë 0", "Zoë0"))),
+               *((wrong, "Ana typed these spaces. Where does your function lose "
+                         "them?") for wrong in ("Zoë 0", "Zoë0"))),
 )
 
 

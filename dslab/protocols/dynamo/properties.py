@@ -10,7 +10,7 @@ from dslab.sim import title, violation
 
 @title("Nothing added is lost")
 def nothing_added_is_lost(world):
-    """A cart has every item whose addition was acknowledged before the cart was asked for."""
+    """A cart contains every item whose addition was acknowledged before the cart was requested."""
     client, memory = world.changed, world.memory
     if client is None or not hasattr(client, "told"):
         return None
@@ -28,7 +28,7 @@ def nothing_added_is_lost(world):
     if not missing:
         return None
     found = " ".join(items) or "nothing"
-    return violation(f"{client.id} finds {found} in {key}, but {missing[0]} was in it before {client.id} asked",
+    return violation(f"{client.id} finds {found} in {key}, but {missing[0]} had been added before {client.id} asked",
                      nodes=[client.id], expected=f"{missing[0]} among the items", found=found)
 
 
@@ -40,7 +40,7 @@ def siblings_are_conflicts(world):
             for b, theirs in siblings[i + 1:]:
                 if _covers(a, b) or _covers(b, a):
                     return violation(f"{world.changed.id} keeps two siblings of {key}: {mine} with the vector {a}, and "
-                                     f"{theirs} with {b}. But one has seen the "
+                                     f"{theirs} with {b}. However, one has seen the "
                                      "other", nodes=[world.changed.id], expected="one of them",
                                      found="both")
     return None
@@ -48,15 +48,15 @@ def siblings_are_conflicts(world):
 
 @title("One value per version")
 def one_value_per_version(world):
-    """No two replicas hold different values under one vector."""
+    """No two replicas hold different values with the same vector."""
     node = world.changed
     for key, siblings in getattr(node, "siblings", {}).items():
         for other in world.servers:
             for vector, value in getattr(other, "siblings", {}).get(key, []):
                 for mine, my_value in siblings:
                     if mine == vector and my_value != value:
-                        return violation(f"{node.id} holds {my_value} and {other.id} {value} of {key}, both as "
-                                         f"{vector}", nodes=[node.id, other.id], expected=f"{value}",
+                        return violation(f"for {key}, {node.id} holds {my_value} and {other.id} holds {value}, both "
+                                         f"with the vector {vector}", nodes=[node.id, other.id], expected=f"{value}",
                                          found=f"{my_value}")
     return None
 
@@ -80,8 +80,8 @@ def writes_stay(world):
 
 
 def _gone(node, key, vector, value):
-    return violation(f"{node.id} has lost the write {value} of {key}, with the vector {vector}. It holds no write that "
-                     "has seen this one", nodes=[node.id], expected=f"{value} {vector}",
+    return violation(f"{node.id} has lost the write of {value} to {key}, with the vector {vector}. None of the writes "
+                     "it holds has seen this one", nodes=[node.id], expected=f"{value} {vector}",
                      found=f"{node.siblings.get(key, [])}")
 
 

@@ -11,7 +11,9 @@ from .protocol import descends
 
 STORY = "A write arrives at a replica."
 QUESTION = "Which of these writes has seen which? What does a vector say about a client that it does not name?"
-ONLY_VECTORS = "An empty cart is a value like any other. Which write has seen which, by the numbers in their vectors?"
+ONLY_VECTORS = (
+    "An empty cart is a value like any other. Which write has seen which, according to the numbers in their vectors?"
+)
 
 
 def small_writes() -> Iterator[tuple[Any, ...]]:

@@ -115,7 +115,7 @@ def same_writes_same_state(world: World) -> Violation | None:
 
 @title("Corollary 3.3.1")
 def replicas_converge(world: World) -> bool:
-    """All replicas hold the same writes, and at least one."""
+    """All replicas hold the same non-empty set of writes."""
     return bool(_held(world.servers[0])) and len({_carts(_held(server)) for server in world.servers}) == 1
 
 

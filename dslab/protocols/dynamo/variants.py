@@ -87,7 +87,8 @@ def merging(answer, nodes=3, **options):
             known = [*siblings, [vector, value]]
             if not isinstance(left, list) or any(list(sibling) not in known for sibling in left):
                 raise TypeError(f"{answer.__name__}({siblings!r}, {vector!r}, {value!r}) returned {left!r}; it must "
-                                "return a list of [vector, value], each one of the siblings or the new value")
+                                "return a list of [vector, value] pairs, each either an existing sibling or the new "
+                                "value")
             return [list(sibling) for sibling in left]
 
     system = dynamo.cluster(nodes, server=Merger, **options)

@@ -113,7 +113,7 @@ class LearningBackup(Backup):
         if len(self.gaps) >= LEARNING:
             ms: object = self.choose(list(self.gaps))
             if not isinstance(ms, Real):
-                raise NodeError(f"your function returns {ms!r:.40}; let it return a number of ms")
+                raise NodeError(f"your function returned {ms!r:.40}; it must return a number of milliseconds")
             self.timeout = float(ms)
         super().on_heartbeat(sender, m)
 
@@ -144,7 +144,7 @@ COPIED_FIRST = Assumption("a server stops only when the other one is running and
 @title("No confirmed order is lost")
 @assumes(COPIED_FIRST)
 def nothing_lost(world: World) -> Violation | None:
-    """While there is a primary, each order that a client knows as confirmed is on a server that has not crashed."""
+    """While there is a primary, every order that was confirmed to a client is on a server that has not crashed."""
     alive = [server for server in world.servers if server.status != "crashed"]
     primaries = [server.id for server in alive if server.role == "primary"]
     for order in world.history:

@@ -39,11 +39,11 @@ class Rhythm(NamedTuple):
 
 
 RHYTHMS = {
-    "fast": Rhythm(20, 3, 100, "Its heartbeats come quickly and evenly.",
+    "fast": Rhythm(20, 3, 100, "Its heartbeats arrive at short, regular intervals.",
                     "How can your function tell from `gaps` that a much shorter silence is already unusual here?"),
-    "slow": Rhythm(1_000, 100, 2_500, "Its heartbeats come slowly and evenly.",
+    "slow": Rhythm(1_000, 100, 2_500, "Its heartbeats arrive at long, regular intervals.",
                     "These gaps hardly differ. How much longer than the longest one does the backup need to wait?"),
-    "busy": Rhythm(100, 10, 1_500, "It often stops for a moment.",
+    "busy": Rhythm(100, 10, 1_500, "It often pauses briefly.",
                     "How much longer than the long gaps does the backup need to wait?", stalls=True),
     "recovered": Rhythm(100, 10, 350, f"It was busy, but the last {CALM} gaps were all normal.",
                          "Which part of `gaps` tells you how the primary behaves now?", True, max(STALLS) + 1 + CALM),
@@ -79,7 +79,7 @@ def judge(recording: Recording, seen: int, timeout: float, seed: int | None) -> 
     gaps, following = every[:seen], every[seen] if seen < len(every) else every[-1]
     if timeout * margin < following:
         story = "The backup takes over although the primary is running."
-        fact, question = ("The next gap", f"{following} ms"), _too_short(gaps, timeout, following)
+        fact, question = ("Next gap", f"{following} ms"), _too_short(gaps, timeout, following)
     elif recording.limit and seen >= rhythm.settled and timeout > recording.limit * margin:
         story = f"{rhythm.story} If it crashes now, the backup waits too long."
         fact, question = ("Allowed", f"at most {recording.limit} ms"), rhythm.question
@@ -90,7 +90,7 @@ def judge(recording: Recording, seen: int, timeout: float, seed: int | None) -> 
     latest = ", ".join(map(str, gaps[-LEARNING:]))
     return feedback_lines(f"This is the {recording.name} primary. {story}",
                           ("gaps", f"[{'…, ' * (seen > LEARNING)}{latest}]"),
-                          ("The longest", f"{max(gaps)} ms, of {seen} gaps"),
+                          ("Longest gap", f"{max(gaps)} ms, out of {seen} gaps"),
                           ("Your timeout", f"{round(timeout, 2):g} ms"), fact, question=question)
 
 
@@ -114,8 +114,8 @@ def _call(name: str, gaps: list[int], slower: int) -> tuple[Any, ...]:
     expected = Condition(lambda ms: isinstance(ms, Real) and following <= round(float(ms), 6) <= limit,
                          f"from {following} to {limit} ms")
     too_short = Condition(lambda ms: isinstance(ms, Real) and ms < following)
-    question = "The next gap can be 20% longer than the longest of the last ten. How much room do you leave?"
-    story = f"The backup has seen {len(gaps)} gaps of the {name} primary."
+    question = "The next gap can be 20% longer than the longest of the last ten. How much margin do you leave?"
+    story = f"The backup has seen {len(gaps)} gaps between heartbeats from the {name} primary."
     if slower > 1:
         story += f" All gaps are {slower} times as long as in the table."
     return story, (gaps,), expected, [(too_short, question)]
@@ -124,9 +124,9 @@ def _call(name: str, gaps: list[int], slower: int) -> tuple[Any, ...]:
 def _too_short(gaps: list[int], timeout: float, following: int) -> str:
     longest = max(gaps[-LEARNING:])
     if timeout < min(gaps):
-        return "Your timeout is shorter than every gap so far. How can it follow the gaps, which are in ms?"
+        return "Your timeout is shorter than every gap so far. How can it adapt to the gaps, which are in milliseconds?"
     if timeout < longest and abs(timeout - sum(gaps) / len(gaps)) <= 1:
         return "Your timeout is about the mean gap. How many gaps are longer than their mean?"
     if timeout < longest:
         return f"One of the last {LEARNING} gaps was already {longest} ms long. How can your timeout allow for that?"
-    return f"This gap is {following - longest} ms longer than any of the last {LEARNING}. How much room do you leave?"
+    return f"This gap is {following - longest} ms longer than any of the last {LEARNING}. How much margin do you leave?"

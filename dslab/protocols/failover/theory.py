@@ -121,7 +121,7 @@ def mistakes_end(world: World) -> Violation | None:
 
 @title("Step 5")
 def timeout_grows(world: World) -> Violation | None:
-    """The timeout has grown by 100 ms for each mistake that has ended."""
+    """The timeout has grown by 100 ms for each mistake that has been corrected."""
     before, world.memory["suspects"] = world.memory.get("suspects", False), _suspects(world)
     if before and not _suspects(world):
         world.memory["due"] = world.memory.get("due", TIMEOUT) + RAISE

@@ -55,21 +55,21 @@ def _outside(world: World) -> list[str]:
 
 @title("The wave reaches everybody")
 def everybody_is_reached(world: World) -> bool:
-    """Every server that has not crashed gets the wave."""
+    """Every server that has not crashed receives the wave."""
     started = all(hasattr(server, "parent") for server in world.servers)
     return started and not _outside(world)
 
 
 @title("The root is done")
 def root_is_done(world: World) -> bool:
-    """In the end, the root says that the tree is complete."""
+    """Eventually, the root reports that the tree is complete."""
     return any(getattr(s, "done", False) and getattr(s, "parent", None) == s.id for s in world.servers)
 
 
 @title("Never done too early")
 @assumes(CRASH_STOP, ONCE)
 def done_comes_last(world: World) -> Violation | None:
-    """When the root says that the tree is complete, every running server has a parent."""
+    """When the root reports that the tree is complete, every running server has a parent."""
     if root_is_done(world) and (outside := _outside(world)):
         return violation(f"the root is done, but {outside[0]} has no parent", nodes=outside)
     return None

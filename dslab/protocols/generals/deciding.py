@@ -18,9 +18,9 @@ from .protocol import ATTACK, RETREAT
 Answer = Callable[[str | None, dict[str, str | None]], Any]
 
 UNTIL_MS = 4 * protocol.ROUND
-UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your lieutenants at work."
+UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your lieutenants in action."
 
-_SILENCE = "The others count a missing message as one of the two orders. As which one must n2 count it?"
+_SILENCE = "The others count a missing message as one of the two orders. Which order must n2 count it as?"
 
 
 def _small_armies() -> Iterator[tuple[Any, ...]]:
@@ -37,18 +37,18 @@ SITUATIONS: list[tuple[Any, ...]] = [
      {RETREAT: "Does your function count the values in `reports`, or its keys?"}),
     ("The faulty commander tells only n2 to retreat.", (RETREAT, {"n3": ATTACK, "n4": ATTACK}), ATTACK,
      {RETREAT: "n3 and n4 will attack. How can n2 find that out?"}),
-    ("The correct commander says attack, but n4 lies about it.", (ATTACK, {"n3": ATTACK, "n4": RETREAT}), ATTACK,
+    ("The correct commander orders an attack, but n4 lies about it.", (ATTACK, {"n3": ATTACK, "n4": RETREAT}), ATTACK,
      {RETREAT: "One faulty general has stopped the attack. How many of n2's three values say attack?"}),
     ("The faulty commander tells only n2 to attack.", (ATTACK, {"n3": RETREAT, "n4": RETREAT}), RETREAT,
      {ATTACK: "n2 would attack alone. What have the other two heard?"}),
     ("The faulty commander sends nothing to n2, and tells the others to attack.",
      (None, {"n3": ATTACK, "n4": ATTACK}), ATTACK,
      {RETREAT: "n3 and n4 will attack. Should one missing message outweigh their two reports?"}),
-    ("The faulty commander tells n3 to attack, and sends nothing to n2 and n4. So n4 reports retreat.",
+    ("The faulty commander tells n3 to attack and sends nothing to n2 and n4, so n4 reports retreat.",
      (None, {"n3": ATTACK, "n4": RETREAT}), RETREAT, [(ATTACK, _SILENCE), (None, _SILENCE)]),
-    ("The commander says attack, but no report arrives.", (ATTACK, {"n3": None, "n4": None}), RETREAT,
-     [(ATTACK, "Two messages are missing. As which order does each of them count?"),
-      (None, "Two messages are missing. As which order does each of them count?")]),
+    ("The commander orders an attack, but no report arrives.", (ATTACK, {"n3": None, "n4": None}), RETREAT,
+     [(ATTACK, "Two messages are missing. Which order does each of them count as?"),
+      (None, "Two messages are missing. Which order does each of them count as?")]),
     ("There are five generals. The faulty commander tells n2 and n3 to attack, and n4 and n5 to retreat.",
      (ATTACK, {"n3": ATTACK, "n4": RETREAT, "n5": RETREAT}), RETREAT,
      {ATTACK: "n4 also counts two against two. What must all lieutenants do when there is no majority?"}),
@@ -121,13 +121,13 @@ def try_every_lie(answer: Answer | None, sizes: tuple[int, ...] | list[int] = (3
         DslabError: a number is not from 3 to 6, or the answer raises.
     """
     if not all(nodes in range(3, 7) for nodes in sizes):
-        raise DslabError("choose from 3 to 6 generals")
+        raise DslabError("the number of generals must be from 3 to 6")
     if answer is None:
         return UNANSWERED
     lines = []
     for nodes in sizes:
         found = list(_findings(answer, nodes))
         wrong = [one for one in found if one.broken]
-        lines.append(f"{nodes} generals: a property is broken in {len(wrong)} of {len(found)} runs.")
+        lines.append(f"{nodes} generals: a property is violated in {len(wrong)} of {len(found)} runs.")
         lines += [f"  {one.text}" for one in wrong[:2]]
     return "\n".join(lines)

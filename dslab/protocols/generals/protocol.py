@@ -21,7 +21,7 @@ LATENCY = (5, 15)        # ms one way
 
 @message
 class Order:
-    """{source} tells {target} that the order is {value}, heard by way of {path}."""
+    """{source} tells {target} that the order is {value}, received via {path}."""
 
     value: str
     path: list[str]      # from the commander on, the last one is the sender
@@ -125,7 +125,7 @@ def interactive_consistency_1(world):
     if not different:
         return None
     first, other = decided[0], different[0]
-    return violation(f"{first.id} decides to {first.decision} and {other.id} to {other.decision}",
+    return violation(f"{first.id} decides to {first.decision}, but {other.id} decides to {other.decision}",
                      nodes=[first.id, other.id], expected=first.decision, found=other.decision)
 
 
@@ -137,7 +137,7 @@ def interactive_consistency_2(world):
     wrong = [g for g in _decided(world) if g.decision != commander.order]
     if commander.traitor or not wrong:
         return None
-    return violation(f"{wrong[0].id} disobeys the correct commander, who says {commander.order}",
+    return violation(f"{wrong[0].id} disobeys the correct commander, whose order is to {commander.order}",
                      nodes=[commander.id, wrong[0].id], expected=commander.order, found=wrong[0].decision)
 
 

@@ -12,7 +12,7 @@ from . import protocol as kademlia
 from .messages import FindNode, FindValue
 
 NEW, WAITING, ANSWERED, SILENT = "new", "waiting", "answered", "silent"
-_AT_ONCE = "How many questions are open after your function has added its own?"
+_AT_ONCE = "How many questions are open (queries without a reply) after your function has added its own?"
 
 SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("The server at 1 begins a lookup of 8.", (8, {1: ANSWERED, 7: NEW, 15: NEW, 12: NEW, 10: NEW}, 4), [10, 12, 15],
@@ -20,25 +20,26 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
       ([12, 10, 15], "`8 ^ 10` is 0010, and `8 ^ 12` is 0100. Which of these is the smaller number?"),
       ([7, 15, 12], "Which of these servers is nearest to the key?"),
       ([15, 12, 10], "Which of these servers is nearest to the key?"),
-      ([10, 12, 15, 1], "The server at 1 has answered already. Does it need another question?"),
+      ([10, 12, 15, 1], "The server at 1 has already answered. Does it need to be queried again?"),
       ([10, 12, 15, 7], _AT_ONCE)]),
     ("The server at 15 begins a lookup of 7.", (7, {15: ANSWERED, 0: NEW, 3: NEW, 4: NEW, 9: NEW}, 4), [4, 3, 0],
      [([3, 4, 0], "`7 ^ 3` is 0100, and `7 ^ 4` is 0011. Which of these is the smaller number?"),
-      ([9, 0, 3], "That is the clockwise order of Chord. How does Kademlia measure a distance?"),
+      ([9, 0, 3], "That is Chord's clockwise order. How does Kademlia measure distance?"),
       ([0, 3, 4], "Which of these servers is nearest to the key?")]),
-    ("None of the four nearest servers has been asked.", (8, {1: ANSWERED, 15: NEW, 12: NEW, 10: NEW, 9: NEW}, 4),
+    ("None of the four nearest servers has been queried.", (8, {1: ANSWERED, 15: NEW, 12: NEW, 10: NEW, 9: NEW}, 4),
      [9, 10, 12], [([9, 10, 12, 15], _AT_ONCE)]),
-    ("Two questions are still open when the lookup hears of two more servers.",
+    ("Two queries are still outstanding when the lookup learns of two more servers.",
      (8, {1: ANSWERED, 10: WAITING, 12: WAITING, 11: NEW, 9: NEW}, 4), [9],
-     [([9, 11], _AT_ONCE), ([9, 10, 11], "The server at 10 has been asked already. Does it need another question?")]),
-    ("Two distant servers have not replied yet when the lookup hears of four nearer ones.",
+     [([9, 11], _AT_ONCE), ([9, 10, 11], "The server at 10 has already been queried. Does it need to be queried "
+                                         "again?")]),
+    ("Two distant servers have not replied yet when the lookup learns of four nearer ones.",
      (8, {1: ANSWERED, 4: WAITING, 7: WAITING, 12: NEW, 11: NEW, 10: NEW, 9: NEW}, 4), [9],
-     [([9, 10, 11], "The questions to 4 and 7 are still open. Does your function count them?")]),
-    ("Three questions are open.", (8, {10: WAITING, 11: WAITING, 12: WAITING, 1: ANSWERED, 9: NEW}, 4), [],
+     [([9, 10, 11], "The queries to 4 and 7 are still outstanding. Does your function count them?")]),
+    ("Three queries are outstanding.", (8, {10: WAITING, 11: WAITING, 12: WAITING, 1: ANSWERED, 9: NEW}, 4), [],
      [([9], _AT_ONCE)]),
     ("k is 2, and the two nearest servers have answered.",
      (8, {1: ANSWERED, 7: NEW, 12: NEW, 10: ANSWERED, 9: ANSWERED}, 2), [],
-     [(wrong, "The lookup has found the k nearest servers. If it goes on, when will it end?")
+     [(wrong, "The lookup has found the k nearest servers. If it continues, when will it end?")
       for wrong in ([12, 7], [12])]),
     ("k is 2, and the lookup has given up on the nearest server.",
      (8, {1: ANSWERED, 15: NEW, 12: NEW, 10: ANSWERED, 9: SILENT}, 2), [12],
@@ -48,10 +49,10 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("k is 2. One of the two nearest servers has answered, and the other may still do so.",
      (8, {1: ANSWERED, 12: NEW, 10: ANSWERED, 9: WAITING}, 2), [],
      [([12], "The lookup has not given up on the server at 9. Which two servers are the nearest?")]),
-    ("k is 2. A distant server has not replied yet when the lookup hears of two nearer ones.",
+    ("k is 2. A distant server has not replied yet when the lookup learns of two nearer ones.",
      (8, {1: ANSWERED, 7: WAITING, 10: NEW, 9: NEW}, 2), [9, 10],
-     [([9], "How many questions may be open at once? Does that depend on k?")]),
-    ("One server stands exactly at the key.", (0, {9: ANSWERED, 2: NEW, 0: NEW}, 2), [0, 2],
+     [([9], "How many queries may be outstanding at once? Does that depend on k?")]),
+    ("One server is exactly at the key's position.", (0, {9: ANSWERED, 2: NEW, 0: NEW}, 2), [0, 2],
      [(wrong, "Its distance from the key is 0. Can any server be nearer?") for wrong in ([2], [2, 0])]),
 )
 
@@ -79,8 +80,8 @@ def led_by(answer: Callable[..., Any], nodes: int = 16, **options: Any) -> Syste
             states = {position: _state(asked.get(name, NEW)) for position, name in names.items()}
             chosen = answer(key, dict(states), self.k)
             if not isinstance(chosen, list) or any(states.get(position) != NEW for position in chosen):
-                raise TypeError(f"{answer.__name__} returned {chosen!r}; it must return a list with positions of "
-                                "servers that are new")
+                raise TypeError(f"{answer.__name__} returned {chosen!r}; it must return a list of positions of servers "
+                                'whose state is "new"')
             for position in chosen:
                 asked[names[position]] = "asking"
                 self.send(names[position], FindValue(number, task[3]) if task[0] == "get" else FindNode(number, key))

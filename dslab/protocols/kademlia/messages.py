@@ -33,7 +33,7 @@ class FindValue:
 
 @message
 class Nodes:
-    """{source} names the closest that it knows: {names}."""
+    """{source} lists the closest servers it knows: {names}."""
 
     number: int
     names: list
@@ -41,7 +41,7 @@ class Nodes:
 
 @message
 class Value:
-    """{source} has what lookup {number} looks for: {item}."""
+    """{source} has the value for lookup {number}: {item}."""
 
     number: int
     item: list
@@ -49,7 +49,7 @@ class Value:
 
 @message
 class Store:
-    """{source} gives {target} {name} to keep: {item}."""
+    """{source} asks {target} to store {name}: {item}."""
 
     name: str
     item: list

@@ -48,12 +48,13 @@ def buckets_in_order(world):
     places = {other.id: other.position for other in world.servers if hasattr(other, "position")}
     for length, names in server.buckets.items():
         if len(names) > server.k:
-            return violation(f"{server.id} has {len(names)} servers in bucket {length}; k is {server.k}",
+            return violation(f"{server.id} has {len(names)} servers in bucket {length}, but k is {server.k}",
                              nodes=[server.id], expected=f"at most {server.k}", found=str(len(names)))
         wrong = [name for name in names if name == server.id or names.count(name) > 1 or name in places
                  and prefix(server.position, places[name], server.bits) != int(length)]
         if wrong:
-            return violation(f"{server.id} has {wrong[0]} in bucket {length}, where it does not belong or is twice",
+            return violation(f"{server.id} has {wrong[0]} in bucket {length}, where it does not belong or appears "
+                             "twice",
                              nodes=[server.id])
     return None
 
@@ -81,8 +82,8 @@ def lookups_find_the_closest(world):
             wanted = [other.id for other in right][:server.k]
             named = list(lookup["closest"])
             if named != wanted and not _has_value(world, named, lookup["key"]):
-                return violation(f"the servers closest to {lookup['key']} are {', '.join(wanted)}, but the lookup of "
-                                 f"{server.id} ends with {', '.join(lookup['closest']) or 'no server'}",
+                return violation(f"the servers closest to {lookup['key']} are {', '.join(wanted)}, but {server.id}'s "
+                                 f"lookup returns {', '.join(lookup['closest']) or 'no server'}",
                                  nodes=[server.id], expected=", ".join(wanted), found=", ".join(lookup["closest"]))
     return None
 

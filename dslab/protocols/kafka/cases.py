@@ -26,7 +26,7 @@ STEADY_ORDERS = orders(12, every=450)
 
 CUT_OFF_LEADER = Case(
     "cut-off-leader",
-    "b1 is cut off from its followers, but still gets orders. b2 takes over.",
+    "b1 is cut off from its followers, but still receives orders. b2 takes over.",
     [at(40, "partition", groups=[["b1"]]), *orders(3, every=200), at(1500, "heal")],
     until=3000,
 )

@@ -39,7 +39,7 @@ class Produced:
 
 @message
 class NotEnoughReplicas:
-    """{source} refuses order {value}, because too few replicas are in sync."""
+    """{source} rejects order {value} because too few replicas are in sync."""
 
     value: str
     label = "too few in sync"
@@ -47,14 +47,14 @@ class NotEnoughReplicas:
 
 @message
 class FindLeaders:
-    """{source} asks {target} who leads each partition."""
+    """{source} asks {target} for the leader of each partition."""
 
     label = "leader?"
 
 
 @message
 class Leaders:
-    """{source} tells {target} that the partitions have the leaders {leaders}, in the epochs {epochs}."""
+    """{source} tells {target} that the partition leaders are {leaders}, with epochs {epochs}."""
 
     leaders: list[str]
     epochs: list[int]

@@ -48,7 +48,7 @@ def acknowledged_are_kept(world: World) -> Violation | None:
             if partition in leader.leads:
                 held = [(record.key, record.value) for record in leader.logs[partition][offset : offset + 1]]
                 if held != [(key, value)]:
-                    text = f"the leader {leader.id} lacks order {value}, which was acknowledged at offset {offset}"
+                    text = f"the leader {leader.id} is missing order {value}, which was acknowledged at offset {offset}"
                     return violation(text, nodes=[leader.id])
     return None
 
@@ -63,7 +63,10 @@ def readable_orders_stay(world: World) -> Violation | None:
         for offset, record in enumerate(log[: broker.high_water[partition]]):
             first = world.memory.setdefault((partition, offset), record)
             if first != record:
-                text = f"{broker.id} has order {record.value} at offset {offset}, where {first.value} could be read"
+                text = (
+                    f"{broker.id} has order {record.value} at offset {offset}, where order {first.value} was readable "
+                    "earlier"
+                )
                 return violation(text, nodes=[broker.id])
     return None
 
@@ -75,7 +78,8 @@ def none_is_skipped(world: World) -> Violation | None:
         partition, offset, _, value = order
         if offset and (partition, offset - 1) not in _shipped(world):
             text = (
-                f"{world.changed.id} shipped order {value}, but nobody has shipped the one before it in its partition"
+                f"{world.changed.id} shipped order {value}, but the previous order in its partition has not been "
+                "shipped"
             )
             return violation(text, nodes=[world.changed.id])
     return None
@@ -83,7 +87,7 @@ def none_is_skipped(world: World) -> Violation | None:
 
 @title("Each key stays in order")
 def keys_stay_in_order(world: World) -> Violation | None:
-    """One producer's orders with one key are first shipped in the order in which they were sent."""
+    """A producer's orders with the same key are first shipped in the order in which they were sent."""
     order = _just_shipped(world)
     if not order or not order[2]:
         return None
@@ -104,7 +108,9 @@ def shipped_once(world: World) -> Violation | None:
     if order := _just_shipped(world):
         shipper = world.changed.id
         if first := world.memory.get(tuple(order)):
-            text = f"{shipper} shipped order {order[3]}, which {'it' if first == shipper else first} had shipped before"
+            text = (
+                f"{shipper} shipped order {order[3]}, which {'it' if first == shipper else first} had already shipped"
+            )
             return violation(text, nodes=sorted({first, shipper}))
         world.memory[tuple(order)] = shipper
     return None
@@ -112,7 +118,7 @@ def shipped_once(world: World) -> Violation | None:
 
 @title("An order is acknowledged")
 def acknowledges(world: World) -> bool:
-    """A producer gets an acknowledgement."""
+    """A producer receives an acknowledgement."""
     return any(producer.acked for producer in showing(world, "acked"))
 
 

@@ -27,10 +27,10 @@ def read(notebook: str | Path) -> type[Skeleton]:
     try:
         found = _restarting(Path(notebook))
     except DslabError as error:
-        print(f"{error}\nUntil then, you get the ready Raft.")
+        print(f"{error}\nUntil then, the ready-made Raft is used.")
         return Restarted
     own = [cls.__name__ for cls in reversed(found.__mro__) if cls.__module__ == MODULE]
-    ready = " The steps before that are the ready ones." * any(cls in Restarted.__mro__[:4] for cls in found.__mro__)
+    ready = " The earlier steps use the ready-made code." * any(cls in Restarted.__mro__[:4] for cls in found.__mro__)
     print(f"This Raft uses your {listed(own)}.{ready}")
     return found
 
@@ -57,7 +57,7 @@ def _cells(path: Path) -> list[dict[str, Any]]:
     try:
         return [cell for cell in json.loads(path.read_text("utf-8"))["cells"] if cell["cell_type"] == "code"]
     except (OSError, ValueError, KeyError, TypeError):
-        raise DslabError(f"{path} can't be read as a notebook. Check its name, and save it.") from None
+        raise DslabError(f"{path} cannot be read as a notebook. Check the file name and save the notebook.") from None
 
 
 def _is_whole(cell: dict[str, Any]) -> bool:
@@ -70,10 +70,11 @@ def _restarting(path: Path) -> type[Skeleton]:
         _run(cell, names, path)
     found = names.get("Restarting")
     if not (isinstance(found, type) and issubclass(found, Skeleton) and found.__module__ == MODULE):
-        raise DslabError(f"{path} has no Raft called `Restarting`. Write it there, and save the notebook.")
+        raise DslabError(f"{path} does not define a Raft class called `Restarting`. Write it there and save the "
+                         "notebook.")
     for name in dir(found):
         if "NotImplementedError" in getattr(getattr(getattr(found, name), "__code__", None), "co_names", ()):
-            raise DslabError(f"In {path}, `{name}` is not answered yet. Answer it, and save the notebook.")
+            raise DslabError(f"In {path}, `{name}` is not answered yet. Answer it and save the notebook.")
     return found
 
 
@@ -89,4 +90,4 @@ def _run(cell: dict[str, Any], names: dict[str, Any], path: Path) -> None:
         exec(compile(ast.Module(body, []), place, "exec", dont_inherit=True), names)
     except Exception as error:
         if whole and not isinstance(error, NotImplementedError):
-            raise DslabError(f"In {path}, the cell {name} stops with {error!r}. Repair it, and save it.") from None
+            raise DslabError(f"In {path}, the cell {name} raises {error!r}. Fix it and save the notebook.") from None

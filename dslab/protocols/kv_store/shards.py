@@ -29,7 +29,7 @@ PAUSE_MS = 50                                            # before a client that 
 
 @message
 class Parcel:
-    """The shard {shard} on its way to another group."""
+    """Shard {shard} is moving to another group."""
 
     shard: str
     store: dict[str, Any]

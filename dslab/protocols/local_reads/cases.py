@@ -15,17 +15,17 @@ FAR = [{"at": 1, "do": "link", "source": "n1", "target": "n3", "latency": [120, 
 
 OTHER_CLIENT = Case(
     "other-client",
-    "c1 writes and has its answer. Then c2 reads at a replica that has not heard of it.",
+    "c1 writes and receives a reply. Then c2 reads from a replica that has not seen the write.",
     [*FAR, _asks(10, "c1", "x=0", "n1"), _asks(200, "c1", "x=1", "n1"), _asks(240, "c2", "x", "n3")],
     until=500,
     clients=2,
     catalogue="S1",
-    question="Which operation was over before the other began?",
+    question="Which operation finished before the other began?",
 )
 
 IDENTITY = Case(
     "identity",
-    "Two clients ask whether the version is what they believe, by a compare-and-set that changes nothing.",
+    "Two clients check that the version is the one they expect, using a compare-and-set that changes nothing.",
     [
         *FAR,
         _asks(10, "c1", "v=119", "n1"),
@@ -41,7 +41,7 @@ IDENTITY = Case(
 
 WANDERS = Case(
     "wanders",
-    "c2 reads three times, at n2, at n3 and at n2 again, while n3 has not heard of the newest write.",
+    "c2 reads from n2, then n3, then n2 again. n3 has not seen the newest write.",
     [
         *FAR,
         _asks(10, "c1", "x=3", "n1"),

@@ -24,7 +24,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "<word x>:<expected 1>><value 2>")
 
 @message
 class Order:
-    """{source} asks {target} to put {command} in its place ({client}, request {number})."""
+    """{source} asks {target} to assign {command} a position ({client}, request {number})."""
 
     command: str
     client: str
@@ -35,7 +35,7 @@ class Order:
 
 @message
 class Ordered:
-    """{source} sends {target} the entries after place {after}: {entries}."""
+    """{source} sends {target} the entries after position {after}: {entries}."""
 
     after: int
     entries: list
@@ -45,7 +45,7 @@ class Ordered:
 
 @message
 class Missing:
-    """{source} has everything up to place {after} and asks {target} for more."""
+    """{source} has everything up to position {after} and asks {target} for more."""
 
     after: int
     label = ""

@@ -17,7 +17,7 @@ from . import cases, protocol
 History = list[tuple[str, str, str, int | None]]
 
 LINEARIZABLE, OWN_WRITES, MONOTONIC = "linearizable", "read your writes", "monotonic reads"
-RIGHT = "Your checker tells a stale read from one that breaks this client's session guarantees."
+RIGHT = "Your checker distinguishes a stale read from one that violates the client's session guarantees."
 
 
 def situation(text: str, broken: set[str], *questions: tuple[Any, str]) -> tuple[Any, ...]:
@@ -27,7 +27,8 @@ def situation(text: str, broken: set[str], *questions: tuple[Any, str]) -> tuple
         client, does, key, value = operation.replace("=", " ").split()
         history.append((client, does.removesuffix("s"), key, None if value == "None" else int(value)))
     return f"{text}.", (history,), broken, [*questions, (TypeError, "Does your function compare None with a number?"),
-                                            (KeyError, "What do you know about a key or a client that is still new?")]
+                                            (KeyError, "What do you know about a key or a client that has not appeared "
+                                                       "before?")]
 
 
 SITUATIONS = (
@@ -39,14 +40,14 @@ SITUATIONS = (
               ({LINEARIZABLE, MONOTONIC}, "Has c2 read anything before?")),
     situation("c1 writes x=1, c1 writes x=2, c1 reads x=1", {LINEARIZABLE, OWN_WRITES},
               ({LINEARIZABLE}, "Which client wrote the value that c1 has missed?"),
-              ({OWN_WRITES}, "Can one read break several guarantees?"),
-              ({LINEARIZABLE, OWN_WRITES, MONOTONIC}, "This is the first read of c1. Which earlier read was newer?")),
+              ({OWN_WRITES}, "Can one read violate several guarantees?"),
+              ({LINEARIZABLE, OWN_WRITES, MONOTONIC}, "This is c1's first read. Which earlier read was newer?")),
     situation("c1 writes x=1, c1 writes x=2, c2 reads x=2, c2 reads x=1", {LINEARIZABLE, MONOTONIC},
               ({LINEARIZABLE}, "What had c2 seen before its last read?")),
     situation("c1 writes x=1, c1 writes x=2, c2 reads x=2, c3 reads x=1", {LINEARIZABLE},
               ({LINEARIZABLE, MONOTONIC}, "The two reads come from different clients. What had c3 itself seen?")),
     situation("c1 writes x=1, c2 writes x=2, c1 reads x=2", set(),
-              ({OWN_WRITES}, "c1 does not get its own value. But is the value that it gets older or newer?")),
+              ({OWN_WRITES}, "c1 does not read its own value, but is the value it reads older or newer?")),
     situation("c1 writes x=1, c1 writes y=2, c1 reads y=2, c1 reads x=1", set(),
               *((wrong, "x and y are different keys. Has x ever had a newer value than 1?") for wrong in (
                   {LINEARIZABLE}, {OWN_WRITES}, {MONOTONIC}, {OWN_WRITES, MONOTONIC},

@@ -31,7 +31,7 @@ class AnswersCasItself(Server):
 
 @message
 class ReadAfter:
-    """{source} reads {key} at {target}, from a replica that has everything up to place {after} (request {number})."""
+    """{source} reads {key} from {target}, which needs everything up to position {after} (request {number})."""
 
     number: int
     key: str
@@ -40,7 +40,7 @@ class ReadAfter:
 
 @message
 class ReadAt:
-    """{source} answers request {number} with {value}, as of place {place}."""
+    """{source} answers request {number} with {value}, as of position {place}."""
 
     number: int
     value: object

@@ -33,7 +33,7 @@ class Request:
 
 @message
 class Reply:
-    """{source} replies {result} to request {number} of {target}."""
+    """{source} replies to {target}'s request {number} with {result}."""
 
     number: int
     result: object

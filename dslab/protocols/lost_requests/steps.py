@@ -16,7 +16,7 @@ from dslab.sim.feedback import feedback_lines
 from . import protocol
 from .cases import ADD, counter
 
-RIGHT = "Your server ran each request once, and every client got its reply."
+RIGHT = "Your server ran each request once, and every client received its reply."
 SENDING = "A reply is sent with `self.send(sender, Reply(m.number, result))`. How does your line differ?"
 MOST_SHOWN = 8          # replies; of a longer run, feedback shows the first wrong one, or the last
 MISSING = object()      # in place of a reply; None is a reply that a server can send
@@ -40,34 +40,34 @@ def _case(name: str, story: str, schedule: list[dict[str, Any]], question: str, 
 
 CASES = (
     _case("one-request", 'c1 sent "add 5". No message was lost.', ADD,
-          "`self.run(m.command)` returns the new counter. What does your server put into its reply?"),
+          "`self.run(m.command)` returns the new counter value. What does your server put into its reply?"),
     _case("lost-reply", 'c1 sent "add 5". The reply was lost, so c1 sent the request again.', _REPLY_LOST,
-          "c1 has never seen the first reply. What did that reply say?"),
-    _case("same-command", 'c1 sent "add 5" and got its reply. Then c1 sent "add 5" again, as a new request.',
+          "c1 never received the first reply. What did that reply contain?"),
+    _case("same-command", 'c1 sent "add 5" and received its reply. Then c1 sent "add 5" again, as a new request.',
           [*ADD, _add(150, "c1", 5)], "How does a new request differ from a retry?"),
     _case("two-clients", 'c1 sent "add 5", and then c2 sent "add 5". No message was lost.', [*ADD, _add(150, "c2", 5)],
           "Both requests have the number 1. How can your server tell them apart?", clients=2),
     _case("request-between", 'c1 sent "add 5", and the reply was lost. Then c2 sent "add 1", and c1 sent its request '
           "again.", [*_REPLY_LOST, _add(150, "c2", 1)], "What did the first reply to c1 say?", clients=2),
     _case("many-retries", 'c1 sent "add 5" while the server was paused. The request and three retries waited until the '
-          "server went on.", [*ADD, at(25, "pause", node="n1"), at(1_000, "resume", node="n1")],
-          "What does your server do with the third and the fourth copy?"),
-    _case("late-copy", 'c1 sent "add 5", but the message was slow. A retry got the reply, and c1 sent "add 1". Then '
-          "the slow message arrived.", [_slow_request(750), *ADD, _add(450, "c1", 1)],
+                          "server resumed.", [*ADD, at(25, "pause", node="n1"), at(1_000, "resume", node="n1")],
+          "What does your server do with the third and fourth copies?"),
+    _case("late-copy", 'c1 sent "add 5", but the message was slow. A retry succeeded, and c1 sent "add 1". Then the '
+                       "slow message arrived.", [_slow_request(750), *ADD, _add(450, "c1", 1)],
           "What does your server still know about request 1 when the slow message arrives?"),
     # The server is paused too, so that its timers cannot use up the run's events.
     _case("long-outage", 'c1 sent "add 5", and the reply was lost. c1 and the server were paused for 20 minutes. Then '
           'c2 sent "add 1", and c1 sent its request again.',
           [*_REPLY_LOST, at(150, "pause", node="c1"), at(150, "pause", node="n1"), at(1_200_000, "resume", node="n1"),
            _add(1_200_000, "c2", 1), at(1_200_200, "resume", node="c1")],
-          "Can your server tell from the time that no retry will come?", clients=2)._replace(until=1_201_000),
-    _case("long-run", 'c1 sent "add 5", but the message was slow. A retry got the reply, and c1 sent "add 1" 130 '
-          "times. Then the slow message arrived.",
+          "Can your server tell from the elapsed time that no retry will arrive?", clients=2)._replace(until=1_201_000),
+    _case("long-run", 'c1 sent "add 5", but the message was slow. A retry succeeded, and c1 sent "add 1" 130 times. '
+                      "Then the slow message arrived.",
           [_slow_request(14_050), *ADD, *(_add(450, "c1", 1) for _ in range(130))],
           "What does your server still know about request 1 after so many others?")._replace(until=14_500),
     _case("similar-names", 'c11 sent "add 5". Then c1 sent "add 1" eleven times. No message was lost.',
           [_add(0, "c11", 5), *(_add(150, "c1", 1) for _ in range(11))],
-          "Which keys do request 1 of c11 and request 11 of c1 have in your table?", clients=11),
+          "Which keys do c11's request 1 and c1's request 11 have in your table?", clients=11),
 )
 
 
@@ -84,7 +84,7 @@ def random_case(seed: int) -> Case:
         for source, target in ((client, "n1"), ("n1", client)):
             schedule += [at(0, "link", source=source, target=target, latency=[10, 500], loss=0.3, duplicate=0.2),
                          at(2_000, "link", source=source, target=target, latency=protocol.LATENCY, loss=0, duplicate=0)]
-    case = _case(f"seed-{seed}", "Three clients sent requests, and the network lost, copied and delayed messages.",
+    case = _case(f"seed-{seed}", "Three clients sent requests, and the network lost, duplicated and delayed messages.",
                  schedule, "Which request is the first to get a wrong reply?", len(clients))
     return case._replace(seed=seed, until=4_000)
 
@@ -116,13 +116,14 @@ def _question(case: Case, trace: Trace, found: list[Any], expected: list[Any], t
     asked = [(request["client"], request["number"]) for request in trace.history]
     if MISSING in found and any((m.target, m.fields.get("number")) not in asked
                                 for m in trace.messages if m.source == "n1"):
-        return "A client accepts only a reply with the number of its request. Which number does your reply have?"
+        return ("A client accepts a reply only if it carries the number of its request. Which number does your reply "
+                "have?")
     if first and MISSING in found:
         return "Which line of your server sends the reply to a new request with `self.send`?"
     if protocol.UNKNOWN in found:
-        return "`self.run` needs the command, which is `m.command`. What does your server give it?"
+        return "`self.run` needs the command, which is `m.command`. What does your server pass to it?"
     if first and value != total:
-        return "How often does your server call `self.run(m.command)` for one request?"
+        return "How many times does your server call `self.run(m.command)` for one request?"
     if isinstance(value, int) and value > total and case is CASES[1]:
         if found == expected:
             return "The reply is right, but the counter changed again. When does your server call `self.run`?"
@@ -134,7 +135,7 @@ def _question(case: Case, trace: Trace, found: list[Any], expected: list[Any], t
 
 def _outcome(trace: Trace, replies: list[Any], shown: Iterable[int], value: object) -> str:
     """For example "c1 gets 15, c2 gets no reply, and the counter is 16"."""
-    told = ", ".join(f"{trace.history[i]['client']} gets {_reply(replies[i])}" for i in shown)
+    told = ", ".join(f"{trace.history[i]['client']} receives {_reply(replies[i])}" for i in shown)
     return f"{told}, and the counter is {value!r:.60}"
 
 

@@ -121,7 +121,7 @@ def stays_recorded(world: World) -> Violation | None:
 
 @title("Step 2")
 def keeps_its_id(world: World) -> Violation | None:
-    """Every copy of a request that the server enters has the id of that request."""
+    """Every copy of a request that the server records has the id of that request."""
     table = [] if world.nodes[SERVER].status == "crashed" else world.nodes[SERVER].table
     for (request, results), (_, number, result) in product(_runs(world), table):
         if result in results and number != request["number"]:
@@ -152,7 +152,7 @@ def own_entry(world: World) -> Violation | None:
     """An entry with the id of a request holds a result of that request."""
     for request, results in _runs(world):
         if world.nodes[SERVER].status != "crashed" and set(_entries(world, request)) - set(results):
-            return _about(request, "has the id of an entry that another request has made")
+            return _about(request, "has the same id as an entry created by another request")
     return None
 
 
@@ -162,13 +162,13 @@ def once_if_answered(world: World) -> Violation | None:
     for request, results in _runs(world):
         if request["completed_us"] is not None and results != [request["result"]]:
             how_often = f"has run {len(results)} times" if results else "has never run"
-            return _about(request, f"has the reply {request['result']}, but it {how_often}")
+            return _about(request, f"was answered with {request['result']}, but it {how_often}")
     return None
 
 
 @title("A reply comes")
 def answered(world: World) -> bool:
-    """The client gets a reply to its request."""
+    """The client receives a reply to its request."""
     return bool(world.history) and all(request["completed_us"] is not None for request in world.history)
 
 

@@ -9,7 +9,7 @@ from .job import Pair
 
 @message
 class Job:
-    """{source} asks for a job with the map tasks {maps} and the reduce tasks {reduces}."""
+    """{source} submits a job with the map tasks {maps} and the reduce tasks {reduces}."""
 
     maps: list[str]
     reduces: list[str]
@@ -23,7 +23,7 @@ class Idle:
 
 @message
 class Run:
-    """{target} is to run {task}."""
+    """{target} is asked to run {task}."""
 
     task: str
     sources: dict[str, str] | None = None        # of a reduce task: {map task: the worker that has its pairs}
@@ -40,7 +40,7 @@ class Done:
 
 @message
 class Missing:
-    """{source} gives up {task}, because it gets no pairs from {worker}."""
+    """{source} abandons {task} because it cannot fetch pairs from {worker}."""
 
     task: str
     worker: str
@@ -67,7 +67,7 @@ class Pong:
 
 @message
 class Fetch:
-    """{source} asks for the pairs that {maps} made for {task}."""
+    """{source} asks for the pairs that {maps} produced for {task}."""
 
     execution: str
     task: str

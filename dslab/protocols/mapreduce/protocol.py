@@ -162,12 +162,12 @@ def wrong_files(world: World) -> list[tuple[str, list[str] | None, list[str]]]:
 
 def in_words(lines: list[str] | None) -> str:
     """What a file holds, after its name."""
-    return "does not exist" if lines is None else f'holds "{", ".join(lines)}"' if lines else "is empty"
+    return "does not exist" if lines is None else f'contains "{", ".join(lines)}"' if lines else "is empty"
 
 
 @title("Right counts")
 def right_counts(world: World) -> Violation | None:
-    """From the moment when the job is finished, the output files hold what one computer would have counted."""
+    """Once the job is finished, the output files contain what a single computer would have counted."""
     if getattr(world.nodes[USER], "finished", False) and (wrong := wrong_files(world)):
         return violation(f"the job is finished, but {wrong[0][0]} {in_words(wrong[0][1])}", nodes=[STORE])
     return None
@@ -185,7 +185,8 @@ def word_count(coordinator: type[Node] = Scheduler, *, worker: type[Worker] = Wo
         reduces: how many reduce tasks and output files there are.
     """
     if isinstance(lines, str) or not lines or min(workers, reduces) < 1:
-        raise ScheduleError("a job needs a list with at least one line, one worker and one reduce task")
+        raise ScheduleError("a job requires a non-empty list of lines, at least one worker and at least one reduce "
+                            "task")
     given = keywords({"coordinator": coordinator, "worker": worker, "store": store, "workers": workers,
                       "lines": tuple(lines), "reduces": reduces},
                      {"coordinator": Scheduler, **(word_count.__kwdefaults__ or {})})

@@ -72,7 +72,7 @@ class Check(NamedTuple):
 
     RIGHT: str
     CASES: tuple[Case, ...]
-    SENDING: str = "Does each worker get a `Run` with one task, and does c1 get `Finished()`?"
+    SENDING: str = "Does each worker receive a `Run` with one task, and does c1 receive `Finished()`?"
 
     def random_case(self, seed: int) -> Case:
         return _random_case(seed)
@@ -105,18 +105,18 @@ class Check(NamedTuple):
         last = trace.events[len(trace) - 1]
         if last.kind == "deliver" and last.node not in (COORDINATOR, STORE, USER) and "has no handler" in told:
             kind = trace.messages[last.message or 0].type
-            return feedback_lines((YOURS, f"sends {kind} to the worker {last.node}, which cannot use it"),
+            return feedback_lines((YOURS, f"sends {kind} to the worker {last.node}, which cannot handle it"),
                                   question=self.SENDING)
         if timer := re.search(r"timer '([mr]\d+)' has no handler", told):
             return feedback_lines((YOURS, f"sets a timer called {timer[1]}, but each name needs its own handler"),
-                                  question="Could `self.now`, or one timer, serve for all tasks?")
+                                  question="Could you use `self.now`, or a single timer, for all tasks?")
         if last.kind != "deliver" or last.node != COORDINATOR or not ("KeyError" in told or "ValueError" in told):
             return []
         m = trace.messages[last.message or 0]
         if m.type not in ("Done", "Missing"):
             return []
         return feedback_lines(("Message", f"{m.type} for {m.fields['task']}, from {m.source}"), (YOURS, told),
-                              question="A report can come late or twice. What does your handler expect to find?")
+                              question="A report can arrive late or twice. What does your handler expect to find?")
 
 
 def _seconds(us: int | None) -> str:
@@ -136,13 +136,14 @@ def _malformed(told: list[MessageRecord]) -> list[str]:
     for m in told:
         if m.target == STORE:
             return feedback_lines(("Expected", "only workers write to the store"),
-                                  (YOURS, f"sends {m.type} to the store"), question="Which task makes an output file?")
+                                  (YOURS, f"sends {m.type} to the store"), question="Which task creates an output "
+                                      "file?")
         if m.type != "Run":
             continue
         task, sources = m.fields["task"], m.fields["sources"] or {}
         if task not in [*maps, *reduces]:
             return feedback_lines((YOURS, f"asks {m.target} to run {task!r:.60}"),
-                                  question="Is that one name from the job's `maps` or `reduces`?")
+                                  question="Is that a single name from the job's `maps` or `reduces`?")
         if task in reduces and not (isinstance(sources, dict) and
                                     all(name in maps and worker in workers for name, worker in sources.items())):
             return feedback_lines(("Expected", "sources such as {'m1': 'w2', 'm2': 'w1'}, with map tasks only"),
@@ -160,7 +161,8 @@ def _wrong_output(trace: Trace, told: list[MessageRecord]) -> list[str]:
                 return _incomplete(told, name, found, right)
             if world.nodes[USER].finished:
                 return feedback_lines(("Expected", "Finished only when every output file exists"),
-                                      (YOURS, f"tells c1 so at {_seconds(world.time_us)}, but {name} does not exist"),
+                                      (YOURS, f"sends it to c1 at {_seconds(world.time_us)}, but {name} does not "
+                                              "exist"),
                                       question=f"How does your coordinator know that {name} itself is complete?")
     return []
 
@@ -189,7 +191,7 @@ def _too_late(case: Case, trace: Trace, told: list[MessageRecord]) -> list[str]:
                               question="How long do idle workers wait while a task could run?")
     if len(trace) >= most_events:
         return feedback_lines(expected, (YOURS, f"causes {most_events:,} events in {_seconds(trace.until_us)}"),
-                              question="Is a timer very short, or do messages go back and forth without end?")
+                              question="Is a timer very short, or do messages go back and forth forever?")
     fact, question = _stuck(told)
     return feedback_lines(expected, (YOURS, "does not send it"), ("Last state", fact), question=question)
 
@@ -210,13 +212,13 @@ def _stuck(told: list[MessageRecord]) -> tuple[str, str]:
             made = [m for m in reports if m.fields["task"] == lost]
             others = [m for m in made if m.source != worker]
             if others and last.sent_us > (others[0].end_us or 0):
-                return (f"{name} still asks {worker} for the pairs of {lost}, but {others[0].source} has made them",
+                return (f"{name} still asks {worker} for the pairs of {lost}, but {others[0].source} has produced them",
                         f"Which source does your coordinator keep for {lost} after `Missing`?")
             if not others and all(m.sent_us < missing.sent_us for m in made):
-                return (f"{name} got no pairs from {worker}, and no other worker has completed {lost}",
+                return (f"{name} received no pairs from {worker}, and no other worker has completed {lost}",
                         f"Only {worker} could have had the pairs of {lost}. Who makes them again?")
-    return (f"{task} was last sent to {sent[-1].target} at {_seconds(sent[-1].sent_us)}, and no Done came",
-            f"When does your coordinator give {task} to a worker that can complete it?")
+    return (f"{task} was last sent to {sent[-1].target} at {_seconds(sent[-1].sent_us)}, but no Done arrived",
+            f"When does your coordinator assign {task} to a worker that can complete it?")
 
 
 def _wasteful(case: Case, trace: Trace) -> list[str]:
@@ -232,31 +234,32 @@ def _wasteful(case: Case, trace: Trace) -> list[str]:
 
 _HANG = [at(20, "cut", source=worker, target=STORE) for worker in ("w1", "w2")]
 
-NO_FAULTS = Check("Your coordinator counted the words in time, and kept the workers busy.", (
+NO_FAULTS = Check("Your coordinator counted the words in time and kept the workers busy.", (
     _case("small", "Two workers ran three map tasks and two reduce tasks. Nothing failed.")._replace(nodes=2),
     _case("large", "Four workers ran twelve map tasks and three reduce tasks. Nothing failed."),
 ))
 BAD_WORKERS = Check("Your coordinator finished the job although workers crashed, paused or were slow.", (
     _case("crash", "w2 crashed after half a second.", at(500, "crash", node="w2")),
     _case("straggler", "w1 was a hundred times slower than the others.", at(20, "skew", node="w1", rate=0.01)),
-    _case("pairs-lost", "w1 crashed after 2.5 s, and lost the pairs that it had made.", at(2_500, "crash", node="w1")),
-    _case("restart", "w3 crashed after 2.5 s, and restarted at once without its pairs.",
+    _case("pairs-lost", "w1 crashed after 2.5 s and lost the pairs it had produced.", at(2_500, "crash", node="w1")),
+    _case("restart", "w3 crashed after 2.5 s and restarted at once without its pairs.",
           at(2_500, "crash", node="w3"), at(2_600, "restart", node="w3")),
-    _case("reduce-hangs", "w1 and w2 could not reach the store, so their reduce tasks never ended.", *_HANG),
+    _case("reduce-hangs", "w1 and w2 could not reach the store, so their reduce tasks never finished.", *_HANG),
     _case("restarts", "w2 crashed six times, once every 2 s. Each time, it restarted at once without its pairs.",
           *(action for ms in range(2_000, 14_000, 2_000)
             for action in (at(ms, "crash", node="w2"), at(ms + 100, "restart", node="w2")))),
 ))
 BAD_NETWORK = Check("Your coordinator finished the job although messages were lost, late or duplicated.", (
-    _case("twice", "Every message from w3 and w4 to your coordinator arrived twice. w1 and w2 never ended a reduce "
-          "task.", *(at(20, "link", source=name, target=COORDINATOR, duplicate=1) for name in ("w3", "w4")), *_HANG),
+    _case("twice", "Every message from w3 and w4 to your coordinator arrived twice. w1 and w2 never finished a reduce "
+                   "task.",
+          *(at(20, "link", source=name, target=COORDINATOR, duplicate=1) for name in ("w3", "w4")), *_HANG),
     _case("late", "w1 paused from 0.5 s to 6 s. The first message that w2 sent to your coordinator after 1 s took "
           "five seconds.", at(500, "pause", node="w1"), at(6_000, "resume", node="w1"),
           at(1_000, "delay_next", source="w2", target=COORDINATOR, latency=5_000)),
     _case("lost", "From 1.5 s to 6 s, all messages between your coordinator and the workers were lost.",
           *_links(1_500, WORKERS, loss=1), *_links(6_000, WORKERS, loss=0)),
-    _case("long-outage", "For the first 20 s, all messages from your coordinator to the workers were lost. "
-          "Its 60 s began after that.",
+    _case("long-outage", "For the first 20 s, all messages from your coordinator to the workers were lost. Its 60 s "
+                         "time limit started after that.",
           *(at(ms, "link", source=COORDINATOR, target=worker, loss=loss)
             for ms, loss in ((0, 1), (OUTAGE, 0)) for worker in WORKERS))._replace(until=OUTAGE + DEADLINE),
     _random_case(1),

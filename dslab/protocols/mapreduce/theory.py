@@ -16,12 +16,13 @@ from .worker import STORE, Worker
 
 @title("Step 1")
 def same_pairs(world: World) -> Violation | None:
-    """All complete executions of a map task make the same pairs, in any order."""
+    """All complete executions of a map task produce the same pairs, in any order."""
     for task, pairs in getattr(world.changed, "outputs", {}).items():
         words = " ".join(word for word, _ in pairs)
         first = world.memory.setdefault(task, words)
         if sorted(words.split()) != sorted(first.split()):
-            return violation(f'{task} made pairs for "{first}" before, and now for "{words}"', nodes=[world.changed.id])
+            return violation(f'{task} previously produced pairs for "{first}", but now produces them for '
+                             f'"{words}"', nodes=[world.changed.id])
     return None
 
 
@@ -38,10 +39,10 @@ def whole_input(world: World) -> Violation | None:
 
 @title("Step 5")
 def absent_or_right(world: World) -> Violation | None:
-    """An output file does not exist, or holds the sequential result."""
+    """An output file either does not exist or contains the sequential result."""
     for name, found, right in wrong_files(world):
         if found is not None:
-            return violation(f'{name} {in_words(found)}, and not "{", ".join(right)}"', nodes=[STORE])
+            return violation(f'{name} {in_words(found)}, but should contain "{", ".join(right)}"', nodes=[STORE])
     return None
 
 

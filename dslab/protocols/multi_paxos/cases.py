@@ -19,15 +19,15 @@ def _asks(at, command, client="c1", to="n1"):
 
 CALM = Case(
     "calm",
-    "Nothing fails. n1 leads and executes x=1.",
+    "Nothing fails. n1 becomes leader and executes x=1.",
     [_stands("n1", 10), _asks(100, "x=1")],
     until=1_000,
-    question="Which messages does a command take once there is a leader?",
+    question="Which messages does a command require once there is a leader?",
 )
 
 HOLE = Case(
     "hole",
-    "x=1 is chosen in slot 1 and z=3 in slot 3. y=2 for slot 2 has reached no other server when n1 crashes.",
+    "x=1 is chosen in slot 1 and z=3 in slot 3. y=2 for slot 2 has not reached any other server when n1 crashes.",
     [
         _stands("n1", 10),
         _asks(70, "x=1"),
@@ -42,12 +42,12 @@ HOLE = Case(
     until=3_000,
     clients=3,
     catalogue="C31",
-    question="Slot 3 is chosen, slot 2 is not. May z=3 be executed, and who will ever fill slot 2?",
+    question="Slot 3 is chosen, but slot 2 is not. May z=3 be executed, and who will ever fill slot 2?",
 )
 
 TAKEOVER = Case(
     "takeover",
-    "x=1 is chosen. Only n1 executes it, and then n1 crashes. n2 leads and is asked for y=2.",
+    "x=1 is chosen. Only n1 executes it, and then n1 crashes. n2 becomes leader and receives the request y=2.",
     [
         _stands("n1", 10),
         _asks(45, "x=1"),
@@ -63,7 +63,7 @@ TAKEOVER = Case(
 
 LATE_ACCEPT = Case(
     "late-accept",
-    "n1's requests to accept x=1 are late. Meanwhile n3 leads, and y=2 is chosen in slot 1.",
+    "n1's requests to accept x=1 are delayed. Meanwhile, n3 becomes leader, and y=2 is chosen in slot 1.",
     [
         _stands("n1", 10),
         _at(65, "link", source="n1", target="n2", latency=300),
@@ -77,12 +77,12 @@ LATE_ACCEPT = Case(
     clients=2,
     progress=False,
     catalogue="C26",
-    question="n2 has promised n3's ballot. What does that say about a request to accept under n1's?",
+    question="n2 has made a promise for n3's ballot. What does that mean for an accept request with n1's ballot?",
 )
 
 RESTARTED = Case(
     "restarted",
-    "x=1 is chosen by n1 and n2. n1 crashes, n2 restarts, and n3 leads.",
+    "x=1 is chosen by n1 and n2. n1 crashes, n2 restarts, and n3 becomes leader.",
     [
         _stands("n1", 10),
         _at(60, "partition", groups=[["n3"]]),
@@ -97,12 +97,12 @@ RESTARTED = Case(
     until=2_000,
     clients=2,
     catalogue="C28",
-    question="Of those that accepted x=1, only n2 runs. What must it still know?",
+    question="Of the servers that accepted x=1, only n2 is running. What must it still know?",
 )
 
 STALE_SLOT = Case(
     "stale-slot",
-    "n1 alone has x=1 in slot 1. n2 leads, y=2 is chosen in slot 1, and n1 hears that slot 1 is chosen.",
+    "Only n1 has x=1 in slot 1. n2 becomes leader, y=2 is chosen in slot 1, and n1 learns that slot 1 is chosen.",
     [
         _stands("n1", 10),
         _at(65, "partition", groups=[["n1"]]),
@@ -119,7 +119,7 @@ STALE_SLOT = Case(
 
 LOST_REPLY = Case(
     "lost-reply",
-    "n1 executes x=1, its reply is lost, and it crashes. The client asks again, and n2 leads.",
+    "n1 executes x=1, its reply is lost, and it crashes. The client retries, and n2 becomes leader.",
     [
         _stands("n1", 10),
         _asks(70, "x=1"),

@@ -16,11 +16,11 @@ from .protocol import NO_OP, Command
 Answer = Callable[[list[dict[int, tuple]], int], Any]
 
 NOTHING = "no-op"
-UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your leader at work."
+UNANSWERED = "Answer the exercise above and run its cell. Then run this cell again to see your leader in action."
 
 _OLD, _NEW = [1, "n1"], [2, "n3"]
-_FILL = "A server executes the slots in order. What does it do when it comes to a slot without a command?"
-_HIGHEST = "The reports for slot {} differ. Which of these commands can have been chosen already?"
+_FILL = "A server executes the slots in order. What does it do when it reaches a slot without a command?"
+_HIGHEST = "The reports for slot {} differ. Which of these commands might already have been chosen?"
 
 
 def _small_reports() -> Iterator[tuple[Any, ...]]:
@@ -46,7 +46,7 @@ SITUATIONS: list[tuple[Any, ...]] = [
     ("The old leader has crashed, and its messages for slot 2 were lost.",
      ([{1: (_OLD, "x=1"), 3: (_OLD, "z=3")}, {1: (_OLD, "x=1")}], 1), {1: "x=1", 2: NOTHING, 3: "z=3"},
      [({1: "x=1", 3: "z=3"}, _FILL),
-      ({1: "x=1", 2: "z=3"}, "z=3 may be chosen in slot 3 already. Can it still move to another slot?")]),
+      ({1: "x=1", 2: "z=3"}, "z=3 may already have been chosen in slot 3. Can it still move to another slot?")]),
     ("The new leader has executed slots 1 and 2. The only report is about slot 5.",
      ([{5: (_OLD, "y=2")}, {}], 3), {3: NOTHING, 4: NOTHING, 5: "y=2"},
      [({5: "y=2"}, "Slots 3 and 4 come before the first report. Who will ever fill them?"),
@@ -67,7 +67,7 @@ SITUATIONS: list[tuple[Any, ...]] = [
       ({4: NOTHING}, "No later slot is waiting. Is slot 4 a gap?")]),
     *_small_reports(),
     ("Two clients have both sent x=1.", ([{9: (_OLD, "x=1")}, {10: (_OLD, "x=1")}], 9), {9: "x=1", 10: "x=1"},
-     [({9: "x=1", 10: NOTHING}, "x=1 may be chosen in both slots. Does one slot say anything about another?")]),
+     [({9: "x=1", 10: NOTHING}, "x=1 may have been chosen in both slots. Does one slot say anything about another?")]),
     ("There have been many ballots.", ([{1: ([9, "n3"], "z=3")}, {1: ([10, "n1"], "x=1")}], 1), {1: "x=1"},
      [({1: "z=3"}, "Which is the higher ballot, 9.n3 or 10.n1?")]),
 ]
@@ -138,5 +138,5 @@ def at_work(answer: Answer | None) -> Finding | str:
         executed = [f"{slot}: {slots[slot]['command'] or NOTHING}" for slot in end[server]["executed"]]
         lines.append(f"{server} has executed {', '.join(executed) or 'nothing'}.")
     answered = sum(operation["completed_us"] is not None for operation in trace.history)
-    lines.append(f"Clients with an answer: {answered} of {case.clients}.")
+    lines.append(f"Clients that received a reply: {answered} of {case.clients}.")
     return Finding(answered < case.clients, "\n".join(lines), system, case, 1)

@@ -36,7 +36,7 @@ def slot_agreement(world):
             continue
         first = world.memory.setdefault(("chosen", slot), held["value"])
         if first != held["value"]:
-            return violation(f"{tell(first)} was chosen in slot {slot}, and then {tell(held['value'])} by "
+            return violation(f"{tell(first)} was chosen in slot {slot}, and then {tell(held['value'])} was chosen by "
                              f"{' and '.join(voters)}", nodes=voters, index=slot, expected=tell(first),
                              found=tell(held["value"]))
     return None
@@ -52,7 +52,8 @@ def learners_agree(world):
         if held["chosen"]:
             who, first = world.memory.setdefault(slot, (server.id, held["value"]))
             if first != held["value"]:
-                return violation(f"{who} holds {tell(first)} to be chosen in slot {slot}, and {server.id} "
+                return violation(f"{who} believes that {tell(first)} was chosen in slot {slot}, but {server.id} "
+                                 "believes it was "
                                  f"{tell(held['value'])}", nodes=[who, server.id], index=slot, expected=tell(first),
                                  found=tell(held["value"]))
     return None
@@ -60,14 +61,15 @@ def learners_agree(world):
 
 @title("Executed in order")
 def executed_in_order(world):
-    """Every server executes slot 1 first, and after each slot the next one."""
+    """Every server executes the slots in order, starting with slot 1 and skipping none."""
     server = world.changed
     if server is None or not getattr(server, "executed", None):
         return None
     expected = list(range(1, len(server.executed) + 1))
     if list(server.executed) != expected:
         after = next(i for i, slot in enumerate(server.executed) if slot != i + 1)
-        return violation(f"{server.id} executed slot {server.executed[after]} after {after or 'nothing'}",
+        return violation(f"{server.id} executed slot {server.executed[after]} "
+                         f"{f'after slot {after}' if after else 'first'}",
                          nodes=[server.id], index=server.executed[after], expected=f"slot {after + 1}",
                          found=f"slot {server.executed[after]}")
     return None
@@ -93,7 +95,7 @@ def has_leader(world):
 
 @title("A command is executed")
 def executes(world):
-    """A command of a client is chosen and executed somewhere."""
+    """A client's command is chosen, and some server executes it."""
     return any(getattr(s, "ran", None) for s in world.servers)
 
 

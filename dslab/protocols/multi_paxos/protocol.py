@@ -34,7 +34,7 @@ NO_OP = Command(None)
 
 @message
 class Prepare:
-    """{source} asks {target} to accept nothing below ballot {ballot} any more, in slot {first} and all later ones."""
+    """{source} asks {target} to stop accepting ballots below {ballot} in slot {first} and all later ones."""
 
     ballot: list
     first: int
@@ -43,7 +43,7 @@ class Prepare:
 
 @message
 class Promise:
-    """{source} promises {target} ballot {ballot}; from the first slot on it has accepted {accepted}."""
+    """{source} sends {target} a promise for ballot {ballot}. In the requested slots, it has accepted {accepted}."""
 
     ballot: list
     accepted: dict
@@ -52,7 +52,7 @@ class Promise:
 
 @message
 class Accept:
-    """{source} asks {target} to accept {value} in slot {slot} under ballot {ballot}; up to {chosen} all is chosen."""
+    """{source} asks {target} to accept {value} in slot {slot} under ballot {ballot} (chosen up to slot {chosen})."""
 
     ballot: list
     slot: int
@@ -72,7 +72,7 @@ class Accepted:
 
 @message
 class Heartbeat:
-    """{source} leads with ballot {ballot}; up to slot {chosen} all is chosen."""
+    """{source} is leader with ballot {ballot}. All slots up to {chosen} are chosen."""
 
     ballot: list
     chosen: int

@@ -11,12 +11,12 @@ from .theory import TIE
 @assumes(NO_CRASH, RELIABLE)
 @title("Every request is granted")
 def requests_granted(world: World) -> bool | str:
-    """Every server gets its locks as often as it wants."""
+    """Every server acquires its locks as often as it wants."""
     return properties.all_served(world) or "a server has not had all its turns"
 
 
 OFFER = Offer(
-    "Ricart–Agrawala lock", "Crash any server early: soon all others wait for its reply, and nobody gets the lock.",
+    "Ricart–Agrawala lock", "Crash any server early: the others soon wait for its reply, and none acquires the lock.",
     part="mutual-exclusion", build=protocol.cluster, sizes=(3, 3, 7), faults=("slow", "pause"),
     variants={
         "ignores-names": Variant("Does not break ties", {"server": variants.IgnoresNames}, TIE),

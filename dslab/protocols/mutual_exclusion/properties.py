@@ -43,5 +43,5 @@ def no_deadlock(world: World) -> Violation | None:
 @assumes(NO_CRASH, RELIABLE)
 @title("All served")
 def all_served(world: World) -> bool:
-    """Every server has got and released its locks as often as it wanted."""
+    """Every server has acquired and released its locks as often as it wanted."""
     return all(getattr(server, "turns_left", None) == 0 for server in world.servers)

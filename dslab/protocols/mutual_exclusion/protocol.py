@@ -27,7 +27,7 @@ class Request:
 
 @message
 class Reply:
-    """{source} gives {target} its permission for lock {lock}."""
+    """{source} gives {target} permission to acquire lock {lock}."""
 
     lock: str
     time: int
@@ -112,7 +112,7 @@ def cluster(nodes: int = 3, *, server: type[Server] = Server, latency: Any = 10,
     """Servers that compete for locks. The options are attributes of `Server`: starts, orders, turns and work."""
     orders = options.get("orders", server.orders)
     if isinstance(orders, str) or not orders or not all(isinstance(order, str) and order.isalpha() for order in orders):
-        raise NodeError(f'orders must list the locks of each server as letters, such as ("AB", "BA"), '
-                        f"not {orders!r:.40}")
+        raise NodeError("orders must list each server's locks as letters, such as (\"AB\", \"BA\"), not "
+                        f"{orders!r:.40}")
     return System(server, nodes, network=Network(latency=latency), options=options, name="mutual_exclusion",
                   always=(one_holder, no_deadlock), eventually=(all_served,))

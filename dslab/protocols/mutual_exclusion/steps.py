@@ -19,8 +19,8 @@ def _small_requests() -> Iterator[tuple[Any, ...]]:
         yield f"{small[1]} does not want the lock.", ("released", small, large), False, questions
         if small[0] > 0:
             yield f"{small[1]} is in the critical section.", ("held", small, large), True, questions
-            yield "Both wait. Names are compared as text.", ("wanted", small, large), True, questions
-            yield "Both wait. Names are compared as text.", ("wanted", large, small), False, questions
+            yield "Both servers are waiting. Names are compared as strings.", ("wanted", small, large), True, questions
+            yield "Both servers are waiting. Names are compared as strings.", ("wanted", large, small), False, questions
 
 
 DEFER = [
@@ -28,16 +28,16 @@ DEFER = [
      {True: "n1 does not want the lock. When would it send the deferred reply?"}),
     ("n2 is in the critical section.", ("held", (1, "n2"), (3, "n1")), True,
      {False: "n1 may have all other replies. What does it do when this one arrives?"}),
-    ("Both wait, and n3 has the lower timestamp.", ("wanted", (4, "n3"), (7, "n1")), True,
+    ("Both servers are waiting, and n3 has the lower timestamp.", ("wanted", (4, "n3"), (7, "n1")), True,
      {False: "n1 gives way to the lower timestamp. What happens if n3 replies too?"}),
-    ("Both wait, and n3 has the lower timestamp.", ("wanted", (10, "n1"), (9, "n3")), False,
+    ("Both servers are waiting, and n3 has the lower timestamp.", ("wanted", (10, "n1"), (9, "n3")), False,
      {True: "n3 defers its reply to n1. Who can enter if n1 defers too?"}),
-    ("Both wait, with equal timestamps.", ("wanted", (5, "n1"), (5, "n2")), True,
-     {False: "n2 gives way. If n1 replies too, both enter. What makes the request of n1 the smaller one?"}),
-    ("Both wait, with equal timestamps.", ("wanted", (5, "n2"), (5, "n1")), False,
+    ("Both servers are waiting, with equal timestamps.", ("wanted", (5, "n1"), (5, "n2")), True,
+     {False: "n2 gives way. If n1 replies too, both enter. What makes n1's request the smaller one?"}),
+    ("Both servers are waiting, with equal timestamps.", ("wanted", (5, "n2"), (5, "n1")), False,
      {True: "If both defer, neither enters. Which of the two has to give way?"}),
     ("n1 has left the critical section.", ("released", (1, "n1"), (6, "n3")), False,
-     {True: "Does the old request of n1 still compete for the lock?"}),
+     {True: "Does n1's old request still compete for the lock?"}),
     *_small_requests(),
 ]
 

@@ -15,7 +15,7 @@ def all_replied(world: World) -> str | None:
     """A server enters only when all others have replied."""
     node = world.changed
     if getattr(node, "awaited", None) and "wanted" not in node.state.values():
-        return f"{node.id} has entered without the reply of {node.awaited[0]}"
+        return f"{node.id} has entered without a reply from {node.awaited[0]}"
     return None
 
 
@@ -34,10 +34,10 @@ def smaller_first(world: World) -> str | None:
     return None
 
 
-TIE = Case("tie", "n1 and n2 ask at the same time. n3 wants no lock.", [], until=250, clients=0)
+TIE = Case("tie", "n1 and n2 request the lock at the same time. n3 does not want it.", [], until=250, clients=0)
 CRASH = TIE._replace(name="crash", schedule=[at(15, "crash", node="n3")])
 LOSS = TIE._replace(name="loss", schedule=[at(15, "drop_next", source="n3", target="n1")])
-LATE = TIE._replace(name="late", shows="n1 replies to n2, and then asks while n2 still waits for n3.",
+LATE = TIE._replace(name="late", shows="n1 replies to n2, and then requests the lock while n2 is still waiting for n3.",
                     schedule=[at(1, "delay_next", source="n2", target="n3", latency=30)])
 
 

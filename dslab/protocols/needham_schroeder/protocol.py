@@ -22,14 +22,14 @@ class Hello:
 
 @message
 class Reply:
-    """{source} returns the nonce of {target} and adds a new one."""
+    """{source} returns {target}'s nonce and adds a new one."""
 
     content: Any
 
 
 @message
 class Confirm:
-    """{source} returns the nonce of {target}."""
+    """{source} returns {target}'s nonce."""
 
     content: Any
 

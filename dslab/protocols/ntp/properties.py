@@ -30,7 +30,7 @@ def _only_drifts(drift: float, trace: Trace, skews: list[Event]) -> bool:
 def good_clocks(drift: float) -> tuple[Assumption, Assumption]:
     """Returns what an interval assumes about the two clocks."""
     return (Assumption("the server's clock shows the true time", ("skew",), _server_is_right),
-            Assumption("the client's clock keeps its drift bound and never jumps", ("skew",),
+            Assumption("the client's clock stays within its drift bound and never jumps", ("skew",),
                        partial(_only_drifts, drift)))
 
 
@@ -43,7 +43,7 @@ def is_new(world: World, node: str, field: str) -> bool:
 
 @title("Contains the true time")
 def holds_true_time(world: World) -> Violation | None:
-    """Each new interval contains the true time of the moment at which the client computes it."""
+    """Each new interval contains the true time at which the client computes it."""
     if is_new(world, CLIENT, "display"):
         (earliest, latest), time = world.nodes[CLIENT].display, world.time_us / 1000
         if not earliest <= time <= latest:

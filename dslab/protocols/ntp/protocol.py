@@ -37,7 +37,7 @@ class Query:
 
 @message
 class Reply:
-    """The query arrived at {t2}, and this reply left at {t3}, by the server's clock."""
+    """The query arrived at {t2}, and this reply was sent at {t3}, by the server's clock."""
 
     t1: float
     t2: float

@@ -64,17 +64,17 @@ def _wrong_queries(case: Case, trace: Trace) -> list[str]:
     """A timer keeps the speed that the clock had when it was set, so a second is any that the drift bound allows."""
     drift = _setting(case).drift
     times = [m.sent_us for m in trace.messages if m.source == CLIENT and m.target == SERVER and m.copy_of is None]
-    expected = "sends one to ten queries in each second"
+    expected = "sends one to ten queries per second"
     for before, after in pairwise([0, *times, trace.until_us]):
         if (after - before) * (1 - drift) > SECOND_US + 1_000:
             return _lines(expected, f"sends none between {before // 1000} and {after // 1000} ms",
                           "That is more than a second. Is your timer too long, or does your client wait for a reply?"
                           if after in times else
-                          "A timer runs out only once, and a reply may never come. What starts your next query?")
+                          "A timer expires only once, and a reply may never arrive. What triggers your next query?")
     for first, last in zip(times, times[MOST_QUERIES + 1:], strict=False):
         if (last - first) * (1 + drift) < SECOND_US:
             return _lines(expected, f"sends {MOST_QUERIES + 2} between {first // 1000} and {last // 1000} ms",
-                          "Timers count in ms. How long does your client wait before its next query?")
+                          "Timers are set in milliseconds. How long does your client wait before its next query?")
     return []
 
 
@@ -104,8 +104,9 @@ def _wrong_intervals(case: Case, trace: Trace) -> list[str]:
             if ends and _setting(case).no_luck:
                 lucky = lucky or _lucky_interval(found, ends)
     if trace.until_us - shown_us > 2_000 * protocol.DISPLAY:
-        return _lines("shows its interval five times a second", f"does not after {shown_us // 1000} ms",
-                      'The given class does this with `shows` and the timer "display". Have you changed one of them?')
+        return _lines("shows its interval five times a second", f"stops showing it after {shown_us // 1000} ms",
+                      'The provided class does this with `shows` and the timer "display". Have you changed one of '
+                      "them?")
     return lucky
 
 
@@ -114,9 +115,10 @@ def _lucky_interval(found: list[int], ends: list[tuple[float, float]]) -> list[s
     low, high = max(low for low, _ in ends), min(high for _, high in ends)
     if found[0] <= low + 1 and high - 1 <= found[1]:
         return []
-    return _lines(f"an interval that contains {low:.0f} to {high:.0f}, since the replies allow all these times",
+    return _lines(f"an interval that covers {low:.0f} to {high:.0f}, since the replies are consistent with all these "
+                  "times",
                   f"returns ({found[0]}, {found[1]}), which contains the true time only by luck",
-                  "Other latencies could give the same four readings. What does your client assume beyond them?")
+                  "Other latencies could produce the same four readings. What does your client assume beyond them?")
 
 
 def _wrong_interval(case: Case, time: float, found: Any, widths: list[float]) -> list[str]:
@@ -126,10 +128,10 @@ def _wrong_interval(case: Case, time: float, found: Any, widths: list[float]) ->
                                                "What can a client know before its first reply?", *facts)
     if found is None:
         return _lines("returns an interval", "has none",
-                      "Even a late reply says something about the time. What has your client kept of it?", *facts)
+                      "Even a late reply says something about the time. What has your client kept from it?", *facts)
     if not (isinstance(found, list) and len(found) == 2 and all(type(end) is int for end in found)):
-        return _lines("leaves `self.display` to the given class", f"has set it to {found!r:.60}",
-                      "Which other name can hold what you remember?")
+        return _lines("leaves `self.display` to the provided class", f"has set it to {found!r:.60}",
+                      "Which other attribute could hold your own state?")
     earliest, latest = found
     if not earliest <= time <= latest:
         which = "`earliest` is too late" if time < earliest else "`latest` is too early"
@@ -172,7 +174,7 @@ class Runs(NamedTuple):
             query, reply = (random.choice([[1, 5], [10, 60], [5, 1_500]]) for _ in range(2))
             schedule += latencies(ms, query, reply, loss=0.2, duplicate=0.2)
         return case._replace(schedule=sorted(schedule, key=lambda action: action["at"]), shows=(
-            f"The drift bound was {drift}. The network lost, delayed and copied messages."))
+            f"The drift bound was {drift}. The network lost, delayed and duplicated messages."))
 
     def simulate_case(self, system: System, case: Case) -> Trace:
         """A longer run may have more events."""
@@ -193,7 +195,7 @@ class Runs(NamedTuple):
         elif "'Reply' object has no attribute" in told:
             question = "A reply has only t1, t2 and t3. Which clock can your client read when the reply arrives?"
         elif (missing := re.search(r"has no attribute '(\w+)'", told)) and f"self.{missing[1]}" in told:
-            question = "Does `on_start` give this attribute a first value, under exactly this name, before it is used?"
+            question = "Does `on_start` initialise this attribute, under exactly this name, before it is used?"
         elif not any(m.target == CLIENT and m.fate == "delivered" for m in trace.messages):
             question = "No reply has arrived yet. What did your client expect here?"
         elif "KeyError" in told:
@@ -201,51 +203,51 @@ class Runs(NamedTuple):
         return feedback_lines(("Your client", told), question=question)
 
 
-_HALVES = "The client can't tell which direction was slow. Does your interval allow for both?"
+_HALVES = "The client cannot tell which direction was slow. Does your interval allow for both?"
 
 EXACT = Runs((
     _case("even", "The client's clock did not drift. Each message took 50 ms.", []),
     _case("slow-replies", "Queries took 5 ms, and replies took 150 ms.", latencies(0, 5, 150), _HALVES),
     _case("slow-queries", "Queries took 150 ms, and replies took 5 ms.", latencies(0, 150, 5), _HALVES,
           clock_at_start=-4_000),
-    _case("lost", "The network lost the first reply, and the first query from 1,500 ms on.",
+    _case("lost", "The network lost the first reply, and the first query sent at or after 1,500 ms.",
           [at(0, "drop_next", source=SERVER, target=CLIENT), at(1_500, "drop_next", source=CLIENT, target=SERVER)],
           until=4_000),
     _case("late", "Replies took 1,200 ms, which is longer than the time between two queries.", latencies(0, 20, 1_200),
-          "Which query does this reply belong to, and when did that query leave?", until=4_000, no_luck=True),
-), "Your interval contained the true time, also with lost and late replies.")
+          "Which query does this reply belong to, and when was that query sent?", until=4_000, no_luck=True),
+), "Your interval contained the true time, even with lost and late replies.")
 
 _SILENCE = [*latencies(0, 5, 5), at(1_300, "crash", node=SERVER)]
 
 DRIFTING = Runs((
     _case("fast-clock", "The drift bound was 0.1, and the clock ran 10% fast. The server crashed at 1,300 ms.",
-          [*speeds((0, 1.1)), *_SILENCE], "This clock advances by 1,100 ms in a true second. How far does your client "
-          "move `earliest` in that second?", until=5_000, drift=0.1),
+          [*speeds((0, 1.1)), *_SILENCE], "This clock advances by 1,100 ms in one second of true time. How far does "
+                                          "your client move `earliest` in that second?", until=5_000, drift=0.1),
     _case("slow-clock", "The drift bound was 0.1, and the clock ran 10% slow. The server crashed at 1,300 ms.",
-          [*speeds((0, 0.9)), *_SILENCE], "This clock advances by 900 ms in a true second. How far does your client "
-          "move `latest` in that second?", until=5_000, drift=0.1),
+          [*speeds((0, 0.9)), *_SILENCE], "This clock advances by 900 ms in one second of true time. How far does your "
+                                          "client move `latest` in that second?", until=5_000, drift=0.1),
     _case("slow-trip", "The drift bound was 0.1, and the clock ran 10% slow. Replies took 1,200 ms.",
           [*speeds((0, 0.9)), *latencies(0, 5, 1_200)],
           "The clock also drifts between t1 and t4. Does your interval allow for that?", drift=0.1),
     _case("good-clock", "The drift bound was only 0.01. The server crashed at 1,300 ms.", _SILENCE, drift=0.01,
-          too_wide="Does your interval grow only as fast as `self.drift` demands?", no_luck=True),
+          too_wide="Does your interval grow only as fast as `self.drift` requires?", no_luck=True),
     _case("long-outage", "The drift bound was 0.01, and the clock ran 0.9% fast. The server was down for a minute.",
           [*speeds((0, 1.009)), *_SILENCE, at(62_000, "restart", node=SERVER)], until=64_000, drift=0.01),
-), "Your interval grew with the drift bound, and kept the true time inside.")
+), "Your interval grew with the drift bound and always contained the true time.")
 
 NARROW = Runs((
-    _case("busy-server", "The server kept a query for up to 300 ms before it replied.", latencies(0, 20, 20),
+    _case("busy-server", "The server held a query for up to 300 ms before it replied.", latencies(0, 20, 20),
           work_ms=300, too_wide="The time between t2 and t3 is known exactly. Does it make your interval wider?",
           no_luck=True),
-    _case("worse-replies", "Replies took 20 ms at first, and 600 ms from 1,300 ms on.",
+    _case("worse-replies", "Replies took 20 ms at first, and 600 ms from 1,300 ms onwards.",
           [*latencies(0, 20, 20), *latencies(1_300, 20, 600)], until=4_000, drift=0.01,
           too_wide="An earlier reply was much faster. What does your client do with it when a slow one arrives?"),
-    _case("old-reply", "The drift bound was 0.05. Messages took 10 ms at first, and 20 ms from 1,300 ms on.",
+    _case("old-reply", "The drift bound was 0.05. Messages took 10 ms at first, and 20 ms from 1,300 ms onwards.",
           [*latencies(0, 10, 10), *latencies(1_300, 20, 20)], until=4_000, drift=0.05,
           too_wide="The fastest reply is old by now. Is it still the one that gives the narrowest interval?"),
     _case("copies", "The network delivered each message twice, after 5 to 900 ms.",
           latencies(0, [5, 900], [5, 900], duplicate=1), until=4_000, drift=0.01),
     _case("long-run", "The clock did not drift. Replies took 20 ms at first, and then 200 ms for 20 seconds.",
           [*latencies(0, 20, 20), *latencies(1_300, 20, 200)], until=21_300,
-          too_wide="The best reply is one of the first. What has your client kept of it?"),
+          too_wide="The best reply is one of the first. What has your client kept from it?"),
 ), "Your interval was never much wider than the best reply allowed.")

@@ -94,7 +94,7 @@ def in_order(world: World) -> Violation | None:
 def server_is_right(world: World) -> Violation | None:
     """Each reading of the server's clock is the true time."""
     if is_new(world, SERVER, "clock") and abs(world.nodes[SERVER].clock - world.time_us / 1000) > SLACK:
-        return violation(f"the server reads {world.nodes[SERVER].clock:.0f} at the true time "
+        return violation(f"the server's clock reads {world.nodes[SERVER].clock:.0f} when the true time is "
                          f"{world.time_us / 1000:.0f}", nodes=[SERVER])
     return None
 
@@ -115,13 +115,13 @@ def within_drift(world: World) -> Violation | None:
 
 @title("Half the round trip")
 def half_round_trip(world: World) -> Violation | None:
-    """If the drift bound is 0, the estimate is wrong by at most half the round-trip delay."""
+    """If the drift bound is 0, the estimate is off by at most half the round-trip delay."""
     if not is_new(world, CLIENT, "sample") or world.nodes[CLIENT].drift:
         return None
     t1, t2, t3, t4 = world.nodes[CLIENT].sample
     error, delay = abs((t2 - t1 + t3 - t4) / 2 - (world.time_us / 1000 - t4)), t4 - t1 - (t3 - t2)
     if error > delay / 2 + SLACK:
-        return violation(f"the estimate is wrong by {error:.0f} ms, and the round-trip delay is {delay:.0f} ms",
+        return violation(f"the estimate is off by {error:.0f} ms, although the round-trip delay is {delay:.0f} ms",
                          nodes=[CLIENT])
     return None
 
