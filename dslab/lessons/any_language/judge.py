@@ -52,10 +52,12 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
     except NotImplementedError:
         return not_answered(name, minutes)
     if why:
-        return folded(f"{name}: no mistake in {len(tried)} of {count(len(trials), 'run')}, but this is no verdict.",
-                      f"Marks come from virtual time, and these runs were in real time: {why.rstrip('.')}.")
-    quiet = " All servers got all values, and then fell silent." * (trials[0].workload == "broadcast")
-    return folded(f"{name}: right. In {count(len(trials), 'run')}, each request got a correct reply in time.{quiet}")
+        return folded(f"{name}: no mistakes found in {len(tried)} of {count(len(trials), 'run')}, but this is not a "
+                      "final verdict.",
+                      f"Marks are based on runs in virtual time, but these runs used real time: {why.rstrip('.')}.")
+    quiet = " Every server received every value and then stopped sending." * (trials[0].workload == "broadcast")
+    return folded(f"{name}: right. In {count(len(trials), 'run')}, each request received a correct reply in "
+                  f"time.{quiet}")
 
 
 def _try(name: str, program: Built, trial: Trial, real: bool) -> None:
@@ -87,16 +89,16 @@ def _failure(name: str, trial: Trial, system: System, trace: Trace, found: Findi
         return wrong_answer(name, case.shows, *facts, question=question, system=system, case=case,
                             start=max(0, ms - 30))
     show_after_cell(lambda: widgets.Lab.recorded(trace, system=system, title=f"{case.name}: a recording in real time"))
-    return wrong_answer(name, case.shows, *facts, "  This run took place in real time, and cannot be repeated.",
+    return wrong_answer(name, case.shows, *facts, "  This run took place in real time and cannot be repeated.",
                         question=question)
 
 
 def _stop(error: DslabError) -> Finding:
     ms = error.trace.events[-1].time_us / 1000
     if isinstance(error, BudgetError) and len(error.trace) > MOST_EVENTS // 2:
-        return (f"The run is stopped after {MOST_EVENTS:,} events, at {ms:,.0f} ms.",
-                "How often does your server send or log? Does it pass on a value that it has already?", min(ms, 300))
-    return without_place(error), "What was your program given last, and what did it do then?", ms
+        return (f"The run was stopped after {MOST_EVENTS:,} events, at {ms:,.0f} ms.",
+                "How often does your server send or log? Does it forward a value that it already has?", min(ms, 300))
+    return without_place(error), "What was the last input to your program, and what did it do next?", ms
 
 
 def _unanswered(trace: Trace) -> Finding | None:
@@ -104,7 +106,7 @@ def _unanswered(trace: Trace) -> Finding | None:
         if not answered([entry]) or entry["completed_us"] - entry["invoked_us"] > 1000 * ANSWER_MS:
             ms, command = entry["invoked_us"] / 1000, entry["command"].removeprefix("last ")
             server = trace.servers[trace.clients.index(entry["client"]) % len(trace.servers)]
-            return (f"At {ms:,.0f} ms, {entry['client']} sends `{command}` to {server}, and gets no result within a "
+            return (f"At {ms:,.0f} ms, {entry['client']} sends `{command}` to {server} but gets no result within a "
                     f"second.{_said(trace, server, entry['invoked_us'])}",
                     "Does your server reply to this type of request? Does it wait for another server first?", ms)
     return None
@@ -114,7 +116,7 @@ def _exit(trace: Trace) -> Finding | None:
     for event in trace.events:
         for change in event.patch or ():
             if change[0] == "exited" and change[1]:
-                return f"On {event.node}, {change[1]}", "Why does your program end?", event.time_us / 1000
+                return f"On {event.node}, {change[1]}", "Why does your program exit?", event.time_us / 1000
     return None
 
 
@@ -148,6 +150,7 @@ def _wrong(trial: Trial, trace: Trace) -> Finding | None:
 def _noise(trial: Trial, trace: Trace) -> Finding | None:
     for m in trace.messages if trial.workload == "broadcast" else ():
         if m.sent_us > 1000 * (trial.busy_ms + CALM_MS) and m.source in trace.servers and m.target in trace.servers:
-            return (f"At {m.sent_us / 1000:,.0f} ms, {m.source} still sends to {m.target}, although all servers have "
-                    "all values.", f"How can {m.source} learn that it need not send any more?", m.sent_us / 1000)
+            return (f"At {m.sent_us / 1000:,.0f} ms, {m.source} still sends messages to {m.target}, although every "
+                    "server has every "
+                    "value.", f"How can {m.source} find out that it can stop sending?", m.sent_us / 1000)
     return None

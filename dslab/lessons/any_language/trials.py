@@ -60,8 +60,8 @@ def random_ids(seed: int) -> Trial:
         schedule += [_ask(start + 50 * turn, server) for turn in range(dice.randint(2, 12)) for server in range(4)]
         schedule += [*_outage(start + 1_800, dice.randrange(4)),
                      at(start + 1_900, "partition", groups=[[f"n{dice.randrange(4)}"]])]
-    return ids("random", "Servers restart and are cut off in turns.", schedule,
-               "What do the two requests with the same id have in common?", 4, seed)
+    return ids("random", "The servers are restarted and cut off in turn.", schedule,
+               "What do the two requests that received the same id have in common?", 4, seed)
 
 
 def random_broadcast(seed: int, nodes: int = 4) -> Trial:
@@ -72,7 +72,7 @@ def random_broadcast(seed: int, nodes: int = 4) -> Trial:
         schedule += [at(start, "partition", groups=[[f"n{i}" for i in dice.sample(range(nodes), dice.randint(1, 2))]]),
                      *[_ask(start + dice.randint(1, 990), dice.randrange(nodes), command)
                        for command in (f"broadcast {values.pop()}", f"broadcast {values.pop()}", "read")]]
-    return broadcast("random", "The network is split in changing ways.", schedule,
+    return broadcast("random", "The network is repeatedly partitioned in different ways.", schedule,
                      "Follow this value in the lab. Which server stops sending it too early?", nodes, seed)
 
 
@@ -81,32 +81,33 @@ def long_partition(seconds: int, server: int, nodes: int = 3) -> Trial:
     return broadcast("long-partition", f"n{server} is cut off for {seconds} seconds.",
                      [at(50, "partition", groups=[[f"n{server}"]]), _ask(100, server, "broadcast 7"),
                       at(50 + 1_000 * seconds, "heal")],
-                     "When does your server send this value for the last time, and when does the partition end?", nodes)
+                     "When does your server send this value for the last time, and when does the partition "
+                     "heal?", nodes)
 
 
 IDS = [
-    ids("same-moment", "Both servers are asked twice, at the same moments.",
+    ids("same-moment", "Both servers receive a request at the same moment, twice in a row.",
         [_ask(ms, server) for ms in (50, 100) for server in (0, 1)],
-        "What does one server know that is different at the other?"),
-    ids("two-clients", "Two clients ask n0 at the same moment.",
+        "Which value known to one server is different at the other?"),
+    ids("two-clients", "Two clients send a request to n0 at the same moment.",
         [at(50, "request", command="generate", client=client) for client in ("c1", "c3")],
-        "What changes in one process between two requests of the same millisecond?"),
-    ids("restart", "n0 is asked before and after each of two quick restarts.",
+        "What changes within a process between two requests in the same millisecond?"),
+    ids("restart", "n0 is asked for ids before and after each of two quick restarts.",
         [_ask(50, 0), *_outage(200, 0), _ask(300, 0), *_outage(1_400, 0), _ask(1_500, 0)],
-        "What does a new process know about the ids that the old one gave out?"),
-    ids("cut-off", "The two servers can't reach each other, and each is asked 100 times.",
+        "What does a new process know about the ids that the old one issued?"),
+    ids("cut-off", "The two servers cannot reach each other, and each receives 100 requests.",
         [at(10, "partition", groups=[["n0"]]), *[_ask(50 + 25 * i, server) for i in range(100) for server in (0, 1)]],
-        "How many different ids can your server make in this time?"),
+        "How many different ids can your server generate in this time?"),
 ]
 
 BROADCAST = [
-    broadcast("no-faults", "Nothing fails, and two of five servers each get a value.",
+    broadcast("no-faults", "Nothing fails, and two of the five servers each receive a value.",
               [_ask(50, 0, "broadcast 5"), _ask(100, 4, "broadcast 0"), _ask(200, 2, "read")],
               "Which messages carry this value, and what does a server do when it receives it?", nodes=5),
-    broadcast("partition", "n2 is cut off for two seconds, and both sides get two values.",
+    broadcast("partition", "n2 is cut off for two seconds, and each side receives two values.",
               [at(50, "partition", groups=[["n2"]]), _ask(100, 0, "broadcast 8"), _ask(150, 2, "broadcast 6"),
                _ask(1_200, 0, "broadcast 2"), _ask(1_250, 2, "broadcast 4"), at(2_050, "heal")],
-              "The first messages with this value were lost. Who sends it again after the partition?"),
+              "The first messages carrying this value were lost. Who sends it again after the partition?"),
     broadcast("one-way", "For two seconds, n1 can receive from n0, but its own messages to n0 are lost.",
               [at(50, "cut", source="n1", target="n0"), _ask(100, 0, "broadcast 1"), _ask(150, 1, "broadcast 9"),
                at(2_050, "heal")], "Does a message from a server prove that it has all your values?", nodes=2),

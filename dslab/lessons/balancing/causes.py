@@ -47,6 +47,6 @@ def misplaced(configuration: str, *beginnings: str) -> str:
     serving = _serving(configuration)
     for line in lines_of(configuration):
         if line not in serving and any(_begins(line, one) for one in beginnings):
-            return (f"Line {line.number}, `{line.text[:100]}`, does nothing for your servers in this `{line.section}` "
+            return (f"Line {line.number}, `{line.text[:100]}`, has no effect on your servers in this `{line.section}` "
                     "section. It belongs in their `backend`. What happens if you move it there?")
     return ""

@@ -27,10 +27,10 @@ ATTEMPTS = 4
 SHORTEST_MS = 100  # with shorter times, the verdict would depend on the speed of the machine
 _TIME = re.compile(r"(?:^timeout \S+| (?:fast|down)?inter) (\d{1,9})(us|ms)?(?!\S)")
 _RIGHT = {
-    "crash": "A server crashed, and no client that came afterwards had to ask twice.",
-    "pause": "A server was paused. Your balancer noticed it in time, and sent all new requests to the others.",
+    "crash": "A server crashed, but no client that arrived afterwards had to retry.",
+    "pause": "A server was paused. Your balancer noticed in time and sent all new requests to the others.",
     "drain": "A server was draining, and your balancer sent new requests to the others in time.",
-    "slow": "A server was five times slower, and 99 of 100 clients still had their reply within a second.",
+    "slow": "A server was five times slower, but 99% of clients still received a reply within a second.",
 }
 # The checks of an exercise share one run. Each takes its verdict out, so that running a check again measures again.
 _unread: dict[tuple[str, bool, bool, Case], Failure | None] = {}
@@ -56,8 +56,8 @@ def judge_balancer(name: str, configuration: str, fault: str, server: str, *, mi
     if fault not in _RIGHT or server not in SERVERS:
         raise DslabError(f"{name}: choose a fault from {', '.join(_RIGHT)} and a server from {', '.join(SERVERS)}")
     if type(configuration) is not str:
-        raise wrong_answer(name, "`configuration` is not a text.",
-                           question="Do three quotation marks stand before and after it, and nothing else?")
+        raise wrong_answer(name, "`configuration` is not a string.",
+                           question="Is it enclosed in triple quotes, with nothing else around it?")
     if _words(configuration) == _words(TAKING_TURNS):
         show_outcome(name, not_answered(name, minutes))
         return
@@ -65,12 +65,13 @@ def judge_balancer(name: str, configuration: str, fault: str, server: str, *, mi
     try:
         failure = _too_short(configuration) or _first_failure(configuration, fault, server)
     except UnknownLineError as error:
-        show_outcome(name, not_checked_here(name, f"this computer has no HAProxy. {error}"))
+        show_outcome(name, not_checked_here(name, f"HAProxy is not installed on this computer. {error}"))
         return
     except ConfigurationError as error:
-        question = ("A time must be a whole number. How many `ms` is yours?" if re.search(r"\d\.\d+m?s\b", str(error))
+        question = ("A duration must be a whole number. What is yours in "
+                    "`ms`?" if re.search(r"\d\.\d+m?s\b", str(error))
                     else "How does it differ from the lines in the task?")
-        raise wrong_answer(name, f"{balancer_name()} can't use this configuration.", f"  {error}",
+        raise wrong_answer(name, f"{balancer_name()} cannot use this configuration.", f"  {error}",
                            question=question) from None
     warn_of_newer_lines(configuration)
     if failure:
@@ -92,9 +93,11 @@ def _too_short(configuration: str) -> Failure | None:
     for line in lines_of(prepared(configuration)):
         for number, unit in _TIME.findall(" ".join(line.words)):
             if 0 < (ms := int(number) / (1000 if unit == "us" else 1)) < SHORTEST_MS:
-                question = ("Even a working server sometimes needs that long. Which longer time is still short enough?"
+                question = ("Even a healthy server sometimes takes that long. Which longer duration would still be "
+                            "short enough?"
                             if unit else "A number without a unit means milliseconds. Which unit did you mean?")
-                return Failure(line.says("A time is too short."), f"at least {SHORTEST_MS} ms", f"waits {ms:g} ms",
+                return Failure(line.says("This duration is too "
+                                         "short."), f"at least {SHORTEST_MS} ms", f"waits {ms:g} ms",
                                question)
     return None
 
@@ -107,7 +110,7 @@ def _first_failure(configuration: str, fault: str, server: str) -> Failure | Non
             return failure
     has_rule = any(line.words[0] == "balance" and line.section != "frontend" for line in lines_of(configuration))
     if fault == "slow" and not has_rule:
-        return Failure("Without a `balance` line, the rule depends on HAProxy's version.", "a `balance` line",
+        return Failure("Without a `balance` line, the rule depends on the HAProxy version.", "a `balance` line",
                        "has none for its servers", "Which rule should the grader's HAProxy use?")
     return None
 
@@ -146,6 +149,6 @@ def _verdict(configuration: str, case: Case) -> Failure | None:
             if not cases:
                 break
         if (*run, case) not in _unread:
-            raise confined.MachineError("This computer is too busy to judge the configuration. "
-                                        "Close some programs and try again.")
+            raise confined.MachineError("This computer is too busy to check the configuration. Close some programs and "
+                                        "try again.")
     return _unread.pop((*run, case))

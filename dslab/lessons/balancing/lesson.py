@@ -29,7 +29,7 @@ backend servers
     server s3 "$S3"
 """
 _NOTICEABLE = 0.25  # seconds
-_GET = ("To get HAProxy, run `sudo apt install haproxy` on Debian or Ubuntu, or `brew install haproxy` on macOS. "
+_GET = ("To install HAProxy, run `sudo apt install haproxy` on Debian or Ubuntu, or `brew install haproxy` on macOS. "
         "On Windows, run the course in WSL.")
 
 
@@ -55,12 +55,12 @@ def warn_of_newer_lines(configuration: str) -> None:
         read(configuration, addresses(dict.fromkeys(SERVERS, 0)))
     except ConfigurationError as error:
         place = f"line {error.line.number}, `{error.line.text[:100]}`" if error.line else "one of your lines"
-        show_note(f"Warning: you have {balancer_name()}, and the grader's may be older. It may refuse {place}, and "
-                  "you would then get no points. The lines that the task lists are safe.")
+        show_note(f"Warning: you have {balancer_name()}, but the grader's version may be older. It may reject {place}, "
+                  "in which case you would get no points. The lines listed in the task are safe.")
 
 
 def say_if_busy(stall: float) -> None:
     """Warns of measurements that say more about the machine than about the balancer."""
     if stall >= _NOTICEABLE:
-        show_note(f"This computer was busy, and kept some clients waiting for {stall:.1f} seconds. "
-                  "Run the cell again to get better numbers.")
+        show_note(f"This computer was busy and kept some clients waiting for {stall:.1f} seconds. Run the cell again "
+                  "for more accurate results.")

@@ -56,8 +56,8 @@ def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial],
         CheckFailed: a run is not good enough, or a call gives no result that the system can use.
     """
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function. Write it with `def`, under the name that "
-                           "the cell gives.")
+        raise wrong_answer(name, "the answer must be a function. Define it with `def`, using the name given in the "
+                                 "cell.")
 
     def ask(*arguments: Any) -> Any:
         printed.begin()
@@ -83,7 +83,7 @@ def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial],
 def _bad_call(name: str, answer: Callable[..., Any], trial: Trial, arguments: tuple[Any, ...],
               found: Any) -> CheckFailed:
     if isinstance(found, Raised) and isinstance(found.error, DeterminismError):
-        return wrong_answer(name, "Your function uses random numbers or a clock, so its runs would differ.",
+        return wrong_answer(name, "Your function uses random numbers or a clock, so its runs cannot be reproduced.",
                             question="How can it decide from its arguments alone?")
     questions: list[tuple[Any, str]] = [(kind, trial.arguments) for kind in (TypeError, KeyError, AttributeError)]
     questions.append((Condition(lambda value: value is not None),

@@ -39,7 +39,7 @@ def measure_rules(rules: Sequence[str] = THREE_RULES, *, rate: float = 90, slow_
     for name, value, most in [("the number of rules", len(rules), 8), ("`rate`", rate, 200),
                               ("`slow_ms`", slow_ms, 200), ("`seconds`", seconds, 30)]:
         if not isinstance(value, int | float) or not 1 <= value <= most:
-            raise DslabError(f"{name} must be between 1 and {most}, but it is {value!r}")
+            raise DslabError(f"{name} must be between 1 and {most}, not {value!r}")
     plans = [Plan(_configuration(rule), (("slow", "s3"),), rate, seconds, _PATIENCE, slow_ms / 1000) for rule in rules]
     return {rule: _row(rule, record) for rule, record in zip(rules, run_trials(plans), strict=True)}
 
@@ -70,7 +70,7 @@ def _configuration(rule: str) -> str:
 def _row(rule: str, record: Record) -> Row:
     got = answers(record)
     if any(one.failed for one in got):
-        raise DslabError(f"with the rule {rule!r}, some clients got no reply: choose a lower `rate` or `slow_ms`")
+        raise DslabError(f"with the rule {rule!r}, some clients received no reply: choose a lower `rate` or `slow_ms`")
     p50, p90, p99 = (percentile(got, share) for share in (50, 90, 99))
     requests = tuple(sum(one.server == name for one in record.tries) for name in SERVERS)
     return Row(fmean(one.took for one in got), p50, p90, p99, requests, record.stall)

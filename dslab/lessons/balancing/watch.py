@@ -43,19 +43,19 @@ def try_out(configuration: str, *, crash: str = "", pause: str = "", drain: str 
     try:
         _watch(plan, predict)
     except ConfigurationError as error:
-        print(f"The load balancer can't use this configuration.\n{error}")
+        print(f"The load balancer cannot use this configuration.\n{error}")
 
 
 def _check(plan: Plan) -> None:
     if not isinstance(plan.configuration, str):
-        raise DslabError("the configuration must be a text: put three quotation marks before and after it")
+        raise DslabError("the configuration must be a string: enclose it in triple quotes")
     for fault, name in plan.faults:
         if name not in SERVERS:
             raise DslabError(f'there is no server {name!r}: write {fault}="s1", "s2" or "s3"')
     if len({name for _, name in plan.faults}) < len(plan.faults):
-        raise DslabError("a server can have only one problem in a run: choose another server for the second one")
+        raise DslabError("a server can have only one fault per run: choose a different server for the second fault")
     if not isinstance(plan.seconds, int | float) or not 2 <= plan.seconds <= 30:
-        raise DslabError(f"`seconds` must be between 2 and 30, but it is {plan.seconds!r}")
+        raise DslabError(f"`seconds` must be between 2 and 30, not {plan.seconds!r}")
 
 
 def _watch(plan: Plan, predict: Prediction | None) -> None:

@@ -164,7 +164,7 @@ def _told(outcomes: list[Outcome], name: str) -> str:
 def _captions(compared: Compared) -> list[Caption]:
     cut, (first, second) = compared.cut, compared.stores
     done = max(one.ended for store in compared.stores for one in store.outcomes)
-    start = Caption("No link is cut", f"Both get the same {len(first.outcomes)} requests.")
+    start = Caption("No link is cut", f"Both stores receive the same {len(first.outcomes)} requests.")
     if cut:
         return sorted([start, *_story(compared, cut, done)], key=lambda caption: caption.at)
     if any(one.kind != FRESH for one in (*first.outcomes, *second.outcomes)):
@@ -181,17 +181,18 @@ def _story(compared: Compared, cut: Cut, done: float) -> list[Caption]:
     missed = [one for one in store.outcomes if one.kind == MISSING and one.client != alone
               and cut.begin <= one.ended <= cut.end - LATE]
     led = [name for at, name in store.elected if at <= cut.begin][-1]
-    told = [(cut.begin, f"{cut.server} and {alone} are cut off", "The other two servers have lost Raft's leader."
-             if led == cut.server else f"Raft's leader {led} still reaches a majority."),
-            (cut.end, "The links work again", f"{cut.server} can now learn what it has missed.")]
+    told = [(cut.begin, f"{cut.server} and {alone} are cut off", "The other two servers have lost their Raft leader."
+             if led == cut.server else f"Raft's leader, {led}, can still reach a majority."),
+            (cut.end, "The network heals", f"{cut.server} can now catch up on what it missed.")]
     told += [(at, f"Raft elects {name}", f"The larger side had no leader for {duration(round(at - cut.begin))}."
-              if at < cut.end else f"{cut.server} came back with a higher term, which forced an election.")
+              if at < cut.end else f"{cut.server} rejoined with a higher term, which forced an election.")
              for at, name in store.elected[1:]]
-    told += [(one.ended, f"{one.client} on the larger side gets no answer", "It asked while that side had no leader."
-              if led == cut.server and one.sent < store.elected[1][0] else "Its server had a majority in reach.")
+    told += [(one.ended, f"{one.client} on the larger side gets no answer",
+              "It sent its request while that side had no leader."
+              if led == cut.server and one.sent < store.elected[1][0] else "Its server could reach a majority.")
              for one in missed]
     for at, are in ((cut.end - LATE, "are"), (done, "were")):
-        told.append((at, f"The larger side missed {count(len(missed), 'answer')}, too" if missed else
+        told.append((at, f"The larger side also missed {count(len(missed), 'answer')}" if missed else
                      f"{cut.server} and {alone} {are} cut off", _summary(compared, at)))
     return [Caption(headline, reason, at, [Chip("Larger side served during the partition",
                                                 holds=all(at < one.ended for one in missed))])
@@ -203,7 +204,8 @@ def _words(compared: Compared) -> str:
     told = [f"{cut.server} is cut off from {duration(cut.begin)} to {duration(cut.end)}." if cut else "No link is cut."]
     for store in compared.stores:
         answered, good = _score(store.outcomes)
-        told.append(f"{store.name} answers {answered} of {len(store.outcomes)} requests, with {good} up to date.")
+        told.append(f"{store.name} answers {answered} of {len(store.outcomes)} requests, {good} of them with "
+                    "up-to-date results.")
     return " ".join(told)
 
 

@@ -14,8 +14,8 @@ from dslab.check.exercises.runs import Exercise, judge_runs
 from dslab.sim import Node
 
 WRONG_FORM = [(Condition(lambda result: result is not None), "Which of the expected results do you mean here?")]
-REMEMBERS = [(Condition(lambda result: True), "Servers share no memory. Does your function use anything but its "
-              "arguments?")]
+REMEMBERS = [(Condition(lambda result: True), "Servers do not share memory. Does your function use anything other than "
+                                              "its arguments?")]
 
 
 class Decisions(Exercise, Protocol):
@@ -44,15 +44,14 @@ def judge_decisions(name: str, answer: Any, exercise: Decisions, *, seeds: Itera
         CheckFailed: a call or a run goes wrong; or the function is not there, while grading.
     """
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function: keep the line that begins with `def` as "
-                           "the cell gives it.")
+        raise wrong_answer(name, "the answer must be a function: keep the cell's original `def` line.")
     with held_back() as printed:
         again = []
         try:
             for story, arguments, words in exercise.calls():
                 form = Condition(partial(exercise.allowed, arguments), words)
                 result = judged_result(name, answer, Situation(story, arguments, form, WRONG_FORM))
-                again.append(Situation("The same call gives another result the second time.", arguments, result,
+                again.append(Situation("The same call returns a different result the second time.", arguments, result,
                                        REMEMBERS))
                 printed.begin()
             for situation in again:

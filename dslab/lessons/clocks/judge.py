@@ -44,8 +44,8 @@ def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[
             _number_small_clocks(name, writing, receiving, printed)
         except NotImplementedError:
             return not_answered(name, minutes)
-    return folded(f"{name}: right. Every event got a higher timestamp than all events that happened before it, so "
-                  "no answer can stand above its question.")
+    return folded(f"{name}: right. Every event has a higher timestamp than all the events that happened before it, so "
+                  "no answer can appear above its question.")
 
 
 def _number_events(name: str, writing: Callable[..., Any], receiving: Callable[..., Any], trace: Trace,
@@ -57,7 +57,7 @@ def _number_events(name: str, writing: Callable[..., Any], receiving: Callable[.
         if event.node is None or event.kind not in ("timer", "deliver"):
             continue
         clock, before = latest[event.node]
-        story = f"{before}, and that event got the timestamp {clock}." if before else f"{event.node}'s clock is 0."
+        story = f"{before}, and that event was given timestamp {clock}." if before else f"{event.node}'s clock is 0."
         if event.message is None:
             answer, done = writing, f"{event.node} wrote “{texts[event.id]}”"
             case = _writing(f"{story} Now {event.node} writes “{texts[event.id]}”.", event.node, clock)
@@ -65,7 +65,7 @@ def _number_events(name: str, writing: Callable[..., Any], receiving: Callable[.
             m = trace.messages[event.message]
             text, stamp = texts[m.sent_event], numbers[m.sent_event]
             answer, done = receiving, f"{event.node} received “{text}”"
-            story += f" Now {event.node} receives “{text}”, which {m.source} wrote with the timestamp {stamp}."
+            story += f" Now {event.node} receives “{text}”, which {m.source} wrote with timestamp {stamp}."
             case = _receiving(story, event.node, clock, stamp)
         printed.begin()
         number = numbers[event.id] = int(judged_result(name, answer, case))
@@ -84,7 +84,7 @@ def _number_small_clocks(name: str, writing: Callable[..., Any], receiving: Call
         clocks.append(int(judged_result(name, writing, case)))
     for clock, stamp in sorted(product(clocks, clocks[1:]), key=sum):
         printed.begin()
-        story = f"Ada's clock is {clock}. Now Ada receives a message with the timestamp {stamp}."
+        story = f"Ada's clock is {clock}. Now Ada receives a message with timestamp {stamp}."
         judged_result(name, receiving, _receiving(story, "Ada", clock, stamp))
 
 
@@ -97,10 +97,11 @@ def _whole(holds: Callable[[int], bool], words: str = "") -> Condition:
 
 
 def _above(least: int, story: str, arguments: tuple[int, ...], *questions: tuple[Condition, str]) -> Situation:
-    return Situation(story, arguments, _whole(lambda n: least < n <= LARGEST, f"a whole number above {least}"), [
+    return Situation(story, arguments, _whole(lambda n: least < n <= LARGEST, f"a whole number greater than {least}"), [
         *questions,
         (_whole(lambda n: n > LARGEST), "This timestamp is too large. How can your clock grow more slowly?"),
-        (Condition(lambda value: value is not None), "The result must be one whole number. What is yours?"),
+        (Condition(lambda value: value is not None), "The result must be a single whole number. What does your "
+                                                     "function return?"),
     ])
 
 
@@ -113,7 +114,7 @@ def _receiving(story: str, peer: str, clock: int, stamp: int) -> Situation:
     return _above(
         max(clock, stamp), story, (clock, stamp),
         (_whole(lambda n: n < stamp), f"If {peer} answers now, why would the answer get a higher timestamp?"),
-        (_whole(lambda n: n < clock), f"{peer}'s clock would go back. What if a message has a low timestamp?"),
+        (_whole(lambda n: n < clock), f"{peer}'s clock would go backwards. What if a message has a low timestamp?"),
         (_whole(lambda n: n == stamp),
          "Writing this message and receiving it get the same timestamp. Which came first?"),
         (_whole(lambda n: n == clock), f"Two of {peer}'s events get the same timestamp. Which came first?"),
@@ -122,6 +123,6 @@ def _receiving(story: str, peer: str, clock: int, stamp: int) -> Situation:
 
 def _again(case: Situation, number: int) -> Situation:
     """The same call once more, which exposes a counter that all peers share, and the time of day."""
-    question = "The peers share no variable and no clock. What does your function use besides its arguments?"
+    question = "The peers do not share variables or a clock. What does your function use besides its arguments?"
     return Situation(f"Your function returned {number}. Then it was called again with the same arguments.",
                      case.arguments, number, [(Condition(lambda value: True), question)])

@@ -83,7 +83,7 @@ def show_recording(recording: str | Path | Trace) -> LiveChart:
     try:
         lab.push(trace, live=False)
     except (LookupError, ValueError) as error:
-        raise TraceError("this recording contradicts itself; open a file that `save` has written") from error
+        raise TraceError("this recording is inconsistent; open a file written by `save`") from error
     return lab
 
 
@@ -103,7 +103,7 @@ def save_trace(trace: Trace | None, path: str | Path) -> None:
                     raise TraceError(f"{file} exists and is not a recording; choose another name")
         replace_file(file.resolve(), trace.to_json())
     except OSError as error:
-        raise TraceError(f"{file} can't be written ({error.strerror}); choose another name or folder") from None
+        raise TraceError(f"cannot write {file} ({error.strerror}); choose another name or folder") from None
 
 
 def load_trace(path: str | Path) -> Trace:
@@ -115,7 +115,7 @@ def load_trace(path: str | Path) -> Trace:
     file = Path(path)
     try:
         if file.stat().st_size > LARGEST:
-            raise TraceError(f"{file} has more than {LARGEST // 10**6} MB, which no recording has; choose another file")
+            raise TraceError(f"{file} is over {LARGEST // 10**6} MB, too large to be a recording; choose another file")
         return Trace.from_json(file.read_bytes().decode("utf-8-sig", "replace"))
     except OSError as error:
-        raise TraceError(f"{file} can't be read ({error.strerror}); save a run under that name first") from None
+        raise TraceError(f"cannot read {file} ({error.strerror}); save a run under that name first") from None

@@ -59,7 +59,7 @@ class ClusterLab(Generic[R]):
     def stage(self) -> R:
         """The run itself, for the course's own lessons."""
         if self._running is None:
-            raise LabError("this lab is not running: put the line into its `with` block")
+            raise LabError("this lab is not running: move this line into its `with` block")
         return self._running
 
     @property
@@ -75,4 +75,4 @@ class ClusterLab(Generic[R]):
 def check_wait(seconds: object) -> None:
     """Raises LabError unless a lab may wait so long."""
     if not isinstance(seconds, int | float) or not 0 <= seconds <= LONGEST_WAIT:
-        raise LabError(f"a lab waits for 0 to {LONGEST_WAIT} seconds, not {seconds!r}")
+        raise LabError(f"a lab can wait for 0 to {LONGEST_WAIT} seconds, not {seconds!r}")

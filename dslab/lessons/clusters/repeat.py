@@ -42,18 +42,18 @@ def repeat_for_real(lab: Lab) -> None:
     if sys.platform == "emscripten":
         return say("Real servers need Java, so run this cell on your own computer, on Binder or on a JupyterHub.")
     if lab._is_predicting():
-        return say("Answer the lab's prediction first. Then run this cell again.")
+        return say("Make your prediction in the lab first, then run this cell again.")
     twin: Twin = pkgutil.resolve_name(twin_class)(lab._runs.system, lab.trace())
     try:
         if refusal := _refusal(twin):
             return say(refusal)
         comparison = twin.compare(say)
     except KeyboardInterrupt:
-        say("You have stopped the real run, so there is nothing to compare. Your lab is unchanged.")
+        say("You stopped the real run, so there is nothing to compare. Your lab is unchanged.")
         if not in_notebook:
             raise
     except (DslabError, OSError) as error:
-        say(f"The real run has failed, so there is nothing to compare: {error}")
+        say(f"The real run failed, so there is nothing to compare: {error}")
     else:
         say(_verdict(twin, comparison))
         show_measured(_table(twin.title, comparison))
@@ -67,20 +67,20 @@ def _twin_class(lab: Lab) -> str:
             if all(node.__module__.startswith(package) for node in lab._runs.system.classes.values()):
                 return twin_class
     raise DslabError(
-        f"repeat_for_real needs a Lab of the course's unchanged model of ZooKeeper or Kafka, not {lab!r:.60}; "
-        "run the cell of that lab again, and then this one"
+        f"repeat_for_real needs a Lab that runs the course's unmodified ZooKeeper or Kafka model, not {lab!r:.60}; "
+        "rerun that lab's cell and then this one"
     )
 
 
 def _refusal(twin: Twin) -> str:
     """Say why the real run does not start; empty if it can."""
-    actions, cannot = twin.model.schedule, f"This run can't be repeated on the real {twin.title}"
+    actions, cannot = twin.model.schedule, f"This run cannot be repeated on the real {twin.title}"
     if why := twin.why_not_system():
         return f"{cannot}: {why.rstrip('.')}."
     if refused := [f"  {call(action)}: {why}." for action in actions if (why := twin.why_not(action))]:
-        return "\n".join([f"{cannot}. Undo these actions in the lab, and run this cell again:", *refused])
+        return "\n".join([f"{cannot}. Undo these actions in the lab and run this cell again:", *refused])
     if not any(action["do"] in ("crash", "pause", "partition") for action in actions):
-        return "The lab shows no fault yet. Crash, pause or cut off something there. Then run this cell again."
+        return "There are no faults in the lab yet. Crash, pause or cut off a node there, then run this cell again."
     if why := twin.why_missing():
         return f"This cell needs the real {twin.title}. {why.rstrip('.')}."
     return ""
@@ -89,10 +89,10 @@ def _refusal(twin: Twin) -> str:
 def _verdict(twin: Twin, comparison: Comparison) -> str:
     departures = [*comparison.departures[:1], *comparison.swaps]
     if comparison.differences:
-        opening = f"The real {twin.title} ended differently from the model. The table marks where."
+        opening = f"The real {twin.title} and the model had different outcomes. The table marks the differences."
         return " ".join([opening, *departures, twin.caveat, "Play the real run to see what happened."])
-    opening = f"The real {twin.title} ended as the model did."
-    return " ".join([opening, "But it took another way.", *departures]) if departures else opening
+    opening = f"The real {twin.title} had the same outcome as the model."
+    return " ".join([opening, "However, it got there in a different way.", *departures]) if departures else opening
 
 
 def _table(title: str, comparison: Comparison) -> list[list[str]]:

@@ -31,8 +31,8 @@ class Roles:
         if other != role:
             self.real[role], self.real[other] = winner, self.real[role]
             self.swaps.append(
-                f"{self.names[winner]} won a real election. From then on, it played the model's {role}, "
-                f"and {self.names[self.real[other]]} played {other}."
+                f"{self.names[winner]} won an election in the real run. From then on, it played the role of the "
+                f"model's {role}, and {self.names[self.real[other]]} played {other}."
             )
 
     def rename(self, trace: Trace, **first_detail: Any) -> Trace:

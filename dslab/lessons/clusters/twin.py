@@ -43,7 +43,7 @@ class Twin(ABC):
 
     title: ClassVar[str]
     view: ClassVar[View]
-    caveat: ClassVar[str] = "Real timing varies, and the model leaves things out."
+    caveat: ClassVar[str] = "Real timing varies, and the model omits some details."
     roles: Roles  # set by `running`
 
     def __init__(self, system: System, model: Trace) -> None:

@@ -14,7 +14,7 @@ from dslab.sim import Trace
 from dslab.widgets.progress.show import show_outcome
 from dslab.widgets.shell import show_after_cell
 
-ANY_SLIP = "What does this line expect, and what is there?"
+ANY_SLIP = "What does this line expect, and what does it actually get?"
 
 
 class WrongError(WrongAnswerError):

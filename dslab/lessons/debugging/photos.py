@@ -10,7 +10,7 @@ from dslab.sim.case import Case, at
 
 @message
 class Ready:
-    """{source} has started, and can take a photo."""
+    """{source} has started and is ready for a photo."""
 
 
 @message
@@ -85,19 +85,19 @@ class Dispatcher(Node):
 
 @title("One photo at a time")
 def one_photo(world: World) -> str | None:
-    """The worker has no photo before it has started, and never more than one."""
+    """The worker never holds a photo before it has started, and never holds more than one."""
     worker = world.nodes["worker"]
     if worker.photos and not worker.started:
-        return "the worker gets a photo while it is still starting"
+        return "the worker receives a photo while it is still starting"
     return "the worker has two photos at once" if len(worker.photos) > 1 else None
 
 
 @title("Replies follow the work")
 def replies_follow_work(world: World) -> str | None:
-    """A client gets its reply only after the worker has resized its photo."""
+    """A client receives a reply only after the worker has resized its photo."""
     for request in world.history:
         if request["completed_us"] is not None and request["command"] not in world.nodes["worker"].finished:
-            return f"{request['client']} has a reply, but its photo is not resized"
+            return f"{request['client']} has received a reply, but its photo has not been resized"
     return None
 
 

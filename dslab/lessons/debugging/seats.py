@@ -83,13 +83,13 @@ def one_ticket(world: World) -> str | None:
 
 @title("Right replies")
 def right_replies(world: World) -> str | None:
-    """A seat is taken if another client has booked it or waits for the bank. Otherwise the card decides."""
+    """A seat is taken if another client has booked it or is awaiting the bank. Otherwise, the card check decides."""
     for request in world.history:
         expected = "declined" if request["client"] == BAD_CARD else "booked"
         if any(_blocks(earlier, request) for earlier in world.history):
             expected = "taken"
         if request["completed_us"] is not None and request["result"] != expected:
-            return f"{request['client']} gets the reply {request['result']!r} instead of {expected!r}"
+            return f"{request['client']} receives {request['result']!r} instead of {expected!r}"
     return None
 
 
@@ -117,13 +117,14 @@ def slow_bank(ms: float, latency: float) -> dict[str, Any]:
 
 
 CASES = [
-    Case("evening", "Four clients ask for seats, and one answer of the bank is slow.",
+    Case("evening", "Four clients ask for seats, and one reply from the bank is slow.",
          [slow_bank(0, 700), book(0, "c1", "A"), book(500, "c2", "A"), book(1_200, "c3", "B"), book(2_000, "c4", "A")],
          until=2_500, nodes=2, clients=4, question="What did the office know about the seat when this client asked?"),
-    Case("waiting", "Two answers of the bank are slow. c3 asks for the seat for which c2 is waiting.",
+    Case("waiting", "Two replies from the bank are slow. c3 asks for the seat that c2 is waiting for.",
          [slow_bank(0, 550), book(0, "c1", "B"), slow_bank(500, 250), book(500, "c2", "B"), book(620, "c3", "B")],
-         until=1_500, nodes=2, clients=3, question="For whom was the seat held when the first slow answer arrived?"),
-    Case("free-again", "c1 is declined, and the seat is free. Then a slow answer of the bank declines c1 again.",
+         until=1_500, nodes=2, clients=3, question="For whom was the seat held when the first slow reply arrived?"),
+    Case("free-again", "c1's card is declined, which frees the seat. Then a slow reply from the bank declines it "
+                       "again.",
          [slow_bank(0, 700), book(0, "c1", "C"), book(1_000, "c2", "C")],
-         until=1_500, nodes=2, clients=2, question="For whom was the seat held when the slow answer arrived?"),
+         until=1_500, nodes=2, clients=2, question="For whom was the seat held when the slow reply arrived?"),
 ]

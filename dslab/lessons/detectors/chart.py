@@ -67,9 +67,9 @@ def _by_name(heartbeats: Any) -> dict[str, Recording]:
     if not given or not all(isinstance(one, Recording) for one in given):
         raise DslabError("show_detector needs recorded heartbeats, such as failover.recordings.record()")
     if any(len(one.gaps) <= LEARNING or len(one.up_to(scene_of(one)[1]).gaps) < LEARNING for one in given):
-        raise DslabError(f"a detector needs more than {LEARNING} gaps before the crash; record for a longer time")
+        raise DslabError(f"a detector needs more than {LEARNING} gaps before the crash; record for longer")
     if len({one.name for one in given}) < len(given):
-        raise DslabError("two recordings have the same name; give each its own")
+        raise DslabError("two recordings have the same name; give each a unique name")
     return {one.name: one for one in given}
 
 
@@ -85,7 +85,8 @@ def _checked(rule: Any) -> Rule:
     def timeout(gaps: list[int], value: float) -> float:
         ms: Any = choose(gaps, value)
         if isinstance(ms, bool) or not isinstance(ms, Real) or not 0 <= float(ms) < A_DAY:
-            raise DslabError(f"Your function returns {ms!r:.40}, but a timeout is a number of ms between 0 and a day.")
+            raise DslabError(f"Your function returns {ms!r:.40}, but a timeout must be a number of milliseconds "
+                             "between 0 and one day.")
         return float(ms)
 
     return whole._replace(timeout=timeout)

@@ -89,18 +89,19 @@ def alarms(count: int) -> str:
 def captions(run: Detection) -> list[Caption]:
     """One for the start, the fault, and each time that n2 changes its mind."""
     last, false = run.waits[-1], [wait for wait in run.waits if wait.false_alarm]
-    said = [(0.0, "n2 listens to the heartbeats of n1", "The silence grows until the next heartbeat arrives."),
-            (run.stop, "n1 pauses" if run.wakes else "n1 crashes", "Nobody tells n2. It can only measure the silence.")]
+    said = [(0.0, "n2 listens for n1's heartbeats", "The silence grows until the next heartbeat arrives."),
+            (run.stop, "n1 pauses" if run.wakes else "n1 crashes",
+             "n2 is not notified. It can only measure the silence.")]
     for wait in false:
         ended = wait.ended or 0
         said += [(max(0, wait.since + wait.timeout), f"n2 suspects n1 after {duration(wait.timeout)} of silence",
-                  "It can't know that another heartbeat will come."),
+                  "It cannot know that another heartbeat will arrive."),
                  (ended, f"A heartbeat arrives after {duration(ended - wait.since)}",
                   f"It was a false alarm: n1 {'was only paused' if wait is last else 'had not crashed'}.")]
     noticed = max(run.stop, run.suspected)
     if not run.wakes:
-        said.append((noticed, f"n2 notices the crash after {duration(noticed - run.stop)}",
-                     f"Its timeout was {duration(last.timeout)}. In this picture it raised {alarms(len(false))}."))
+        said.append((noticed, f"n2 detects the crash after {duration(noticed - run.stop)}",
+                     f"Its timeout was {duration(last.timeout)}. In the period shown, it raised {alarms(len(false))}."))
 
     def chips(at: float) -> list[Chip]:
         right = Chip("No false alarm in this picture", holds=all(wait.since + wait.timeout > at for wait in false))
@@ -120,14 +121,14 @@ def length_of(trade: Trade) -> str:
 
 def trade_in_words(trade: Trade) -> str:
     """What the chosen setting gives on the whole recording."""
-    return (f"In {length_of(trade)}, this setting gives {alarms(trade.chosen.false_alarms)}. "
-            f"On average, it notices a crash after {duration(trade.chosen.noticed_after)}.")
+    return (f"Over {length_of(trade)}, this setting causes {alarms(trade.chosen.false_alarms)}. On average, it detects "
+            f"a crash after {duration(trade.chosen.noticed_after)}.")
 
 
 def table(run: Detection) -> list[tuple[str, ...]]:
     """Every setting of the dial; without one, every silence."""
     if trade := run.trade:
-        return [(trade.dial.label, f"False alarms in {length_of(trade)}", "Crash noticed after"),
+        return [(trade.dial.label, f"False alarms in {length_of(trade)}", "Detection time"),
                 *((f"{value:g} {trade.dial.unit}".strip(), str(one.false_alarms), duration(one.noticed_after))
                   for value, one in trade.curve)]
     return [("Heartbeat at", "Timeout", "Next gap", "False alarm"),

@@ -158,12 +158,12 @@ def _trade(trade: Trade, paused: bool, left: float, top: float, right: float,
     up = Scale(0, max(4, *(one.false_alarms for one in both)) * 1.05, bottom - 54, top + 62)
     x, y = across(trade.chosen.noticed_after), up(trade.chosen.false_alarms)
     words = alarms(trade.chosen.false_alarms)
-    title = f"{length_of(trade)} without this pause" if paused else f"Every setting, on the same {length_of(trade)}"
+    title = f"{length_of(trade)} without this pause" if paused else f"All settings over the same {length_of(trade)}"
     marks = [note(left + 16, top + 26, title, bold=True),
              note(left + 16, top + 46, "false alarms", INK2),
              y_axis(up, across(0), right - 24, words="{:g}".format, ticks=[n for n in up.ticks(40) if n % 1 == 0]),
              x_axis(across, bottom - 34),
-             note(right - 16, bottom - 14, "mean time to notice a crash", INK2, anchor="end")]
+             note(right - 16, bottom - 14, "mean time to detect a crash", INK2, anchor="end")]
     if trade.fixed:
         marks += [curve([(across(one.noticed_after), up(one.false_alarms)) for one in trade.fixed], "other"),
                   curve([(right - 130, top + 42), (right - 108, top + 42)], "other"),

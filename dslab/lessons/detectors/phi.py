@@ -12,7 +12,7 @@ from typing import Any
 from dslab.check.exercises.calls import Condition, Situation, judge_calls
 
 WINDOW, LOWEST_SD = 100, 5      # as the exercise states them
-RIGHT = "Your timeout follows the latest gaps, and it grows with the threshold."
+RIGHT = "Your timeout adapts to the latest gaps and grows with the threshold."
 
 
 def _about(gaps: list[int], below: float, *, lowest: float = LOWEST_SD, power: int = 1) -> Condition:
@@ -26,21 +26,24 @@ def _situation(story: str, gaps: list[int], threshold: float) -> Situation:
     latest, below = gaps[-WINDOW:], 1 - 10 ** -threshold
     mean, sd = fmean(latest), pstdev(latest)
     floor = f"These gaps have a standard deviation of {sd:.0f} ms. Which value should your function use instead?"
-    chance = f"Which chance of a false alarm does the threshold {threshold:g} stand for?"
+    chance = f"What probability of a false alarm does a threshold of {threshold:g} correspond to?"
     questions: list[tuple[Any, str]] = [
         (_about(latest, below, lowest=0), floor),
-        (_about(latest, 1 - below), "Almost every gap is longer than this. Which share of the gaps should be shorter?"),
+        (_about(latest, 1 - below), "Almost every gap is longer than this. What fraction of the gaps should be "
+                                    "shorter?"),
         (_about(latest, 0.5), "This is the mean gap. How many gaps are longer than the mean?"),
         (_about(latest, 1 - exp(-threshold)), chance),
         (Condition(lambda found: isinstance(found, Real) and abs(mean + threshold * sd - float(found)) < 1),
          f"The threshold is not a number of standard deviations. {chance}"),
         (_about(latest, below, power=2), "The variance is the square of the standard deviation. Which do you need?"),
         (_about(gaps, below), "Your result still depends on old gaps. Which gaps should count?"),
-        (_about(gaps[:WINDOW], below), "Your result fits the oldest gaps. At which end of the list are the latest?"),
+        (_about(gaps[:WINDOW], below), "Your result is based on the oldest gaps. Which end of the list holds the "
+                                       "latest ones?"),
         (Condition(lambda found: isinstance(found, Real)),
-         f"The gaps that count have a mean of {mean:.0f} ms and a standard deviation of {sd:.0f} ms. "
-         f"The chance of a longer gap is 1 in {10**threshold:,.0f}. Which of these three values differs from yours?"),
-        (Condition(lambda found: found is not None), "A timeout is a number of ms. What does your function return?"),
+         f"The relevant gaps have a mean of {mean:.0f} ms and a standard deviation of {sd:.0f} ms. The chance of a "
+         f"longer gap is 1 in {10**threshold:,.0f}. Which of these three values differs from yours?"),
+        (Condition(lambda found: found is not None), "A timeout is a number of milliseconds. What does your function "
+                                                     "return?"),
     ]
     if sd == 0:
         questions.append((ValueError, floor))
@@ -53,7 +56,7 @@ def _random(seed: int) -> Situation:
     for _ in range(2):
         mean, spread = random.randint(100, 2_000), random.choice((2, 20, 90))
         gaps += [mean + random.randint(-spread, spread) for _ in range(random.randint(5, 130))]
-    return _situation("The rhythm of the heartbeats has changed once.", gaps, random.randint(2, 24) / 2)
+    return _situation("The heartbeat pattern has changed once.", gaps, random.randint(2, 24) / 2)
 
 
 def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> str:
@@ -72,12 +75,13 @@ def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (
         CheckFailed: a result is wrong, or the function raises; or it is not there, while grading.
     """
     situations = [
-        _situation("The gaps are 80 ms and 120 ms in turn, and the threshold is 2.", [80, 120] * 5, 2),
-        _situation("Heartbeats come about once a second, and the threshold is 8.", [900, 950, 1150] * 4, 8),
+        _situation("The gaps alternate between 80 ms and 120 ms, and the threshold is 2.", [80, 120] * 5, 2),
+        _situation("Heartbeats arrive about once a second, and the threshold is 8.", [900, 950, 1150] * 4, 8),
         _situation("A threshold need not be a whole number.", [60, 140] * 5, 1.5),
         _situation("The heartbeats have been very regular.", [99, 101] * 5, 3),
         _situation("All gaps so far have been equal.", [100] * 10, 3),
-        _situation("The network was busy, but the last 100 gaps were calmer.", [20, 380] * 10 + [90, 110] * 50, 3),
+        _situation("The network was busy, but the last 100 gaps were more "
+                   "regular.", [20, 380] * 10 + [90, 110] * 50, 3),
         _situation("The oldest of 100 gaps was very long.", [900] + [90, 100, 110] * 33, 12),
     ]
     return judge_calls(name, answer, [*situations, *map(_random, seeds)], right=RIGHT, minutes=minutes)

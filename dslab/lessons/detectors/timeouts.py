@@ -15,10 +15,11 @@ from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
 from dslab.sim.system import A_DAY
 
 A_TIME = Condition(lambda ms: not isinstance(ms, bool) and isinstance(ms, Real) and ms < A_DAY and not ms < -A_DAY,
-                   "a number of ms")
+                   "a number of milliseconds")
 QUESTIONS = (
-    (IndexError, f"At first, `gaps` has only {LEARNING} items. Which item does your function ask for?"),
-    (Condition(lambda value: value is not None), "Your result sets a timer. How many ms should it run?"),
+    (IndexError, f"Initially, `gaps` contains only {LEARNING} items. Which item does your function access?"),
+    (Condition(lambda value: value is not None), "Your result is used to set a timer. For how many milliseconds should "
+                                                 "it run?"),
 )
 
 
@@ -40,7 +41,7 @@ def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: Modul
         CheckFailed: a timeout is wrong, or the function raises or does not return; or is not there, while grading.
     """
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function. Write it with `def`, as the cell does.")
+        raise wrong_answer(name, "the answer must be a function. Define it with `def`, as in the original cell.")
     with held_back() as printed:
         try:
             for seed in seeds:
@@ -71,5 +72,5 @@ def _follow(name: str, answer: Callable[..., Any], steps: ModuleType, seed: int 
 def _again(case: Situation, timeout: float) -> Situation:
     """The first call once more, which exposes what a function carries from one recording into the next."""
     question = "Several backups share your function. What does it use besides `gaps`?"
-    return Situation("Your function got the same gaps as in its first call, but chose another timeout.",
+    return Situation("Your function received the same gaps as in its first call but chose a different timeout.",
                      case.arguments, timeout, [(Condition(lambda value: True), question)])

@@ -37,8 +37,8 @@ def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: 
         raise CheckFailed(f"{name}: {error}") from None
     for fault in _faults(found):
         raise WrongAnswerError(*fault).failed(name, "Your server")
-    show_outcome(name, folded(f"{name}: right. Your server refused SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "
-                              "TLS 1.2 and TLS 1.3, and the stolen key opened neither recording."))
+    show_outcome(name, folded(f"{name}: right. Your server rejected SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "
+                              "TLS 1.2 and TLS 1.3, and the stolen key could not decrypt either recording."))
 
 
 def _faults(found: Survey) -> Iterator[tuple[str, str, str, str]]:
@@ -48,20 +48,20 @@ def _faults(found: Survey) -> Iterator[tuple[str, str, str, str]]:
             yield (f"A client offers only {version}.", "does not allow this version", "still allows this version",
                    "What is `context.minimum_version` after your function has run?")
     if not found.payments:
-        yield ("Customers with TLS 1.2 and TLS 1.3 want to pay.", "takes their payments", "refuses them all",
+        yield ("Customers with TLS 1.2 and TLS 1.3 want to pay.", "accepts their payments", "rejects them all",
                "Which versions lie between your minimum and your maximum, and which cipher suite can they use?")
     if ECDHE not in found.payments:
-        yield (f"A customer's old phone knows only {ECDHE}.", "takes the payment", "refuses the customer",
+        yield (f"A customer's old phone supports only {ECDHE}.", "accepts the payment", "rejects the customer",
                "Do your settings allow this version, and a cipher suite that begins with `ECDHE-RSA`?")
     if MODERN not in found.payments:
-        yield ("A customer's browser knows only TLS 1.3.", "takes the payment", "refuses the customer",
+        yield ("A customer's browser supports only TLS 1.3.", "accepts the payment", "rejects the customer",
                "What is the newest version that your settings allow?")
     if found.payments.get(RSA):
         yield (f"A customer offers only the cipher suite {RSA_CIPHER}. Later, the shop's key is stolen.",
-               "refuses the customer", f'takes the payment, and the attacker reads "{PAYMENT}"',
+               "rejects the customer", f'accepts the payment, and the attacker reads "{PAYMENT}"',
                "A customer can ask for any cipher suite in your list. Which of them send the secret over the network?")
     for cipher in found.weak:
-        yield ("A client offers only cipher suites without forward secrecy.", "refuses the client",
+        yield ("A client offers only cipher suites without forward secrecy.", "rejects the client",
                f"agrees to {cipher}",
                "NULL means no encryption. Which part of your list allows that?" if "NULL" in cipher
                else "Which key exchange does this cipher suite use?")

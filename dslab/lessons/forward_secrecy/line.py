@@ -37,7 +37,7 @@ def certificates() -> tuple[Authority, Identity]:
 def customer(kind: str) -> ssl.SSLContext:
     """The settings of a customer who knows only this version and key exchange."""
     if kind not in CUSTOMERS:
-        raise DslabError(f"there is no connection {kind!r}: choose from {', '.join(map(repr, CUSTOMERS))}")
+        raise DslabError(f"unknown connection type {kind!r}: choose from {', '.join(map(repr, CUSTOMERS))}")
     context = certificates()[0].client_context()
     context.maximum_version = context.minimum_version = ssl.TLSVersion["TLSv1_3" if kind == MODERN else "TLSv1_2"]
     context.set_ciphers(RSA_CIPHER if kind == RSA else "ECDHE:!eNULL")

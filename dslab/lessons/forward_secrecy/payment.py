@@ -37,9 +37,9 @@ def _conversation(copies: str, drops: bool, remembers: bool) -> Conversation:
         steps += _try(shop, _KEYS[1])[1]
     events = [event for connection in shop.events for event in connection]
     once = events.count("charged") == 1
-    reason = ("The retry was a new message in a new connection, so TLS delivered it." if not once
-              else "TLS delivered the retry, but the shop knew the number of the order." if "remembered" in events
-              else "TLS refused the recorded bytes." if "refused" in events else "The attacker only listened.")
+    reason = ("The retry was a new message on a new connection, so TLS delivered it." if not once
+              else "TLS delivered the retry, but the shop recognised the order number." if "remembered" in events
+              else "TLS rejected the replayed bytes." if "refused" in events else "The attacker only listened.")
     steps[-1] = replace(steps[-1], headline=f"The shop has charged Ann {'once' if once else 'twice'}", reason=reason)
     return Conversation(LANES, steps, [Key(name, (BROWSER, SHOP)) for name in _KEYS], chips=[("Ann pays once", once)],
                         asks_at=3)
@@ -55,7 +55,7 @@ def _try(shop: Shop, key: str, copies: str = NOTHING, drops: bool = False) -> tu
     first, *later = shop.events[-1]
     steps: Steps = [
         Send(BROWSER, SHOP, "handshake" if key == _KEYS[0] else "retry: new handshake",
-             headline=f"Browser and shop agree on the key {key}"),
+             headline=f"The browser and the shop agree on key {key}"),
         Send(BROWSER, SHOP, _PAY, key),
         _deed(first),
         Send(SHOP, BROWSER, "paid", key) if paid
@@ -63,7 +63,7 @@ def _try(shop: Shop, key: str, copies: str = NOTHING, drops: bool = False) -> tu
     ]
     if copies == THE_PAYMENT:
         steps += [Send(ATTACKER, SHOP, _PAY, key, how="replayed"),
-                  *(_deed(event, "TLS counts the messages, and the copy has an old number.") for event in later)]
+                  *(_deed(event, "TLS numbers its messages, and the copy has an old number.") for event in later)]
     if copies == EVERYTHING:
         with connected(shop) as again:
             again.send(b"".join(sent))
@@ -80,5 +80,5 @@ def _drop_reply(line: Line) -> None:
 
 def _deed(event: str, why_refused: str = "") -> Note | Check:
     if event == "refused":
-        return Check(SHOP, "refuses the copy", "refused", headline="The shop refuses the copy", reason=why_refused)
+        return Check(SHOP, "rejects the copy", "refused", headline="The shop rejects the copy", reason=why_refused)
     return Note(SHOP, _DEEDS[event], headline=f"The shop {_DEEDS[event]}")

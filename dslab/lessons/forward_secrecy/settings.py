@@ -23,9 +23,9 @@ from .line import CUSTOMERS, Line, certificates, customer, pay
 from .theft import Recording, steal_key
 
 _QUESTIONS = {
-    "SSLError": "Does your list name a cipher suite of TLS 1.2, in full and in capital letters?",
-    "AttributeError": "How do the old settings spell this name?",
-    "NameError": "Where does this name get its value?",
+    "SSLError": "Does your list name a TLS 1.2 cipher suite, in full and in capital letters?",
+    "AttributeError": "How is this name spelled in the old settings?",
+    "NameError": "Where is this name defined?",
 }
 
 
@@ -62,7 +62,7 @@ def try_out(configure: Callable[..., Any]) -> None:
         if (lines := found.payments.get(name)) is None:
             rows.append((name, "refuses", ""))
         else:
-            rows.append((name, "is paid", lines[0].partition(": ")[2] if lines else "nothing opens"))
+            rows.append((name, "is paid", lines[0].partition(": ")[2] if lines else "unreadable"))
     print("\n".join(f"{name:20}{deed:11}{opened}".rstrip() for name, deed, opened in rows))
 
 
@@ -93,7 +93,7 @@ def survey(configure: Callable[..., Any], one_by_one: bool = False, offers: Sequ
 
 def _why_not(log: Log) -> str:
     if not log.error:
-        return with_question("Your server does not answer.", "Does your function change the settings and then return?")
+        return with_question("Your server does not respond.", "Does your function change the settings and then return?")
     question = _QUESTIONS.get(log.error, "How does this differ from the old settings?")
     if log.error != "NameError":  # the texts of `ssl` differ between versions
         log = log._replace(text="")
@@ -117,7 +117,7 @@ def _visit(server: Server, one_by_one: bool, hellos: list[dict[int, str]]) -> Su
         replaced, *allowed = line.read(1 + len(OLD_VERSIONS))
     if replaced:
         raise SettingsError(with_question("Your function returns a new context, but the shop keeps its own.",
-                                          "How can you change the context that your function gets?"))
+                                          "How can you modify the context that is passed to your function?"))
     answered = [name for name, version in OLD_VERSIONS.items() if _agreed(server, version, _ciphers("ALL:eNULL"))]
     payments = {}
     for name in CUSTOMERS:

@@ -47,13 +47,13 @@ class Recording:
     def lines(self, key: Identity) -> list[str]:
         """The messages that this key opens."""
         if not isinstance(key, Identity):
-            raise DslabError("this is no key: use the one that `steal_key()` returns")
+            raise DslabError("this is not a key: use the one returned by `steal_key()`")
         said = decrypt(self.records, key.key) if isinstance(key.key, RSAPrivateKey) else []
         return [f"{BROWSER if from_client else SHOP}: {text.decode().strip()}" for from_client, text in said]
 
     def open_with(self, key: Identity) -> str:
         """The decrypted messages, or that the key does not open them."""
-        return "\n".join(self.lines(key)) or "The key does not open this recording."
+        return "\n".join(self.lines(key)) or "The key does not decrypt this recording."
 
 
 def record_payment(connection: str) -> Recording:
@@ -61,7 +61,7 @@ def record_payment(connection: str) -> Recording:
     context = customer(connection)
     with connected(own_shop()) as line:
         if not pay(line, context):
-            raise DslabError(f"this Python can't speak {connection}: use a Python from python.org")
+            raise DslabError(f"this Python installation does not support {connection}: install Python from python.org")
     return Recording(line.records)
 
 
@@ -77,9 +77,9 @@ def pay_and_steal(server: ssl.SSLContext, connection: str) -> str:
     with connected(Shop(server)) as line:
         paid = pay(line, context)
     if not paid:
-        return "The shop refuses the customer."
+        return "The shop rejects the customer."
     opened = Recording(line.records).lines(steal_key())
-    return f"The customer pays, and the stolen key opens {'the recording' if opened else 'nothing'}."
+    return f"The customer pays, and the stolen key decrypts {'the recording' if opened else 'nothing'}."
 
 
 def show_recording() -> Chart:
@@ -96,14 +96,14 @@ def _conversation(connection: str, stolen: bool) -> Conversation:
         *_handshake(recording),
         Send(BROWSER, SHOP, "pay 10, card …", "k1", ("card number",), evidence=payment),
         Send(SHOP, BROWSER, "paid", "k1", headline="The attacker has recorded every byte",
-             reason="Without a key, the attacker can't read the payment.", evidence=reply),
+             reason="Without a key, the attacker cannot read the payment.", evidence=reply),
     ]
     if stolen:
         steps.append(Note(
             ATTACKER, "next day: steals the key", learns=("shop key",), danger=opened,
-            headline="The attacker reads yesterday's payment" if opened else "The stolen key opens nothing",
-            reason="The shop's key opens the secret, and k1 is computed from the secret." if opened
-            else "The shop's key only signed. The secret was never sent."))
+            headline="The attacker reads yesterday's payment" if opened else "The stolen key decrypts nothing",
+            reason="The shop's key decrypts the secret, and k1 is computed from the secret." if opened
+            else "The shop's key was used only for signing. The secret was never sent."))
     keys = Key("shop key", (SHOP,), public=True), Key("k1", made_from=("secret",))
     fields = Field("certificate"), Field("secret", secret_of=_BOTH), Field("card number", secret_of=_BOTH)
     return Conversation(LANES, steps, keys, fields, chips=[("The card stays secret", not opened)], writing=False)

@@ -42,4 +42,4 @@ def steal_the_files(*, secrets_are_logged: bool) -> str:
 
 
 def _report(read: bytes) -> str:
-    return f'The attacker reads "{read.decode().strip()}".' if read else "The attacker reads nothing."
+    return f'The attacker reads "{read.decode().strip()}".' if read else "The attacker cannot read anything."

@@ -34,11 +34,11 @@ def conversation_of(found: Found) -> Conversation:
     turns = found.run.turns
     steps = list(_steps(found)) or [Note(turns[0].side.name, "sends nothing")]
     if found.broken:
-        headline = "The search has found an attack" if found.attacked else "An honest handshake fails"
-        reason = f"Here {found.run.wrong}."
+        headline = "The search found an attack" if found.attacked else "An honest handshake fails"
+        reason = f"In this run, {found.run.wrong}."
     else:
         headline = "There is no attack within these bounds"
-        reason = f"The search tried all {count(found.states, 'state')}. This is an honest run."
+        reason = f"The search explored all {count(found.states, 'state')}. This is an honest run."
     steps[-1] = replace(steps[-1], headline=headline, reason=reason)
     trusting = {turn.side for turn in turns if turn.news.accepted and turn.news.accepted[0] != attacker}
     fields = [Field(written(side.nonce), secret_of=(first, second) if side in trusting and found.attacked else None)
@@ -57,7 +57,8 @@ def _steps(found: Found) -> Iterator[Send | Note]:
             unchanged = parts_of(m) in map(parts_of, heard)
             posing = "" if turn.other == attacker else f" She poses as {turn.other}."
             yield from _sent(attacker, name, m, how="forwarded" if unchanged else "",
-                             reason=("She passes it on unchanged." if unchanged else "She has built it.") + posing)
+                             reason=("She forwards it unchanged." if unchanged else "She constructed it "
+                                 "herself.") + posing)
         for to, sent in turn.news.sent:
             heard.append(sent)
             target = attacker if found.attacked else to

@@ -51,9 +51,10 @@ def _searches(answer: Any, names: Sequence[str], callers: Sequence[str], answere
 
 
 def _stopped(name: str, error: DslabError) -> CheckFailed:
-    question = ("Does every loop end, and is every message and part needed?" if isinstance(error, BudgetError) else
-                "Does your code unpack what was sent, and simply ignore what it doesn't trust?" if error.__cause__ else
-                "Where does your code differ from the calls that the exercise lists?")
+    question = ("Does every loop terminate, and is every message and part "
+                "needed?" if isinstance(error, BudgetError) else
+                "Does your code unpack what was sent, and simply ignore what it does not trust?" if error.__cause__ else
+                "Where does your code differ from the calls listed in the exercise?")
     when = [f"  When: {error.place}."] if error.place else []
     return wrong_answer(name, without_place(error), *when, question=question,
                         answer_line=getattr(error.__cause__, "answer_line", None))
@@ -66,7 +67,7 @@ def _question(found: Found) -> str:
     if found.broken == "completion":
         if call and attacker in (call.side.name, call.other):
             return f"How could anybody know in advance that {attacker} will cheat?"
-        return "What does each side expect to get, and what does it really get?"
+        return "What does each side expect to receive, and what does it actually receive?"
     if found.broken == "secrecy":
         return f"In which message can {attacker} read that nonce?"
     fooled = turns[-1].side
@@ -74,10 +75,10 @@ def _question(found: Found) -> str:
     passed_on = [(number, turn.message) for number, turn in enumerate(turns, start=1)
                  if call and turn.side == call.side != fooled and fooled.nonce in subterms(turn.message)]
     if not call or not passed_on:
-        return f"What in the last message proves to {fooled.name} who has made it?"
+        return f"What in the last message proves to {fooled.name} who created it?"
     (number, got), caller = passed_on[0], call.side.name
     if fooled.name in subterms(got):
-        return f"The message in step {number} names {fooled.name}. Why does {caller} go on?"
+        return f"The message in step {number} names {fooled.name}. Why does {caller} continue?"
     if got != made and fooled.name in subterms(made):
-        return f"Why could {attacker} change {fooled.name}'s message before step {number}?"
+        return f"Why was {attacker} able to alter {fooled.name}'s message before step {number}?"
     return f"In step {number}, how could {caller} tell who has made the encrypted part?"

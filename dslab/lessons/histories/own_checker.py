@@ -170,7 +170,7 @@ def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes
     def too_slow(history: list[Operation]) -> CheckFailed:
         mine, right = (search(history, possible_next, rule).steps for rule in (answer, _reads_only))
         return wrong_answer(
-            name, f'the property "{QUICK}" is broken.',
+            name, f'the property "{QUICK}" is violated.',
             f"  Your checker needs {mine} steps for this history, but it could finish in {right}:", *_lines(history),
             question="Which operation can your checker place at once, without trying any other one first?")
 
@@ -202,23 +202,24 @@ def _judged(name: str, fails: Callable[[list[Operation]], bool], failure: Callab
         raise
     except (Exception, SystemExit, HandlerTimeout) as error:
         raise stopped_answer(name, error) from None
-    return f"{name}: right. We tried your function on {tried} histories, and the checker judged each one correctly."
+    return f"{name}: right. We tested your function on {tried} histories, and the checker judged each one correctly."
 
 
 def _misjudged(name: str, history: list[Operation], found: Found) -> CheckFailed:
     verdict = check_history(history)
     accepts = found.order is not None
-    lines = [f"  A checker with your function {'accepts' if accepts else 'refuses'} this history:", *_lines(history)]
+    lines = [f"  A checker using your function {'accepts' if accepts else 'rejects'} this history:", *_lines(history)]
     if accepts:
         order = ", then ".join(str(operation) for operation in found.order or ())
-        lines += [f"  It finds this order: {order}.", f"  But it is not linearizable: {verdict.why}."]
+        lines += [f"  It finds this order: {order}.", f"  However, the history is not linearizable: {verdict.why}."]
     else:
         order = ", then ".join(str(history[index]) for index in verdict.witness or ())
-        lines += [f"  But it is linearizable: {order}."]
+        lines += [f"  However, the history is linearizable: {order}."]
     question = ("Compare this order with the start and end times. Which operation comes too early?" if accepts
                 else "Follow this order step by step. Where does your function stop the checker from taking the next "
                      "operation?")
-    return wrong_answer(name, f'the property "{ACCEPTS if accepts else REFUSES}" is broken.', *lines, question=question)
+    return wrong_answer(name, f'the property "{ACCEPTS if accepts else REFUSES}" is '
+                              "violated.", *lines, question=question)
 
 
 def _lines(history: list[Operation]) -> list[str]:

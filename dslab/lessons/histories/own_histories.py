@@ -42,7 +42,7 @@ def _operation(line: str, free: int) -> Operation:
     start = int(since or free)
     end = None if until == "?" else int(until or free + 1)
     if end is None and do == "read":
-        raise DslabError(f'"{line}" has a value but no reply; give it an end')
+        raise DslabError(f'"{line}" has a value but no reply; give it an end time')
     if end is not None and end <= start:
         raise DslabError(f'"{line}" must end after it begins')
     argument, result = (value, None) if do == "write" else (None, value)
@@ -53,7 +53,7 @@ def print_guarantees(history: Sequence[Operation]) -> None:
     """Prints which of GUARANTEES allow a history."""
     for name in GUARANTEES:
         verdict = check_history(history, "register", name).verdict
-        print(f"{name.replace('pram', 'PRAM'):18}{_ALLOWS.get(verdict, 'is not decided')}")
+        print(f"{name.replace('pram', 'PRAM'):18}{_ALLOWS.get(verdict, 'is undecided')}")
 
 
 def print_search(history: Sequence[Operation], rule: Rule = possible_next,
@@ -68,7 +68,7 @@ def print_search(history: Sequence[Operation], rule: Rule = possible_next,
         DslabError: the history has several keys.
     """
     if len({one.key for one in history}) > 1:
-        raise DslabError("this checker knows only one key; use x in every line")
+        raise DslabError("this checker supports only one key; use x in every line")
     try:
         order, steps = search(history, rule, shortcut)
     except NotImplementedError:

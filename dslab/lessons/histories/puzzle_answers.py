@@ -52,8 +52,8 @@ def judge_answer(made: Puzzle, answer: Any) -> Feedback:
         return _judge_part(made, sorted(set(_places(made, answer))))
     if isinstance(answer, (list, tuple, str)):
         return _judge_order(made, _places(made, answer))
-    raise HistoryError(f'an answer is True, False, an order such as "BAC" or a set such as {{"A", "C"}}, '
-                       f"not {answer!r}")
+    raise HistoryError('an answer must be True, False, an order such as "BAC" or a set such as {"A", "C"}, not '
+                       f"{answer!r}")
 
 
 def _places(made: Puzzle, names: Iterable[Any]) -> list[int]:
@@ -62,41 +62,42 @@ def _places(made: Puzzle, names: Iterable[Any]) -> list[int]:
     for given in names:
         for name in given.replace(",", " ").split() if isinstance(given, str) else [given]:
             if not (isinstance(name, str) and len(name) == 1 and name in known):
-                raise HistoryError(f"there is no operation {name!r}; they are called {', '.join(known)}")
+                raise HistoryError(f"there is no operation {name!r}; choose from {', '.join(known)}")
             found.append(known.index(name))
     return found
 
 
 def _judge_word(made: Puzzle, answer: bool) -> Feedback:
     if answer == made.answer:
-        more = 'an order that proves it, such as "BAC"' if answer else "operations that cannot all have happened"
+        more = 'an order that proves it, such as "BAC"' if answer else ("a set of operations that cannot all have "
+                                                                        "happened")
         return Feedback(True, 0.5, f"{'Yes, it is' if answer else 'No, it is not'} linearizable. Now name {more}.")
     return Feedback(False, 0.0, f"{answer} is not the right verdict. Can you place each operation between its start "
-                                "and its end so that every read gets its value?", made.separates[-1])
+                                "and its end so that every read returns the value shown?", made.separates[-1])
 
 
 def _judge_order(made: Puzzle, places: list[int]) -> Feedback:
     operations = made.operations
     twice = [i for k, i in enumerate(places) if i in places[:k]]
     if twice:
-        return Feedback(False, 0.0, f"{NAMES[twice[0]]} is in your order twice, but it happened only once.")
+        return Feedback(False, 0.0, f"{NAMES[twice[0]]} appears twice in your order, but it happened only once.")
     missing = [i for i, o in enumerate(operations) if o.status == OK and i not in places]
     if missing:
         name = NAMES[missing[0]]
-        return Feedback(False, 0.0, f"{name} was answered, so it took effect, and it needs a place in the order.")
+        return Feedback(False, 0.0, f"{name} received a reply, so it took effect and must appear in the order.")
     for k, i in enumerate(places):
         for j in places[:k]:
             ended = operations[i].completed
             if ended is not None and ended < operations[j].invoked:
-                return Feedback(False, 0.0, f"You put {NAMES[j]} before {NAMES[i]}, but {NAMES[i]} was answered before "
-                                            f"{NAMES[j]} was asked. Remember: {EXPLAINED['S1']}.", "S1")
+                return Feedback(False, 0.0, f"You put {NAMES[j]} before {NAMES[i]}, but {NAMES[i]} ended before "
+                                            f"{NAMES[j]} began. Remember: {EXPLAINED['S1']}.", "S1")
     wrong = misfit([operations[i] for i in places])
     if wrong is not None:
         o, held = wrong
         name = NAMES[operations.index(o)]
         belief = "S3" if all(one < other for one, other in pairwise(places)) and made.answer else None
         more = f" Remember: {EXPLAINED['S3']}." if belief else ""
-        return Feedback(False, 0.0, f"In this order x holds {held} when {name} takes effect, but {name} read "
+        return Feedback(False, 0.0, f"In this order, x is {held} when {name} takes effect, but {name} read "
                                     f"{told(o.result)}.{more}", belief)
     return Feedback(True, 1.0, f"Right: the order {', '.join(named(places))} respects real time and explains every "
                                "read.")
@@ -112,10 +113,10 @@ def _judge_part(made: Puzzle, part: list[int]) -> Feedback:
                                         f"writes {o.result}: add that write to your set.")
     parts = Parts(MODEL, operations, Search)
     if not part or not parts.fails(part):
-        why = "there is an order of them that explains every read" if part else "your set is empty"
-        return Feedback(False, 0.0, f"These can all have happened: {why}.")
+        why = "they can be ordered in a way that explains every read" if part else "your set is empty"
+        return Feedback(False, 0.0, f"These operations could all have happened: {why}.")
     if any((rest := parts.without(part, [i])) and parts.fails(rest) for i in part):
         return Feedback(True, 0.7, "Right, these cannot all have happened, but a smaller set proves it too. Which "
                                    "operation can you leave out?")
     return Feedback(True, 1.0, f"Right: {listed(named(part))} cannot all have happened. If you leave out any one of "
-                               "them, the rest can.")
+                               "them, the rest are possible.")

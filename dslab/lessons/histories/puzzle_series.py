@@ -37,7 +37,7 @@ def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]]
     if answers is None or (isinstance(answers, Mapping) and all(answers.get(label) is None for label in series)):
         return not_answered(name, minutes, what=f"Puzzle {min(series)}" if len(series) == 1 else "This exercise")
     if not isinstance(answers, Mapping):
-        raise wrong_answer(name, "the answers must be a dictionary with one entry for each puzzle.")
+        raise wrong_answer(name, "the answers must be a dictionary with one entry per puzzle.")
     mistakes = [_mistake(f"{name}: puzzle {label}", puzzle(*which), answers.get(label), proofs)
                 for label, which in series.items()]
     if any(mistakes):

@@ -77,10 +77,10 @@ class Puzzle(NamedTuple):
     @property
     def text(self) -> str:
         """The puzzle in words, for those who cannot see the chart, and for paper."""
-        lines = ["x holds 0 at first. Is this history linearizable?"]
+        lines = ["x is initially 0. Is this history linearizable?"]
         for name, o in zip(NAMES, self.operations):
             when = f"from {o.invoked} to {o.completed} ms" if o.completed is not None else \
-                f"from {o.invoked} ms on, never answered"
+                f"from {o.invoked} ms onwards, with no reply"
             what = f"writes {o.argument}" if o.do == "write" else f"reads {told(o.result)}"
             lines.append(f"  {name}  {o.process} {what:9} {when}")
         return "\n".join(lines)
@@ -113,8 +113,8 @@ BELIEFS: dict[str, Callable[[Sequence[Operation]], bool]] = {
     "S1": own_order_only, "S3": by_start, "S4": without_pending}
 EXPLAINED = {
     "S1": "an operation that ends before another one begins must come first, even if they belong to different clients",
-    "S3": "operations that overlap may take effect in any order, not only in the order in which they were asked",
-    "S4": "a write that got no reply may still have taken effect, at any time after it began",
+    "S3": "operations that overlap may take effect in any order, not only in the order in which they began",
+    "S4": "a write that received no reply may still have taken effect, at any time after it began",
 }
 
 
@@ -166,7 +166,7 @@ def puzzle(seed: int, difficulty: int = 2) -> Puzzle:
         HistoryError: there is no such difficulty.
     """
     if difficulty not in DIALS:
-        raise HistoryError(f"difficulty is a whole number from 1 to {max(DIALS)}, not {difficulty!r}")
+        raise HistoryError(f"difficulty must be a whole number from 1 to {max(DIALS)}, not {difficulty!r}")
     dial, random = DIALS[difficulty], Random(f"puzzle {difficulty} {seed}")
     wanted = random.random() < 0.5
     for _ in range(TRIES):

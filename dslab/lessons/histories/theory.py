@@ -87,9 +87,9 @@ def one_log(world: World) -> Violation | None:
     if not hasattr(server, "log") or server.status != "up":
         return None
     if server.id == LEADER and list(server.log) != log:
-        return violation(f"the log of {LEADER} has lost `{log[-1][0]}`", nodes=[LEADER])
+        return violation(f"{LEADER}'s log has lost `{log[-1][0]}`", nodes=[LEADER])
     if list(server.log) != log[:len(server.log)]:
-        return violation(f"the log of {server.id} holds `{server.log[-1][0]}`, which {LEADER} has not put there",
+        return violation(f"{server.id}'s log contains `{server.log[-1][0]}`, which {LEADER} did not put there",
                          nodes=[server.id])
     return None
 
@@ -99,17 +99,17 @@ def one_entry(world: World) -> Violation | None:
     """No operation has two entries."""
     log = _log(world)
     if log and any(entry[1:3] == log[-1][1:3] for entry in log[:-1]):
-        return violation(f"`{log[-1][0]}` of {log[-1][1]} gets a second entry", nodes=[LEADER])
+        return violation(f"{log[-1][1]}'s `{log[-1][0]}` is appended a second time", nodes=[LEADER])
     return None
 
 
 @title("Step 3")
 def point_before_reply(world: World) -> Violation | None:
-    """When a client gets its reply, the leader has appended that operation."""
+    """By the time a client receives its reply, the leader has appended that operation."""
     appended = [tuple(entry[1:3]) for entry in (*_log(world), *getattr(world.nodes[LEADER], "log", []))]
     for what, client, number, _ in world.recorded:
         if what == "complete" and (client, number) not in appended:
-            return violation(f"{client} gets a reply, but the leader's log has no entry for its operation",
+            return violation(f"{client} receives a reply, but the leader's log has no entry for its operation",
                              nodes=[client])
     return None
 

@@ -146,5 +146,5 @@ class Database:
 
 def _name(name: object) -> str:
     if not isinstance(name, str):
-        raise TypeError(f"a name in the database is a str, not {name!r:.40}")
+        raise TypeError(f"a name in the database must be a string, not {name!r:.40}")
     return name

@@ -66,7 +66,7 @@ def shared_cluster() -> Iterator[Brokers | Mock]:
         raise confined.MachineError(why)
     require_client()
     if not _in_use.acquire(timeout=idle.STOP_SECONDS):
-        raise DslabError("another lab is using Kafka: begin this one after the end of its `with` block")
+        raise DslabError("another lab is using Kafka: start this one after that lab's `with` block has ended")
     try:
         with ExitStack() as stack:
             yield _as_good_as_new(count) or _started(count) if count else stack.enter_context(standin())

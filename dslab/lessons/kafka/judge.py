@@ -27,9 +27,9 @@ Rounds = Sequence[tuple[Sequence[Any], Sequence[int]]]  # each: new input, and t
 
 ATTEMPTS = 2
 _SLIPS = SLIPS | {
-    "KafkaException": "What does this call need first, or what does it need instead?",
+    "KafkaException": "What has to happen before this call, or what should you pass to it instead?",
     "KeyError": "Is this name in your dictionary yet? Is it a str, or still bytes?",
-    "ValueError": "What does this message really hold?",
+    "ValueError": "What does this message actually contain?",
 }
 
 
@@ -77,13 +77,13 @@ def _judge(name: str, function: Callable[..., Any], exercise: ModuleType, trials
         script = words.enough_copies if in_part else exercise.TRIALS[title]
         outcome, trial = _outcome(name, function, exercise, script, then, seed)
         if trial.printed and not is_grading():
-            print(f"Your function has printed:\n{trial.printed[:2000].rstrip()}")
+            print(f"Your function printed:\n{trial.printed[:2000].rstrip()}")
         if isinstance(outcome, WrongError):
             reject(name, trial.story, outcome, _question(outcome), trial.stage.trace(), minutes)
             return
         if in_part:
-            show_outcome(name, not_checked_here(name, f"a broker's crash needs three real brokers. {outcome} "
-                                                "The whole check counts when your notebook is graded."))
+            show_outcome(name, not_checked_here(name, f"crashing a broker requires three real brokers. {outcome} The "
+                                                      "full check counts when your notebook is graded."))
             return
         done.append(outcome)
     show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))
@@ -107,20 +107,21 @@ def _outcome(name: str, function: Callable[..., Any], exercise: ModuleType, scri
         except (ServiceError, OSError) as error:
             problem = str(error) or type(error).__name__
             stop()
-    raise MachineError(f"Kafka does not work on this computer now: {problem}")
+    raise MachineError(f"Kafka is not currently working on this computer: {problem}")
 
 
 def _question(wrong: WrongError) -> str:
     log = wrong.log
     if log and log.error == "AttributeError" and "NoneType" in log.text:
-        return "poll returns None when all is read, and a message may have no key. Which value is None here?"
+        return ("`poll` returns None once everything has been read, and a message may have no key. Which value is None "
+                "here?")
     if log and "'Consumer' object is not iterable" in log.text:
-        return "A consumer of confluent-kafka can't stand in a `for` loop. Can your loop call `poll`?"
+        return "You cannot iterate over a confluent-kafka consumer with a `for` loop. Can your loop call `poll`?"
     if log and "StoreOffsets failed" in log.text and "_INVALID_ARG" in log.text:
         return ('`store_offsets` needs "enable.auto.offset.store": False, which this lab\'s ready-made consumer does '
                 "not have. Can you pass the message to `commit` instead?")
     if log and "_UNSUPPORTED_FEATURE" in log.text:
-        return "This lab does not offer that call of the library. Can your function do without it?"
+        return "This lab does not support that library call. Can your function do without it?"
     if log and log.error == "TypeError" and ("b'" in log.text or "bytes" in log.text):
         return "A message's key and value are bytes. Where does this line need `.decode()`?"
     return wrong.question or _SLIPS.get(log.error if log else "", ANY_SLIP)

@@ -19,8 +19,8 @@ Event = dict[str, Any]
 LARGEST_SHARE = 0.1
 RULES = ("order", "customer", "spread")
 _NAMES = "ann bob eve ida jan kim lea max ned ola pia raj sue tom uma val".split()  # noqa: SIM905
-_A_KEY = Condition(lambda key: isinstance(key, str) and key != "", "a str that is not empty")
-_A_NUMBER = "The order is an int. How do you make it a str?"
+_A_KEY = Condition(lambda key: isinstance(key, str) and key != "", "a non-empty string")
+_A_NUMBER = "The order is an int. How do you convert it to a string?"
 _NO_KEY = {None: "A message without a key may go to any partition. What else do this order's events have in common?"}
 
 
@@ -90,7 +90,8 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
 def _expect_no_hash(name: str, key_of: Callable[[Event], str]) -> None:
     """Raises CheckFailed for keys that may differ in another process. The task speaks of no other."""
     if "hash" in getattr(getattr(key_of, "__code__", None), "co_names", ()):
-        raise wrong_answer(name, "Your function uses `hash`. For a text, its result differs in each Python process.",
+        raise wrong_answer(name, "Your function uses `hash`. For a string, its result differs from one Python process "
+                                 "to the next.",
                            question="Does a customer keep her key when the producer restarts?")
 
 
@@ -102,9 +103,9 @@ def _together(name: str, keyed: list[tuple[Event, str]], field: str) -> str:
             raise wrong_answer(
                 name, f"Two events belong to the same {field}.", ("First", str(earlier)), ("Then", str(event)),
                 ("Expected", "the same key for both"), ("Found", f"{its_key!r:.40} and {key!r:.40}"),
-                question="Different keys may go to different partitions, and a consumer may then get the second "
-                         f"event first. What stays the same for one {field}?")
-    return f"The events of each {field} had one key."
+                question="Different keys may go to different partitions, and a consumer may then receive the second "
+                         f"event first. What stays the same for a given {field}?")
+    return f"All events for the same {field} had the same key."
 
 
 def _spread(name: str, keyed: list[tuple[Event, str]]) -> str:
@@ -115,7 +116,7 @@ def _spread(name: str, keyed: list[tuple[Event, str]]) -> str:
             name, f"The shop sends {len(keyed)} events.",
             ("Expected", f"at most {int(LARGEST_SHARE * len(keyed))} of them with the same key"),
             ("Found", f"{most} with the key {key!r:.40}"),
-            question="These are all guests. Do the orders of different guests have to stay in order?" if only_guests
-            else "All events with one key go to one partition, however many partitions are added. Which of these "
-                 "events need not stay in order?")
-    return "No key had more than a tenth of the events."
+            question="These are all guests. Do orders from different guests have to stay in sequence?" if only_guests
+            else "All events with the same key go to the same partition, however many partitions are added. Which of "
+                 "these events need not stay in order?")
+    return "No key was used for more than a tenth of the events."

@@ -77,7 +77,8 @@ class KafkaLab(ClusterLab[Stage]):
         made = [one for client in self._clients.values() if client.runs for one in client.made()]
         producers = [one for one in made if isinstance(one, Producer)]
         if not stage.brokers and len(producers) < len(made):
-            raise LabError("the stand-in can add a partition only before the first consumer; move this line up")
+            raise LabError("the stand-in can add a partition only before the first consumer is created; move this line "
+                           "up")
         for producer in producers:
             with suppress(RuntimeError):  # it is closed
                 producer.flush(PATIENCE)
@@ -94,7 +95,7 @@ class KafkaLab(ClusterLab[Stage]):
             stored = Counter(entry.value or "" for entry in one.entries if not entry.state)
             rows = {"Acknowledged": sorted((entry.value or "" for _, entry in one.acknowledged), key=_by_number),
                     "Stored": [f"{value} (more than once)" if times > 1 else value for value, times in stored.items()]
-                    if one.leader else ["nobody can read it, because it has no leader"], "Lost": lost}
+                    if one.leader else ["unreadable, because the partition has no leader"], "Lost": lost}
             for title, values in rows.items():
                 print(f"{one.name}. " * (len(self.stage.topic(topic)) > 1) + f"{title}:", *values or ["nothing"])
 
@@ -110,9 +111,9 @@ class KafkaLab(ClusterLab[Stage]):
 
         if not isinstance(name, str) or not re.fullmatch(r"(?!b\d)[a-z]\w{0,2}", name, re.ASCII) or (
                 name in self._running_clients()):
-            raise LabError(f'a client needs a new name of up to three letters or digits, such as "c1", not {name!r}')
+            raise LabError(f'a client needs a unique name of up to three letters or digits, such as "c1", not {name!r}')
         if len({*self._clients, name}) > MOST_CLIENTS:
-            raise LabError(f"a lab has room for {MOST_CLIENTS} clients; leave one out")
+            raise LabError(f"a lab supports at most {MOST_CLIENTS} clients; remove one")
         self._clients[name] = client = Client(self.stage, self._ledger, name)
         self.stage.closing.callback(client.close)
         return dict(client.settings)
@@ -135,7 +136,7 @@ class KafkaLab(ClusterLab[Stage]):
     def committed(self, group: str, topic: str, partition: int = 0) -> int | None:
         """A group's committed offset, if it has one."""
         if not (one := self.stage.find(topic, partition)):
-            raise LabError(f"there is no partition {partition!r:.20} of a topic {topic!r:.40}; create it first")
+            raise LabError(f"there is no partition {partition!r:.20} in topic {topic!r:.40}; create it first")
         return one.saved.get(group)
 
     def ship(self, message: Message) -> None:
@@ -144,7 +145,8 @@ class KafkaLab(ClusterLab[Stage]):
 
         if not isinstance(message, Message) or message.error():
             found = message.error() if isinstance(message, Message) else message
-            raise LabError(f"ship takes a message from poll, not {found!r:.80}; is there an order left to read?")
+            raise LabError(f"`ship` expects a message returned by `poll`, not {found!r:.80}; is there an order left to "
+                           "read?")
         self._shipped.append(as_text(message.value()) or "")
         self.stage.record.add("ship", "", {"partition": f"{message.topic()} {message.partition()}",
                                            "offset": message.offset()})
@@ -168,7 +170,7 @@ class KafkaLab(ClusterLab[Stage]):
         """From now on, this client's messages and commits take so long to reach the brokers."""
         check_wait(seconds)
         if client not in (running := self._running_clients()):
-            raise LabError(f"the lab can't delay {client!r}; choose from its clients: {', '.join(running) or 'none'}")
+            raise LabError(f"the lab cannot delay {client!r}; choose from its clients: {', '.join(running) or 'none'}")
         self._clients[client].delay = seconds
         self.stage.record.add("delay" if seconds else "no delay", client)
 
@@ -176,7 +178,8 @@ class KafkaLab(ClusterLab[Stage]):
     def hold_up(self, client: str) -> Iterator[None]:
         """This client's next request with messages breaks its connection, and arrives at the end of the block."""
         if client not in (running := self._running_clients()):
-            raise LabError(f"the lab can't hold up {client!r}; choose from its clients: {', '.join(running) or 'none'}")
+            raise LabError(f"the lab cannot hold up {client!r}; choose from its clients: "
+                           f"{', '.join(running) or 'none'}")
         one = self._clients[client]
         one.holds_up = True
         try:
@@ -203,7 +206,8 @@ class KafkaLab(ClusterLab[Stage]):
     def partition(self, groups: Sequence[Sequence[str]]) -> None:
         """Splits the network, as in `[["b1", "p1"]]`. Other brokers are one more group, and other clients reach all."""
         if len(self.stage.members) < 3:
-            raise LabError("a cut needs three real brokers; the note at the top says how to get them")
+            raise LabError("a network partition requires three real brokers; the note at the top explains how to get "
+                           "them")
         self.stage.split(groups, list(self._clients))
 
     def cut_off(self, name: str) -> None:
@@ -232,11 +236,11 @@ class KafkaLab(ClusterLab[Stage]):
         stage = self.stage
         if broker not in stage.members:
             clients = self._running_clients() * (kind == "crash")
-            raise LabError(f"the lab can't {kind} {broker!r}; choose from {', '.join([*stage.members, *clients])}")
+            raise LabError(f"the lab cannot {kind} {broker!r}; choose from {', '.join([*stage.members, *clients])}")
         if len(stage.members) < 3:
-            raise LabError("a broker's fault needs three real brokers; the note at the top says how to get them")
+            raise LabError("broker faults require three real brokers; the note at the top explains how to get them")
         if (state := stage.faults.get(broker, "")) not in _FROM[kind]:
-            raise LabError(f"the lab can't {kind} {broker}, because it is {state or 'running'}; leave this line out")
+            raise LabError(f"the lab cannot {kind} {broker} while it is {state or 'running'}; remove this line")
         stage.fault(kind, broker)
 
     def _running_clients(self) -> list[str]:

@@ -26,7 +26,7 @@ def send(producer: Producer, *orders: int, timeout: float | None = None) -> None
     for order in orders:
         producer.produce("orders", value=str(order))
     if producer.flush(PATIENCE if timeout is None else timeout) and timeout is None:
-        raise LabError(f"no acknowledgement has come for {PATIENCE} s; resume or restart a broker first")
+        raise LabError(f"no acknowledgement arrived within {PATIENCE} s; resume or restart a broker first")
 
 
 def ship_all(lab: KafkaLab, consumer: Consumer | LabConsumer) -> None:
@@ -108,7 +108,7 @@ def show_keys(key_of: Callable[[Event], str]) -> None:
             print(UNANSWERED)
             return
         if not isinstance(key, str | None) or len(key or "") > 100:
-            print(f"Your function {outcome_of(key).removesuffix('.')}. The checks above say more.")
+            print(f"Your function {outcome_of(key).removesuffix('.')}. See the checks above for details.")
             return
     with KafkaLab() as lab:
         lab.create_topic("orders", partitions=3)

@@ -31,7 +31,7 @@ _IDLE_POLLS = 3  # after so many without a message, an application that has comm
 _HEAD_START = 3  # seconds of its own for which the first partition waits until the second is fetched
 _ARRIVAL = 0.3  # seconds; with acks=0, nothing tells when a message has arrived
 _ORDINALS = ("first", "second", "third", "fourth", "fifth")
-_GOES_ON = "Your function reads all messages, and then returns or waits for more."
+_GOES_ON = "Your function reads all messages and then returns or waits for more."
 
 
 class Crash(NamedTuple):
@@ -96,8 +96,9 @@ class Life(Listener):
             if self.clocks.is_over and self.held is None:
                 if self._idle:
                     return
-                raise WrongError(_GOES_ON, f"It has computed, slept or waited for {waiting.PATIENCE:g} seconds.",
-                                 self.clocks.cause or "Where does it sleep, loop for ever, or poll without a topic?")
+                raise WrongError(_GOES_ON, f"It has been computing, sleeping or waiting for {waiting.PATIENCE:g} "
+                                           "seconds.",
+                                 self.clocks.cause or "Where does it sleep, loop forever, or poll without a topic?")
 
     # ---- crashes
 
@@ -116,8 +117,8 @@ class Life(Listener):
             return False
         if self.clocks.is_at_rest and time.monotonic() >= self._held_since + crash.seconds:
             step = self._named(STEPS[self.held.kind] if isinstance(self.held, Exchange) else "db.put")
-            self.ending = (f"while {step} is on its way" if crash.when == "during" else
-                           f"after {step} has been held up for {crash.seconds:g} seconds" if crash.seconds else
+            self.ending = (f"while {step} is in transit" if crash.when == "during" else
+                           f"after {step} has been delayed for {crash.seconds:g} seconds" if crash.seconds else
                            f"right before {step}")
         return bool(self.ending)
 
@@ -175,29 +176,31 @@ class Life(Listener):
     def _check_messages(self, exchange: Exchange) -> None:
         for topic, _, asked in partitions_in(exchange.request):
             if topic == self._world.source:
-                raise WrongError(f"Your function only reads {topic!r}.", "It sends a message to that topic.",
-                                 "Which topic does your call of `produce` name?")
+                raise WrongError(f"Your function only reads from {topic!r}.", "It sends a message to that topic.",
+                                 "Which topic do you pass to `produce`?")
             before = self._used["messages"]
             for one in read_batches(asked.records or b""):
                 self._count("messages", MOST_MESSAGES)
                 self._count("bytes", MOST_BYTES, len(one.key or b"") + len(one.value or b""))
             if self._used["messages"] == before:
-                raise _refusal("a batch that is broken or far too large")
+                raise _refusal("a batch that is malformed or far too large")
 
     def _count(self, what: str, most: int, more: int = 1) -> None:
         self._used[what] += more
         if self._used[what] > most:
-            raise WrongError(f"This check has room for {most} {what} in one run.", "Your function needs more.",
-                             "Does one of your loops never end, or do its work again and again?")
+            raise WrongError(f"This check allows at most {most} {what} per run.", "Your function needs more.",
+                             "Does one of your loops run forever or keep repeating its work?")
 
     # ---- its calls
 
     def _serve(self, kind: str, *arguments: Any) -> None:
         if kind == "raised":
             log = read_log(json.dumps(arguments[0] if arguments else None).encode())
-            raise WrongError("Your function runs without an exception.", "It has stopped.", log=log)
+            raise WrongError("Your function runs without raising an "
+                             "exception.", "It stopped with an exception.", log=log)
         if kind == "vanished":
-            raise WrongError(_GOES_ON, "Its process has ended.", "Does it end its own process, or use up its memory?")
+            raise WrongError(_GOES_ON, "Its process has exited.",
+                             "Does it terminate its own process or run out of memory?")
         if kind not in ("fetches_at_end", "idle"):
             self._count("calls", MOST_CALLS)
         try:
@@ -205,7 +208,7 @@ class Life(Listener):
         except LabError as error:
             self._application.reply(None, str(error))
         except (TypeError, ValueError, KeyError, AttributeError, IndexError, OverflowError):
-            self._application.reply(None, f"{kind:.20} can't be called with these arguments")
+            self._application.reply(None, f"{kind:.20} cannot be called with these arguments")
         else:
             if not (self.ending or isinstance(self.held, dict)):
                 self._application.reply(result)
@@ -236,5 +239,5 @@ class Life(Listener):
 
 def _refusal(what: str) -> WrongError:
     return WrongError("In this check, a client can read and write messages, commit offsets and create topics.",
-                      f"Your function sends {what}, which the check does not pass on.",
-                      "That is a limit of this lab. Can your function do without it?")
+                      f"Your function sends {what}, which the check does not forward.",
+                      "That is a limitation of this lab. Can your function do without it?")

@@ -38,7 +38,7 @@ def _wave(trial: Trial, orders: Sequence[Order], crashes: Sequence[int | Crash] 
     for step in crashes:
         trial.live(step)
     trial.feed(late)
-    trial.story += " Each partition has a new order by now, and the other partition is read first." * bool(late)
+    trial.story += " Each partition now contains a new order, and the other partition is read first." * bool(late)
     trial.live()
     ordered = Counter(product for *_, product in orders)
     return {one: trial.database.get(one, 0) - before.get(one, 0) - ordered[one]
@@ -48,7 +48,8 @@ def _wave(trial: Trial, orders: Sequence[Order], crashes: Sequence[int | Crash] 
 def _wrong(surplus: dict[str, int], orders: Sequence[Order], question: str) -> WrongError:
     product = next(one for one in surplus if surplus[one])
     ordered = sum(one == product for *_, one in orders)
-    return WrongError(f"The count of {product!r} grows by {ordered}.", f"It grows by {ordered + surplus[product]}.",
+    return WrongError(f"The count for {product!r} increases by "
+                      f"{ordered}.", f"It increases by {ordered + surplus[product]}.",
                       question)
 
 
@@ -56,17 +57,18 @@ def _without_a_crash(trial: Trial, orders: Sequence[Order]) -> None:
     is_first = not trial.database
     surplus = _wave(trial, orders)
     if not any(one in trial.database for one in PRODUCTS):
-        raise _wrong(surplus, orders, "Under which name do you store a count? It must be the product, such as 'tea'.")
+        raise _wrong(surplus, orders, "Under which name do you store a count? It must be the product name, such as "
+                                      "'tea'.")
     if unknown := {product: surplus[product] for *_, product in _AWKWARD
                    if surplus.get(product) and product not in trial.database}:
         raise _wrong(unknown, orders, "Do you skip this order, or change the product's name before you store it?")
     if any(more < 0 for more in surplus.values()):
         raise _wrong({one: min(0, more) for one, more in surplus.items()}, orders,
-                     "Nothing has crashed. Which order do you skip? Each partition counts its own offsets, and the "
-                     "first is 0. Also, two orders may look the same." if is_first else
-                     "Nothing has crashed. What does your function know of the orders of its last run?")
+                     "Nothing has crashed. Which order do you skip? Each partition counts its own offsets, starting at "
+                     "0. Also, two orders may look the same." if is_first else
+                     "Nothing has crashed. What does your function know about the orders from its previous run?")
     if any(surplus.values()):
-        raise _wrong(surplus, orders, "Nothing has crashed. Where does a new run begin to read?")
+        raise _wrong(surplus, orders, "Nothing has crashed. Where does a new run start reading?")
 
 
 def plain(trial: Trial) -> str:
@@ -77,9 +79,9 @@ def plain(trial: Trial) -> str:
         for one in trial.stage.topic(SOURCE):
             if len(one.entries) not in one.saved.values():
                 raise WrongError(f"The committed offset of partition {one.number} is {len(one.entries)}.",
-                                 f"It is {max(one.saved.values())}." if one.saved else "No offset is committed.",
-                                 "Without it, every new run reads all old orders. Where do you commit it?")
-    return "Your counts were right after two runs, and the offsets were committed."
+                                 f"It is {max(one.saved.values())}." if one.saved else "No offset has been committed.",
+                                 "Without it, every new run rereads all the old orders. Where do you commit it?")
+    return "Your counts were correct after two runs, and the offsets were committed."
 
 
 def go_on(trial: Trial, rounds: Iterable[tuple[Sequence[Order], Sequence[int | Crash]]], lost: bool = True,
@@ -92,8 +94,8 @@ def go_on(trial: Trial, rounds: Iterable[tuple[Sequence[Order], Sequence[int | C
                          "An order is lost. What marks it as done, and is its count stored by then?")
         if twice and max(surplus.values()) > 0:
             raise _wrong({one: max(0, more) for one, more in surplus.items()}, orders,
-                         "An order is counted twice. How can a new run tell from the database that this order is "
-                         "already counted? Is that stored in the same `put` as the count, and for each partition?")
+                         "An order is counted twice. How can a new run tell from the database that this order has "
+                         "already been counted? Is that stored in the same `put` as the count, and for each partition?")
 
 
 def _crashing(trial: Trial, crashes: Sequence[Sequence[int | Crash]], lost: bool, twice: bool) -> str:
@@ -101,7 +103,7 @@ def _crashing(trial: Trial, crashes: Sequence[Sequence[int | Crash]], lost: bool
     _without_a_crash(trial, next(waves))
     go_on(trial, [(_OVERTAKEN, [Crash("after")]), *zip(waves, crashes)], lost, twice)
     never = " or ".join(["lost"] * lost + ["counted twice"] * twice)
-    return f"Your function crashed at different steps, and no order was {never}."
+    return f"Your function was crashed at various steps, and no order was {never}."
 
 
 def again(trial: Trial) -> str:

@@ -105,9 +105,9 @@ class Relay:
             while not self.is_closed:
                 try:
                     self.pump(0.02)
-                    problem = self.refused and f"The lab does not pass on {self.refused}. Try without it."
+                    problem = self.refused and f"The lab does not forward {self.refused}. Try without it."
                 except ServiceError as error:
-                    problem = f"The lab has dropped a client's connections, because {error}."
+                    problem = f"The lab dropped a client's connections because {error}."
                     for pipe in self._pipes[:]:
                         self._drop(pipe)
                 if problem not in said:

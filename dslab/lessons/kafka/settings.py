@@ -18,7 +18,7 @@ _SETTINGS = {
     "retention.ms": (r"-1|[1-9]\d{5,14}", "-1 or at least 100000"),
     "retention.bytes": ("-1", "-1"),
     "delete.retention.ms": _NUMBER, "min.compaction.lag.ms": _NUMBER,
-    "max.message.bytes": (r"[1-9]\d{3,6}", "1000 to 9999999"),
+    "max.message.bytes": (r"[1-9]\d{3,6}", "between 1000 and 9999999"),
 }
 
 
@@ -29,11 +29,13 @@ def checked(topic: object, given: Mapping[str, Any]) -> dict[str, str]:
         LabError: the lab does not take its name, a setting or a value.
     """
     if not isinstance(topic, str) or not re.fullmatch(r"[A-Za-z][\w.-]{0,29}", topic, re.ASCII):
-        raise LabError(f"a topic's name here has up to 30 letters, digits, dots and hyphens, not {topic!r:.40}")
+        raise LabError("in this lab, a topic name must consist of up to 30 letters, digits, dots and hyphens, not "
+                       f"{topic!r:.40}")
     settings = {name: str(value).lower() if isinstance(value, bool) else str(value) for name, value in given.items()}
     for name, value in settings.items():
         if name not in _SETTINGS:
-            raise LabError(f"this lab does not take the topic setting {name!r:.50}; choose from {', '.join(_SETTINGS)}")
+            raise LabError(f"this lab does not support the topic setting {name!r:.50}; choose from "
+                           f"{', '.join(_SETTINGS)}")
         if not re.fullmatch(_SETTINGS[name][0], value, re.ASCII):
-            raise LabError(f"in this lab, the setting {name!r} is {_SETTINGS[name][1]}, not {value!r:.70}")
+            raise LabError(f"in this lab, the setting {name!r} must be {_SETTINGS[name][1]}, not {value!r:.70}")
     return settings

@@ -35,7 +35,7 @@ class Snapshot:
                 stored = {order: min(log.count(order), acknowledged[order] or 1) for order in log}
                 facts |= {f"{broker} has {order}" for order in _name_apart(stored)}
             for broker, belief in self.beliefs[partition].items():
-                facts.add(f"{broker} takes {belief.leader or 'nobody'} for the leader{where}")
+                facts.add(f"{broker} regards {belief.leader or 'no broker'} as the leader{where}")
                 if belief.leader == broker:
                     followers = set(belief.in_sync) - {broker}
                     facts |= {f"{broker} counts {follower} as an in-sync replica{where}" for follower in followers}
@@ -54,8 +54,8 @@ class Snapshot:
         return {
             "Which orders were acknowledged?": _list_orders(self.acknowledged),
             "Which of them are lost?": _list_orders(lost.elements()),
-            "Who leads at the end?": ", ".join(leaders),
-            "Are the replicas equal?": "yes" if agree else "no",
+            "Who is leader at the end?": ", ".join(leaders),
+            "Are the replicas identical?": "yes" if agree else "no",
         }
 
 

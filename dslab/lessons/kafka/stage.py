@@ -107,9 +107,9 @@ class Stage:
         """Partition 0 begins on b1, partition 1 on b2, and so on. A smaller cluster makes fewer replicas."""
         given = checked(topic, settings or {})
         if topic in self.topics:
-            raise LabError(f"there is a topic {topic!r} already; choose another name")
+            raise LabError(f"topic {topic!r} already exists; choose another name")
         if type(copies) is not int or not 1 <= copies <= 3:
-            raise LabError(f"three brokers can keep 1 to 3 replicas, not {copies!r:.20}")
+            raise LabError(f"three brokers can hold 1 to 3 replicas, not {copies!r:.20}")
         self._check_room(partitions)
         wanted = copies, min(copies, int(given.get("min.insync.replicas", 1)))  # Kafka never needs more than there are
         copies, needs = (min(one, len(self.members)) for one in wanted)
@@ -169,10 +169,11 @@ class Stage:
 
     def _check_room(self, more: object) -> None:
         if self.absent:
-            raise LabError("a lab makes partitions only while all brokers take part; make them before the fault")
+            raise LabError("a lab can create partitions only while all brokers are available; create them before the "
+                           "fault")
         if type(more) is not int or not 1 <= more <= MOST_PARTITIONS - len(self.partitions):
-            raise LabError(f"a lab has room for {MOST_PARTITIONS} partitions in all, and a topic needs one; "
-                                 f"so it can't add {more!r:.20}")
+            raise LabError(f"cannot add {more!r:.20} partitions: a lab supports {MOST_PARTITIONS} in total, and a "
+                           "topic needs at least one")
 
     # ---- faults
 
@@ -326,13 +327,15 @@ class Stage:
             stuck = (self.brokers and not self.brokers.has_majority) or any(
                 one.needs > len(set(one.replicas) - set(self.absent)) or not one.leader for one in self.partitions)
             if stuck and set(self.absent) - set(self.faults) and waited > _HOPELESS:
-                raise ServiceError(f"the lab would wait for {what} for ever, because too few brokers reach each other; "
-                                   "call `lab.heal()` first")
+                raise ServiceError(f"the lab would wait forever for {what}, because too few brokers can reach each "
+                                   "other; call `lab.heal()` first")
             if stuck and self.faults and waited > _HOPELESS:
-                raise ServiceError(f"the lab would wait for {what} for ever, because too few brokers run; "
+                raise ServiceError(f"the lab would wait forever for {what}, because too few brokers are running; "
                                    f"resume or restart {' or '.join(self.faults)} first")
             if waited > PATIENCE:
-                advice = "heal the cut first" if self.brokers and self.brokers.wires.groups else "close some programs"
-                raise ServiceError(f"the lab has waited {PATIENCE} s for {what}; {advice}, and run it again")
+                advice = ("heal the network "
+                          "first") if self.brokers and self.brokers.wires.groups else "close some programs"
+                raise ServiceError(f"the lab timed out after waiting {PATIENCE} s for {what}; {advice}, then run it "
+                                   "again")
 
         return meanwhile

@@ -62,7 +62,7 @@ class Trial(World):
                 if not stage.brokers:
                     stage.topic(self.source)[number].entries.append(Entry(0, key, value))
             if producer.flush() or any(errors):
-                raise ServiceError("this computer is too busy; the brokers do not take the check's messages")
+                raise ServiceError("this computer is too busy; the brokers are not accepting the check's messages")
         self._settle()
 
     def live(self, crash: int | Crash = 0) -> None:
@@ -81,7 +81,7 @@ class Trial(World):
             if isinstance(crash, Crash) and crash.when == "during" and isinstance(life.held, Exchange):
                 self._on_its_way = life.held
             if life.ending or wrong:
-                self.story += f" It {f'crashes {life.ending}' if life.ending else 'fails'}, and is started again."
+                self.story += f" It {f'crashes {life.ending}' if life.ending else 'fails'} and is restarted."
             if not wrong or life.held is not None:
                 return
 
@@ -127,6 +127,6 @@ class Trial(World):
         """Else what the next life reads would depend on the speed of the followers and the coordinator."""
         stage = self.stage
         stage.read_logs()
-        stage.wait_for("the followers, and a transaction's markers", lambda: all(
+        stage.wait_for("the followers and a transaction's markers", lambda: all(
             one.readable == len(one.entries) and (self.ledger.open or all(each.state != "open" for each in one.entries))
             for one in stage.partitions))

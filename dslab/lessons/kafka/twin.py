@@ -47,19 +47,19 @@ class KafkaTwin(Twin):
 
     def why_not(self, action: Mapping[str, Any]) -> str:
         if action["do"] in ("pause", "resume") and action["node"] in self.system.clients:
-            return "the real producer is a part of this notebook's process, so crash it or cut it off"
+            return "the real producer runs inside this notebook's process, so crash it or cut it off instead"
         return super().why_not(action)
 
     def why_not_system(self) -> str:
         options = self.system.options
         if options["consumers"]:
-            return "only brokers and producers are carried over, so use a lab with consumers=0"
+            return "only brokers and producers are supported, so use a lab with consumers=0"
         if list(self.system.servers) != BROKERS:
             return f"it has three brokers, and this lab has {len(self.system.servers)}"
         if options["partitions"] > MOST_PARTITIONS or len(self.system.clients) > MOST_CLIENTS:
-            return f"it has room for {MOST_PARTITIONS} partitions and {MOST_CLIENTS} producers"
+            return f"it supports at most {MOST_PARTITIONS} partitions and {MOST_CLIENTS} producers"
         if options["idempotence"] and options["acks"] != "all":
-            return 'a real producer has idempotence only with acks="all"'
+            return 'a real producer supports idempotence only with acks="all"'
         return ""
 
     def why_missing(self) -> str:

@@ -58,15 +58,16 @@ class Waiting(Listener):
     def cause(self) -> str:
         """Why it may have got no further by itself, as a question."""
         if not self._has_asked:
-            return 'No client has reached a broker. Is "bootstrap.servers" set to `kafka.bootstrap` in each?'
+            return 'No client has reached a broker. Is "bootstrap.servers" set to `kafka.bootstrap` in every client?'
         if self._missing:
-            return f"It has asked for the topic {self._missing!r:.40}, which does not exist. Where is that created?"
+            return f"It requested the topic {self._missing!r:.40}, which does not exist. Where is that topic created?"
         if max(self._members.values(), default=0) > 1:
-            return "Two of its consumers are in one group, and a rebalance waits for both. Does each poll, or close?"
+            return ("Two of its consumers are in the same group, and a rebalance waits for both. Does each of them "
+                    "either poll or close?")
         for topic, polls in self.empty_polls.items():
             if polls >= _IN_VAIN:
-                return (f"It has read all of {topic!r:.40}, and polls on. A transaction's marker takes an offset, but "
-                        "`poll` never returns it. Does your loop wait for a message just before the end offset?")
+                return (f"It has read all of {topic!r:.40} but keeps polling. A transaction marker occupies an offset, "
+                        "but `poll` never returns it. Does your loop wait for a message just before the end offset?")
         return ""
 
     def answered(self, exchange: Exchange) -> None:
@@ -95,7 +96,7 @@ class Waiting(Listener):
         owed = [f"{one.broker}'s reply to {one.kind}" for one, since in relay.open
                 if (now > since + _SLOW_FETCH if one.kind in _ROUTINE else self._members[one.group] < 2)]
         reasons = [*owed, *[self._error] * (now < self._error_at + _BACKOFF),
-                   *["a broker that takes no connection"] * (now < relay.failed_at + _BACKOFF)]
+                   *["a broker that is not accepting connections"] * (now < relay.failed_at + _BACKOFF)]
         self._watch.read()
         if reasons:
             self._reason, self.for_kafka = reasons[0], self.for_kafka + passed
@@ -110,5 +111,5 @@ class Waiting(Listener):
 
     def too_busy(self) -> ServiceError:
         """Says what it has waited for last."""
-        return ServiceError(f"this computer is too busy; your function has waited for {self._reason or 'a processor'}. "
-                            "Close some programs and try again")
+        return ServiceError("this computer is too busy; your function was kept waiting for "
+                            f"{self._reason or 'a processor'}. Close some programs and try again")

@@ -136,15 +136,15 @@ def read_request(frame: bytes) -> Exchange:
     try:
         key, version = struct.unpack_from(">hh", frame, 4)
         if key not in KINDS:
-            raise WireError(f"the request {ApiKey(key).name}")
+            raise WireError(f"a request of type {ApiKey(key).name}")
         if version > NEWEST[KINDS[key]]:
-            raise WireError(f"version {version} of the request {KINDS[key]}")
+            raise WireError(f"version {version} of the {KINDS[key]} request")
         exchange = Exchange(KINDS[key], _CLASSES[f"{KINDS[key]}Request"].decode(frame, version, True, True))
         exchange.request.encode(header=True)  # so that it can't fail later
     except WireError:
         raise
     except Exception:  # the library raises whatever Python does at the broken place
-        raise WireError("bytes that are no plain request of Kafka") from None
+        raise WireError("bytes that are not a plain Kafka request") from None
     return exchange
 
 
@@ -167,8 +167,8 @@ def read_reply(exchange: Exchange, frame: bytes, names: Names) -> None:
     try:
         reply = exchange.reply = _CLASSES[f"{exchange.kind}Response"].decode(frame, _version(exchange), True, True)
     except (struct.error, IndexError, ValueError) as error:
-        raise ServiceError(f"the lab can't read a broker's reply to {exchange.kind} ({error}); install the versions "
-                           "that requirements.txt names") from None
+        raise ServiceError(f"the lab cannot read a broker's reply to {exchange.kind} ({error}); install the versions "
+                           "listed in requirements.txt") from None
     if exchange.kind == "Metadata":
         reply.topics = [one for one in reply.topics if not one.name
                         or names.real(names.inner("topicName", one.name)) == one.name]

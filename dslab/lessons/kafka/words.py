@@ -75,11 +75,11 @@ class _Counting:
 
     def _left_open(self) -> WrongError:
         if self._has_new_id:
-            return WrongError("The new producer aborts what the old one has left open.",
+            return WrongError("The new producer aborts the transaction that the old one left open.",
                               "That transaction is still open, so consumers of the counts have to wait.",
                               "How does Kafka know that the new producer replaces the old one?")
-        return WrongError("The new producer first aborts what the old one has left open.",
-                          "Your consumer polls first, and has to wait for that transaction.",
+        return WrongError("The new producer first aborts the transaction that the old one left open.",
+                          "Your consumer polls first and has to wait for that transaction.",
                           "Which call aborts it, and when does your function make that call?")
 
     @property
@@ -97,25 +97,25 @@ class _Counting:
         for entry in [entry for one in self.result for entry in one.entries]:
             if entry.state == "open":
                 raise self._left_open() if self.trial.left_open else WrongError(
-                    "The counts can be read.", "A transaction is still open when your function is done.",
+                    "The counts can be read.", "A transaction is still open when your function finishes.",
                     "Where does your function commit the transaction?")
             if entry.state:
                 continue
             if entry.key not in self.true or not (entry.value or "").isdecimal() or len(entry.value or "") > 18:
                 raise WrongError("A message has a word as its key and a count as its value, such as 'fox' and '2'.",
-                                 f"One has the key {entry.key!r:.40} and the value {entry.value!r:.40}.",
-                                 "What do you pass as `key=` and `value=`? Are they text, and is the word just as "
-                                 "`split()` gives it?")
+                                 f"One message has the key {entry.key!r:.40} and the value {entry.value!r:.40}.",
+                                 "What do you pass as `key=` and `value=`? Are they strings, and is the word exactly "
+                                 "as `split()` returns it?")
             assert entry.key and entry.value
             if int(entry.value) < counts.get(entry.key, 0):
-                raise WrongError("A count never goes down.",
-                                 f"{entry.key!r} had the count {counts[entry.key]}, and then gets {entry.value:.20}.",
-                                 goes_down or "Where does a new run get the counts so far? If it reads them: their "
-                                 "keys are bytes, and a word is a str.")
+                raise WrongError("A count never decreases.",
+                                 f"The count for {entry.key!r} drops from {counts[entry.key]} to {entry.value:.20}.",
+                                 goes_down or "Where does a new run get the counts so far? If it reads them back, note "
+                                              "that their keys are bytes, whereas a word is a str.")
             counts[entry.key] = int(entry.value)
         for word, true in self.true.items():
             if (found := counts.get(word, 0)) != true:
-                raise WrongError(f"The last count of {word!r} is {true}.",
+                raise WrongError(f"The final count for {word!r} is {true}.",
                                  f"It is {found}." if word in counts else "It has no count.",
                                  too_high if found > true else too_low)
 
@@ -123,9 +123,9 @@ class _Counting:
         """The first lines, and no fault."""
         self.feed(lines)
         self.trial.live()
-        self.verify("Nothing has crashed. Where does a group begin to read if it has no committed offset, and is each "
-                    "word counted just as `split()` gives it?",
-                    "Nothing has crashed. Is each word counted once, just as `split()` gives it?")
+        self.verify("Nothing has crashed. Where does a group start reading if it has no committed offset, and is each "
+                    "word counted exactly as `split()` returns it?",
+                    "Nothing has crashed. Is each word counted once, exactly as `split()` returns it?")
 
     def next_run(self, before: str, lines: Sequence[str] = ()) -> None:
         """More lines, and no crash."""
@@ -161,13 +161,13 @@ def plain(trial: Trial) -> str:
     """Two runs, each to its end."""
     counting = _Counting(trial)
     counting.first_run(_AWKWARD[0])
-    counting.next_run("Your function has counted three lines, and has ended.", _AWKWARD[1])
+    counting.next_run("Your function has counted three lines and finished.", _AWKWARD[1])
     for one in trial.stage.topic(SOURCE):
         if len(one.entries) not in one.saved.values():
             raise WrongError(f"The committed offset of partition {one.number} is {len(one.entries)}.",
-                             f"It is {max(one.saved.values())}." if one.saved else "No offset is committed.",
+                             f"It is {max(one.saved.values())}." if one.saved else "No offset has been committed.",
                              "Without it, a new run reads old lines again. Where do you commit it?")
-    return "Your counts were right after two runs."
+    return "Your counts were correct after two runs."
 
 
 def crash(trial: Trial) -> str:
@@ -177,7 +177,7 @@ def crash(trial: Trial) -> str:
     counting.crash([Crash("after")])
     counting.crash([_SLOW])
     counting.late_commit()
-    return "Your function crashed at different steps, and counted every word once."
+    return "Your function was crashed at various steps and still counted every word once."
 
 
 def broker(trial: Trial) -> str:
@@ -188,8 +188,8 @@ def broker(trial: Trial) -> str:
     stage.wait_for_leaders()
     stage.wait_for("the follower to drop out", lambda: all(
         follower not in one.in_sync for one in stage.partitions if len(one.in_sync) > 1))
-    counting.next_run(f"{follower} follows {RESULT!r}. It is paused, and is no longer in sync.")
-    _crash_the_leader(counting, f"{follower} is still paused, and has missed the last counts. ")
+    counting.next_run(f"{follower}, a follower for {RESULT!r}, is paused and is no longer in sync.")
+    _crash_the_leader(counting, f"{follower} is still paused and has missed the latest counts. ")
     return "A follower fell behind, and the leader crashed. Every word was counted once."
 
 
@@ -200,7 +200,7 @@ def both(trial: Trial) -> str:
     drawn = Crash("after", trial.random.randint(1, 3))
     counting.crash([Crash("after"), drawn], ["yew fox", "ash", "oak hen", "elm ash"])
     counting.crash([_SLOW])
-    return "A broker crashed, and then your function did. Every word was counted once."
+    return "A broker crashed, and then so did your function. Every word was counted once."
 
 
 def _crash_the_leader(counting: _Counting, before: str = "") -> None:
@@ -219,7 +219,7 @@ def _crash_the_leader(counting: _Counting, before: str = "") -> None:
             return
         trial.before_request, trial.after_step = counting.look_at, lambda _: None
         stage.fault("crash", leader := result.leader or result.replicas[0])
-        trial.story += f" {leader} is the leader of {RESULT!r}. It acknowledges a count, and crashes."
+        trial.story += f" {leader} is the leader of {RESULT!r}. It acknowledges a count and then crashes."
         for follower in [one for one, fault in stage.faults.items() if fault == "paused"]:
             stage.fault("resume", follower)
         stage.wait_for_leaders()
@@ -227,9 +227,10 @@ def _crash_the_leader(counting: _Counting, before: str = "") -> None:
             stage.fault("restart", leader)
             stage.wait_for("the restarted leader", lambda: all(one.leader for one in stage.partitions))
         if any(one.lost for one in counting.result):
-            raise WrongError("No acknowledged count is lost.", f"The new leader lacks counts that {leader} has "
-                             "acknowledged.", "How many brokers had a count when it was acknowledged? "
-                             "May a broker that is not in sync become the leader?")
+            raise WrongError("No acknowledged count is lost.",
+                             f"The new leader is missing counts that {leader} acknowledged.",
+                             "How many brokers had stored a count when it was acknowledged? May a broker that is not "
+                             "in sync become the leader?")
 
     stage.wait_for("the followers to be in sync", lambda: all(
         set(one.replicas) <= {*one.in_sync, *stage.faults} for one in stage.partitions))
@@ -237,7 +238,7 @@ def _crash_the_leader(counting: _Counting, before: str = "") -> None:
     trial.story = before + trial.story
     trial.before_request, trial.after_step = hold_back, strike
     trial.live()
-    counting.verify("Where does a new run get the counts so far? Does it go on after an error?", _APART)
+    counting.verify("Where does a new run get the counts so far? Does it continue after an error?", _APART)
 
 
 def _sends_counts(exchange: Exchange) -> bool:
@@ -265,9 +266,9 @@ def _enough_copies(trial: Trial) -> _Counting:
         copies, needs = one.wanted
         if copies - 1 < needs:
             trial.story = f"Suppose that a broker with a replica of {one.topic!r} crashes."
-            raise WrongError("Your function goes on with the other brokers.",
-                             f"The topic is on {count(copies - 1, 'running broker')}, and needs {needs}. "
-                             "Your function has to wait.",
+            raise WrongError("Your function continues with the other brokers.",
+                             f"The topic is on {count(copies - 1, 'running broker')} but needs {needs}, so your "
+                             "function has to wait.",
                              "How many replicas does your topic have, and how many of them must be in sync?")
     return counting
 

@@ -101,8 +101,8 @@ class World:
         if len(self.database | entries) > MOST_ENTRIES or not all(
                 type(value) is int and abs(value) < 2**63 and len(name) <= 80 and name.isprintable()
                 for name, value in entries.items()):
-            raise LabError(f"the database has room for {MOST_ENTRIES} numbers of 18 digits, with names of "
-                           "up to 80 characters")
+            raise LabError(f"the database can hold at most {MOST_ENTRIES} numbers of up to 18 digits, with names of up "
+                           "to 80 characters")
         return entries
 
     def put(self, entries: dict[str, int]) -> None:

@@ -45,7 +45,7 @@ def _switches(check: bool) -> list[Any]:
 
 def _runner(case: Callable[..., Trace], storage: type[Node] | None) -> Callable[..., Leased]:
     if not callable(case) or isinstance(case, type):
-        raise DslabError("the first argument must be a case such as leases.cases.paused, without brackets")
+        raise DslabError("the first argument must be a case such as leases.cases.paused, without parentheses")
 
     def run(check: bool = False, **values: Any) -> Leased:
         return read_leases(case(storage, **values) if check else case(**values))

@@ -59,7 +59,7 @@ def draw_leases(run: Leased, width: float, asking: bool) -> Drawing:
     captions = [caption for caption in _captions(run) if caption.at <= known]
     grips = [Grip("pause", *place.point(end, node), Scale(0, 1_000, place.time(start), place.time(start + 1_000)),
                   axis="y" if down else "x") for node, start, end in run.pauses if not asking]
-    table = [("time", "writer", "token", "value", "what became of it"),
+    table = [("time", "writer", "token", "value", "outcome"),
              *((duration(w.at), w.writer, str(w.ticket), w.value, _fates(run, w, writes)[-1][1]) for w in writes)]
     playhead = Playhead(place.time, 42, width - 8, down=True) if down else Playhead(place.time, 6, 264)
     return Drawing(height, marks, captions, _words(run, captions, asking), table, until, known,
@@ -86,7 +86,7 @@ def _overlaps(run: Leased, place: Layout) -> Iterator[str]:
         (x1, y1), (x2, y2) = place.point(start, "c1", -16 if place.down else -32), place.point(end, "c2", 16)
         yield rect(x1, y1, x2 - x1, y2 - y1, WASH2, "", rx=0)
         if not place.down:
-            yield note((x1 + x2) / 2, y1 - 6, "both believe it is theirs", bold=True, anchor="middle")
+            yield note((x1 + x2) / 2, y1 - 6, "both think they hold it", bold=True, anchor="middle")
 
 
 def _claims(run: Leased, place: Layout) -> Iterator[str]:
@@ -169,23 +169,23 @@ def _tell_write(run: Leased, write: Arrival) -> tuple[str, str]:
                 f"{seen if write.seen > write.ticket else 'no newer one'}.")
     if lost := run.wiped_by(write):
         return (f"{write.writer}'s “{write.value}” replaces {lost.writer}'s “{lost.value}”",
-                f"Token {mine} has overwritten the write of token {{term:{lost.ticket}}}, and nobody is told.")
+                f"A write with token {mine} has silently overwritten one with token {{term:{lost.ticket}}}.")
     headline = f"The storage accepts {write.writer}'s “{write.value}”"
     if not write.late:
-        return headline, f"{write.writer} holds the lock, with token {mine}."
-    return headline, (f"Lease {mine} has ended, " + (f"and the storage has seen {seen}."
+        return headline, f"{write.writer} holds the lock with token {mine}."
+    return headline, (f"Lease {mine} has expired, " + (f"and the storage has seen {seen}."
                       if write.seen > write.ticket else "but no newer token has arrived."))
 
 
 def _captions(run: Leased) -> list[Caption]:
-    told = [(0.0, "c1 asks for the lock", "Each lease comes with a number, its fencing token.")]
-    told += [(claim.start, f"The lock goes to {claim.holder}", "The lease before it has ended. " * bool(i)
+    told = [(0.0, "c1 requests the lock", "Each lease comes with a number, its fencing token.")]
+    told += [(claim.start, f"{claim.holder} is granted the lock", "The previous lease has ended. " * bool(i)
               + f"The token is {{term:{claim.ticket}}}.") for i, claim in enumerate(run.claims) if claim.node == LOCK]
     for node, start, end in run.pauses:
-        told += [(start, f"{node} pauses", "It has just checked its lease for the next write."),
-                 (end, f"{node} wakes up", "It goes on where it stopped, and sends its write.")]
+        told += [(start, f"{node} pauses", "It has just checked its lease before the next write."),
+                 (end, f"{node} wakes up", "It continues where it left off and sends its write.")]
     told += [(m.due_us / 1000, f"The storage sees token {{term:{m.fields['ticket']}}}",
-              "The old lease ends when the lock service has the storage's reply.")
+              "The old lease ends when the lock service receives the storage's reply.")
              for m in run.trace.messages if m.type == "Announce"]
     told += [(write.at, *_tell_write(run, write)) for write in run.writes]
     last = max((write.at for write in run.writes), default=0)

@@ -85,7 +85,7 @@ def _systems(storage: type[Node]) -> dict[str, System]:
 def _result(found: Exploration) -> str:
     if found.verdict and found.case:
         known = found.verdict.name in [always.__name__ for always in PROPERTIES]
-        return f"found, in {len(found.case.schedule)} steps" if known else "your code raises an error"
+        return f"found in {len(found.case.schedule)} steps" if known else "your code raises an error"
     if found.passed:
         return f"never ({found.states:,} states)"
     return "c2 can never write" if found.result == EXHAUSTED else "too many states to tell"
@@ -100,7 +100,7 @@ def _table(storage: type[Node], rows: Iterator[Row]) -> str:
             cells = list(rows)
     except DslabError as error:
         if isinstance(error.__cause__, NotImplementedError):
-            return "Answer the exercise above first. Then run this cell again."
-        return f"The search can't use your storage: {without_place(error)}"
+            return "Answer the exercise above first, then run this cell again."
+        return f"The search cannot use your storage: {without_place(error)}"
     widths = [max(map(len, column)) for column in zip(*cells)]
     return "\n".join("   ".join(map(str.ljust, row, widths)).rstrip() for row in cells)

@@ -45,8 +45,8 @@ def judge_tree(name: str, answer: Any, cluster: Callable[..., System], cases: It
         CheckFailed: a run goes wrong; or the answer is not there, while grading.
     """
     if not (isinstance(answer, type) and issubclass(answer, Node)):
-        raise wrong_answer(name, "the answer must be a class of servers. Does your cell still begin with "
-                           "the `class` line that it came with?")
+        raise wrong_answer(name, "the answer must be a server class. Does your cell still begin with its original "
+                                 "`class` line?")
     with held_back() as printed:
         for seed, (story, graph, schedule) in enumerate(cases, start=1):
             printed.begin()
@@ -94,13 +94,13 @@ def _stopped(name: str, story: str, error: DslabError, budget: int) -> CheckFail
     if isinstance(error, BudgetError) and trace is not None and len(trace) >= budget / 2 and trace.messages:
         (source, kind, target), times = Counter((m.source, m.type, m.target) for m in trace.messages).most_common(1)[0]
         fault = Fault(f"The run does not end. {source} has already sent {kind} to {target} {times} times.",
-                      f"When should {source} send nothing more?") if times > 2 else Fault(
-                          "The run does not end.", "Is there a timer that is set again and again?")
+                      f"When should {source} stop sending?") if times > 2 else Fault(
+                          "The run does not end.", "Does your server keep setting a timer?")
     elif sent := re.search(r"send needs .* <class '[\w.]*\.(\w+)'>", str(error)):
-        fault = Fault(f"Your server tried to send the class `{sent[1]}`, which is not a message yet.",
-                      f"Did you leave out the brackets of `{sent[1]}()`?")
+        fault = Fault(f"Your server tried to send the class `{sent[1]}` itself rather than a message.",
+                      f"Did you leave out the parentheses in `{sent[1]}()`?")
     elif made := re.search(r"\b(Wave|Echo)\(\) (takes|got)", str(error)):
-        fault = Fault(f"Your server put a value into `{made[1]}()`, but this message has no fields.",
+        fault = Fault(f"Your server passed a value to `{made[1]}()`, but this message has no fields.",
                       "The receiver gets `sender` with every message. Does it need to know more?")
     else:
         told = student_line(error)
@@ -139,7 +139,7 @@ def _too_early(world: World, root: str, known: frozenset[str]) -> Fault | None:
     for server in world.servers[1:]:
         if getattr(server, "parent", None) is None:
             return Fault(f"{when}, but {server.id} had no parent yet.",
-                         "Which server reported too early, and from which neighbour had it not heard yet?")
+                         "Which server reported too early, and which neighbour had it not yet heard from?")
     for server in world.servers[1:]:
         if server.id not in known:
             return Fault(f"{when}. By then, nothing from {server.id} had reached it, not even through other servers.",
@@ -158,15 +158,15 @@ def _no_tree(world: World, root: str, senders: dict[str, list[str]]) -> Fault | 
                          f"What should {name} remember when its first wave arrives?" if senders[name] else
                          f"Which server should have sent the wave to {name}?")
         if name != root and parent not in senders[name]:
-            return Fault(f"The `parent` of {name} is {parent!r}, which is not a neighbour that has sent it a message.",
-                         f"From which server did {name} get its first wave?")
+            return Fault(f"{name}'s `parent` is {parent!r}, which is not a neighbour that has sent it a message.",
+                         f"From which server did {name} receive its first wave?")
     for name in parents:
         way = [name]
         while way[-1] != root and way[-1] not in way[:-1]:
             way.append(parents[way[-1]])
         if way[-1] != root:
             return Fault(f"The parents form a cycle and never lead to {root}: {' → '.join(way)}.",
-                         "Which of the waves that a server gets should decide its parent?")
+                         "Which of the waves that a server receives should determine its parent?")
     return None
 
 
@@ -180,4 +180,4 @@ def _never_done(trace: Trace, world: World, senders: dict[str, list[str]]) -> Fa
     if name == root:
         return Fault(facts, f"After which of these messages should {root} set `self.done = True`?")
     return Fault(f"{facts} It sent nothing to its parent {world.nodes[name].parent}.",
-                 f"{name} will get no other message. How can it tell that it has waited long enough?")
+                 f"{name} will not receive any more messages. How can it tell that it has waited long enough?")

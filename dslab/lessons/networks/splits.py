@@ -33,8 +33,8 @@ def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: I
     import networkx
 
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function. Does your cell still begin with the `def` "
-                           "line that it came with?")
+        raise wrong_answer(name, "the answer must be a function. Does your cell still begin with its original `def` "
+                                 "line?")
     with held_back() as printed:
         for story, graph, machines in cases:
             printed.begin()
@@ -51,7 +51,8 @@ def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: I
                                    ("Your function", outcome_of(found)),
                                    *([f"  {fault[0]}"] if fault[0] else where(line)),
                                    question=fault[1], system=trial.system, case=trial.case, answer_line=line)
-    return folded(f"{name}: right. Your crashes stopped the wave wherever that is possible, and fewer would not have.")
+    return folded(f"{name}: right. Your crashes stopped the wave wherever possible, and fewer crashes would not have "
+                  "been enough.")
 
 
 class _Trial:
@@ -65,7 +66,7 @@ class _Trial:
     def wrong_form(self, found: Any) -> tuple[str, str] | None:
         if isinstance(found, Raised):
             if "null graph" in outcome_of(found):
-                return "", "networkx was asked about a graph without any server. How did the graph become empty?"
+                return "", "networkx was called on a graph with no servers. How did the graph become empty?"
             return "", _question(Situation("", (), []), found)
         if found is None:
             return None
@@ -75,7 +76,7 @@ class _Trial:
             if not isinstance(item, str) or item not in self.machines:
                 return f"{outcome_of(item)} is not the name of a machine.", "Which keys of `machines` should crash?"
         if len(set(found)) < len(found):
-            return "A machine is named twice.", "How many crashes does it take to stop two servers on one machine?"
+            return "A machine is listed twice.", "How many crashes does it take to stop two servers on one machine?"
         return None
 
     def wrong_effect(self, found: Any) -> tuple[str, str] | None:
@@ -87,12 +88,13 @@ class _Trial:
             if len(groups) < 2:
                 continue
             self._flood(fewer)
-            apart = f"{groups[0][0]} can't reach {groups[1][0]}"
+            apart = f"{groups[0][0]} cannot reach {groups[1][0]}"
             if not fewer:
                 return f"Even without a crash, {apart}.", "What is the smallest number of crashes that you try?"
             enough = f"It is enough to crash {list(fewer)}: then {apart}."
             if found is None:
-                return enough, "Does your function try this choice, on a graph that earlier tries have not changed?"
+                return enough, ("Does your function try this combination on a graph that earlier attempts have not "
+                                "modified?")
             return f"That splits the network, but with too many crashes. {enough}", "Why did your function miss this?"
         return None
 
@@ -103,7 +105,8 @@ class _Trial:
         left = list(self._left(crashed))
         if len(left) < 2:
             return (f"After these crashes, {f'only {left[0]}' if left else 'no server'} is left.",
-                    "A split needs two running servers. Does your function test those that still run, and count them?")
+                    "A split needs two running servers. Does your function test and count the servers that are still "
+                    "running?")
         schedule = [at(0, "crash", node=server) for server in self.topology if server not in left]
         self.system = self.cluster(self.topology, root=left[0])
         self.case = Case(self.name, "", schedule, 20 * len(left))

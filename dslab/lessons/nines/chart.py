@@ -42,7 +42,8 @@ def show_design(design: Any, availability: Callable[[Any], float]) -> Chart:
     def computed(part: Any) -> str:
         result = guarded(availability)(checked(part))
         if not isinstance(result, Real) or not -1e-9 <= float(result) <= 1 + 1e-9:
-            raise DslabError(f"Your function returns {result!r:.40} for {part!r:.80}. It must be a number from 0 to 1.")
+            raise DslabError(f"Your function returns {result!r:.40} for {part!r:.80}. The result must be a number from "
+                             "0 to 1.")
         return percent(float(result))
 
     def measure() -> Measured:

@@ -80,17 +80,17 @@ def checked(design: Any) -> Any:
 
     def copy(part: Any) -> Any:
         if next(seen) > MOST_ROWS:
-            raise DslabError(f"The chart has room for {MOST_ROWS} servers and groups. Please use a smaller design.")
+            raise DslabError(f"The chart can show at most {MOST_ROWS} servers and groups. Use a smaller design.")
         match part:
             case int() | float() if 0 <= part <= 1:
                 return float(part)
             case int() | float():
-                raise DslabError(f"A server is a number from 0 to 1, such as 0.99, and not {part}.")
+                raise DslabError(f"A server's availability must be a number from 0 to 1, such as 0.99, not {part}.")
             case [int(needed), [*parts]] if 1 <= needed <= len(parts):
                 return needed, [copy(one) for one in parts]
             case [int(needed), [*parts]]:
-                raise DslabError(f"A group can't need {needed} of {len(parts)}. It needs at least one of its parts, "
-                                 "and at most all.")
-        raise DslabError(f"A design is a number or a pair such as (1, [0.9, 0.9]), and not {part!r:.60}.")
+                raise DslabError(f"A group cannot require {needed} of {len(parts)} parts. It must require at least one "
+                                 "and at most all of them.")
+        raise DslabError(f"A design must be a number or a pair such as (1, [0.9, 0.9]), not {part!r:.60}.")
 
     return copy(design)

@@ -13,7 +13,7 @@ from dslab.view.svg import DANGER, INK, INK2, LINE, WASH2, rect
 from .crashes import HOURS, YEARS, Row
 
 TOP, COLUMN, INDENT = 44, 66, 10    # px
-ASKING = Caption("Each server is down now and then", "The top row will show when the service is down.")
+ASKING = Caption("Each server is occasionally down", "The top row will show when the service is down.")
 
 
 class Measured(NamedTuple):
@@ -78,5 +78,5 @@ def _caption(run: Measured) -> Caption:
     service = run.rows[0]
     down = len(service.down)
     headline = (f"Your function says {run.yours[0]}, and we measured {percent(service.measured)}" if run.yours
-                else f"The service works {percent(service.measured)} of the time")
-    return Caption(headline, f"{run.about} In {YEARS} years, the service was down for {down:,} of {HOURS:,} hours.")
+                else f"The service is up {percent(service.measured)} of the time")
+    return Caption(headline, f"{run.about} Over {YEARS} years, the service was down for {down:,} of {HOURS:,} hours.")

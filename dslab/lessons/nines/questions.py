@@ -33,17 +33,17 @@ TEN_SERVERS: dict[str, Any] = {
 _ABOVE_ONE = (Condition(lambda found: isinstance(found, Real) and float(found) > 1),
               "A probability is at most 1. Do you count a case twice, or leave out the servers that are down in it?")
 _NESTED = (TypeError, "One part is itself a group. How can you find the probability that this part works?")
-_EQUAL = "Equal numbers stand for different servers. Can your function tell these servers apart?"
+_EQUAL = "Equal numbers still represent different servers. Can your function tell these servers apart?"
 _ONE_FOR_ALL = "That would be right for two servers of {}. Does your function use each server's own availability?"
-_ONE_CASE = "That is the probability of only one case: {} is up, and the other is down. Do you add all good cases?"
+_ONE_CASE = "That is the probability of only one case: {} is up, and the other is down. Do you sum all working cases?"
 _BY_HAND = (Condition(lambda found: isinstance(found, Real)),
             "Write down the cases in which this group works, with their probabilities. Does your function get the same "
-            "for each case?")
+            "probability for each case?")
 
 
 def _near(expected: float) -> tuple[Condition, str]:
     return (Condition(lambda found: isinstance(found, Real) and abs(float(found) - expected) < 0.005),
-            "Your result is close, but not exact. Do you round it, or estimate it?")
+            "Your result is close but not exact. Do you round or estimate it?")
 
 
 def _small_groups(never: Any, half: Any, always: Any) -> Iterator[Situation]:
@@ -58,26 +58,26 @@ def _small_groups(never: Any, half: Any, always: Any) -> Iterator[Situation]:
 
 CHAINS_AND_REPLICAS = [
     Situation("The design is a single server.", (0.99,), 0.99, [
-        (TypeError, "This design is a number, and not a pair. Does your function test for that first?"),
+        (TypeError, "This design is a number, not a pair. Does your function test for that first?"),
         (99.0, "The result must be a number from 0 to 1. Do you return a percentage?")]),
     Situation("A chain needs both of its servers.", ((2, [0.9, 0.8]),), 0.72, [
         (0.8, "The worse server is up 80% of the time. Is the other one up in all of these hours?"),
         (0.98, "That is the probability that at least one server is up. How many does this group need?"),
         (0.7, "The servers are down for 10% and 20% of the time. How often do you count an hour when both are down?"),
         (0.28, "That is the probability that the chain is down. How often does it work?"),
-        (0.7225, "That would be right for two servers of 0.85. Can the average stand for unequal servers?"),
+        (0.7225, "That would be right for two servers of 0.85. Can the average represent servers that differ?"),
         (0.81, _ONE_FOR_ALL.format(0.9)), (0.64, _ONE_FOR_ALL.format(0.8)),
         (0.0, "The group works if at least k parts work. Do you count the case in which exactly k work?"),
         _ABOVE_ONE, _near(0.72), _BY_HAND]),
     Situation("One of two replicas is enough.", ((1, [0.9, 0.8]),), 0.98, [
         (0.26, "That is the probability that exactly one server is up. Does the group also work when both are up?"),
-        (1.7, "You get the sum of 0.9 and 0.8. How often does this sum count an hour in which both servers are up?"),
+        (1.7, "That is the sum of 0.9 and 0.8. How often does this sum count an hour in which both servers are up?"),
         (0.9, "The better server is down 10% of the time. Can the other one help in these hours?"),
         (0.72, "That is the probability that both servers are up. How many does this group need?"),
         (0.02, "That is the probability that both servers are down. How often does the group work?"),
         (0.18, _ONE_CASE.format("the first server")), (0.08, _ONE_CASE.format("the second server")),
         _ABOVE_ONE, _BY_HAND]),
-    Situation("One of three equal replicas is enough.", ((1, [0.9, 0.9, 0.9]),), 0.999, [
+    Situation("One of three identical replicas is enough.", ((1, [0.9, 0.9, 0.9]),), 0.999, [
         (0.9, _EQUAL), (5.103, _EQUAL), _ABOVE_ONE, _near(0.999)]),
     Situation("A chain needs all of its ten servers.", ((10, [0.99] * 10),), 0.9043820750088044, [
         _near(0.9043820750088044)]),
@@ -89,14 +89,14 @@ SOME_OF_MANY = [
         (0.504, "That is the probability that all three servers are up. Which other cases are good enough?"),
         (0.398, "That is the probability that exactly two servers are up. Does the group also work with three?"),
         (0.72, "That is the probability that the first two servers are up. Which other pairs are good enough?"),
-        (0.896, "That would be right for three servers of 0.8. Can the average stand for unequal servers?"),
+        (0.896, "That would be right for three servers of 0.8. Can the average represent servers that differ?"),
         (0.954416, "The three pairs share servers. Do these pairs fail independently?"), _ABOVE_ONE, _BY_HAND]),
     Situation("A group needs three of its four servers.", ((3, [0.6, 0.9, 0.7, 0.8]),), 0.7428, [_ABOVE_ONE, _BY_HAND]),
     Situation("A group needs two of its four servers.", ((2, [0.9, 0.5, 0.9, 0.5]),), 0.9475, [
         (0.6525, "That is the probability that at least three servers are up. How many may be down?"),
         _ABOVE_ONE, _BY_HAND]),
     Situation("One server is always up, and one is always down.", ((2, [1.0, 0.0, 0.6]),), 0.6, [
-        (ZeroDivisionError, "A probability may be 0 or 1. Can you compute each case without a division?")]),
+        (ZeroDivisionError, "A probability may be 0 or 1. Can you compute each case without dividing?")]),
     *_small_groups(0.0, 0.5, 1.0),
 ]
 
@@ -106,7 +106,7 @@ GROUPS_OF_GROUPS = [
         (0.9976, "That is the probability that one of the four servers is up. What does each chain need?"), _NESTED]),
     Situation("A group needs two of its three parts. The second part contains another group.",
               ((2, [0.9, (1, [0.5, (2, [0.8, 0.5])]), (2, [0.5, 0.5, 0.5])]),), 0.8, [
-                  (TypeError, "Groups can lie inside each other to any depth. Can your function call itself?")]),
+                  (TypeError, "Groups can be nested to any depth. Can your function call itself?")]),
     Situation("A group has only one part.", ((1, [(1, [0.7])]),), 0.7, [_NESTED]),
     *_small_groups((2, [1.0, 0.0]), (2, [0.5, 0.5, 0.5]), (1, [0.0, 1.0])),
 ]

@@ -34,13 +34,14 @@ def false_steps(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
     service, servers = rows[0], [row for row in rows if isinstance(row.design, float)]
     for one in servers:
         if _differs(day := len(_by_day(one.down)), len(one.down) / 2):
-            yield "step 1", f"{one.name} is down for {day:,} hours by day, and for {len(one.down) - day:,} at night"
+            yield "step 1", f"{one.name} is down for {day:,} hours during the day and {len(one.down) - day:,} at night"
             break
     first: dict[tuple[bool, ...], int] = {}
     for hour in range(SEARCHED):
         other = first.setdefault(tuple(hour in one.down for one in servers), hour)
         if (hour in service.down) != (other in service.down):
-            yield "step 2", f"the same servers are up in hours {other} and {hour}, but the service works in only one"
+            yield "step 2", (f"the same servers are up in hours {other} and {hour}, but the service works in only one "
+                             "of those hours")
             break
     parts = [row.down for row in rows if row.depth == 1]
     for a, b in combinations(map(_by_day, parts), 2):       # step 3 is about one hour, so it must not mix day and night
@@ -65,7 +66,8 @@ def busy_days(keep: bool) -> Shown:
     """All crashes happen by day, but the servers are still independent in each hour."""
     if keep:
         return _replicas()
-    return _shown(run(REPLICAS, lambda name, up: _by_day(independent(name, 2 * up - 1))), "Servers crash only by day.")
+    return _shown(run(REPLICAS, lambda name, up: _by_day(independent(name, 2 * up - 1))),
+                  "Servers crash only during the day.")
 
 
 def slow_change(keep: bool) -> Shown:
@@ -77,7 +79,7 @@ def slow_change(keep: bool) -> Shown:
     for hour in range(HOURS):
         if hour in servers[len(lost) % len(servers)].down:
             lost.append(hour)
-    return _shown([service._replace(down=frozenset(lost)), *servers], "A change to another server takes an hour.")
+    return _shown([service._replace(down=frozenset(lost)), *servers], "Switching to another server takes an hour.")
 
 
 def shared_server(keep: bool) -> Shown:
@@ -88,7 +90,8 @@ def shared_server(keep: bool) -> Shown:
 
 def shared_power(keep: bool) -> Shown:
     """Three servers have the same power supply."""
-    return _replicas() if keep else _shown(run(REPLICAS, on_one_supply), "All servers have one power supply.", supply())
+    return _replicas() if keep else _shown(run(REPLICAS, on_one_supply),
+                                           "All servers share one power supply.", supply())
 
 
 PROOF = Proof(None, {}, {"A1": busy_days, "A2": slow_change, "A3": shared_server, "A4": shared_power}, part="1.0")

@@ -50,7 +50,7 @@ def read_and_delete(stage: Stage) -> Outcome:
     stage.web.session(SHOP).delete(f"https://{PHOTOS}/photos/{photo}",
                                    headers={"Authorization": read[0].headers["authorization"]})
     harm = photo not in stage.api.photos["Ann"]
-    return Outcome(harm, f"The shop has deleted {photo}" if harm else "The shop can read photos, but not delete them")
+    return Outcome(harm, f"The shop has deleted {photo}" if harm else "The shop can read photos but not delete them")
 
 
 def token_as_proof(stage: Stage, proof: str) -> Outcome:
@@ -62,7 +62,7 @@ def token_as_proof(stage: Stage, proof: str) -> Outcome:
     def enter(request: Request) -> Response:
         token = request.form[kind]
         user = server.user_of(token) if kind == "id_token" else _album(token).get("owner")
-        return page(f"You are logged in as {user} at {LOGIN}.") if user else page("It was refused.", status=400)
+        return page(f"You are logged in as {user} at {LOGIN}.") if user else page("The token was refused.", status=400)
 
     stage.web.sites[SHOP] = Site({"POST /enter": enter})
     stage.web.sites[QUIZ] = first_shop(quiz.login_address, lambda code, _: quiz.get_tokens(code) and [], secret="")

@@ -30,16 +30,16 @@ from .stage import (
     without_challenge,
 )
 
-NO_CODE, WORTHLESS = Outcome(False, "Mallory gets no code"), Outcome(False, "The stolen code is worthless")
+NO_CODE, WORTHLESS = Outcome(False, "Mallory does not obtain a code"), Outcome(False, "The stolen code is worthless")
 
 
 def login_and_logout(stage: Stage) -> Outcome:
     """Nobody attacks."""
     stage.log_in(stage.ann)
     if not logged_in(stage.ann, "Ann"):
-        return Outcome(False, "Ann can't log in")
+        return Outcome(False, "Ann cannot log in")
     stage.ann.click("Log out")
-    return Outcome(False, "Ann can't log out" if logged_in(stage.ann, "Ann") else "Ann has logged in and out")
+    return Outcome(False, "Ann cannot log out" if logged_in(stage.ann, "Ann") else "Ann has logged in and out")
 
 
 def stolen_code(stage: Stage) -> Outcome:
@@ -47,7 +47,7 @@ def stolen_code(stage: Stage) -> Outcome:
     code = query_of(stage.log_in(stage.ann, stop_at=CALLBACK)).get("code")
     if not code:
         return NO_CODE
-    stage.tell("Mallory", "catches Ann's code", "Mallory's app on Ann's phone catches the code", "Ann's code")
+    stage.tell("Mallory", "steals Ann's code", "Mallory's app on Ann's phone steals the code", "Ann's code")
     return _finish_with(stage, stage.link_for(stage.mallory), code)
 
 
@@ -85,14 +85,14 @@ def _lure(stage: Stage, callback: str) -> Outcome:
     stage.tell("Ann", "opens Mallory's link", "Ann opens a link from Mallory")
     stage.ann.open(callback)
     harm = logged_in(stage.ann, "Mallory")
-    return Outcome(harm, "Ann is in Mallory's account" if harm else "Mallory's link logs nobody in")
+    return Outcome(harm, "Ann is logged in to Mallory's account" if harm else "Mallory's link does not log anyone in")
 
 
 def redirect_to_neighbour(stage: Stage) -> Outcome:
     """Mallory asks in the shop's name, with her own challenge and an address that begins like the shop's."""
     stage.web.sites[NEIGHBOUR] = Site({"GET /callback": lambda _: page("Please try again later.")})
     address, verifier = f"https://{NEIGHBOUR}/callback", "mallory" * 7
-    stage.tell("Ann", "opens Mallory's link", f"Mallory's link names {NEIGHBOUR}")
+    stage.tell("Ann", "opens Mallory's link", f"Mallory's link points to {NEIGHBOUR}")
     stage.ann.open(changed(f"https://{LOGIN}/authorize", response_type="code", client_id="prints", scope="photos:read",
                            redirect_uri=address, code_challenge=challenge_for(verifier), code_challenge_method="S256"))
     stage.consent(stage.ann)

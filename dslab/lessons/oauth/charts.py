@@ -100,13 +100,13 @@ def show_verifiers() -> Chart:
 def _say_who_visits() -> None:
     """Tells the student whether Ann has a real browser on this computer."""
     if why := why_no_room_for_browser():
-        show_note(f"An HTTP client takes Ann's steps. {why}.")
+        show_note(f"An HTTP client stands in for Ann's browser. {why}.")
         return
     with real_browser() as browser:
         if browser:
             show_note("Ann uses a real browser, which runs without a window.")
             return
-    standin = "No browser can be driven on this computer, so an HTTP client takes Ann's steps."
+    standin = "No browser can be automated on this computer, so an HTTP client stands in for Ann's browser."
     reason = extras.provide("browser") if confined.find("browser") else ""
     show_note(f"{standin} {reason}." if reason else standin)
 
@@ -129,4 +129,4 @@ def _shop(build: Function, answers: Sequence[Function]) -> Iterator[Function | N
     except AnswerRaisedError as raised:
         if raised.log.error == "NotImplementedError":
             raise NotImplementedError from None
-        raise DslabError(f"Your code raises {raised.log.error}. The checks above can tell you more.") from None
+        raise DslabError(f"Your code raises {raised.log.error}. See the checks above for details.") from None

@@ -29,7 +29,7 @@ def finding(one: Exchange, exchanges: Sequence[Exchange]) -> Check | None:
         flaw = "not the shop's address" if NEIGHBOUR in one.query.get("redirect_uri", "") else ""
     elif (one.receiver, one.method) == (PHOTOS, "DELETE"):
         allowed = any("photos:delete" in other.json.get("scope", "") for other in earlier if other.receiver == LOGIN)
-        flaw = "" if allowed else "not in the scope"
+        flaw = "" if allowed else "out of scope"
     else:
         flaw = "token was for the quiz" if one.path == "/enter" else ""
     if not flaw:
@@ -42,8 +42,8 @@ def finding(one: Exchange, exchanges: Sequence[Exchange]) -> Check | None:
 def _in_callback(one: Exchange, earlier: Sequence[Exchange]) -> str:
     begun = [other.location for other in earlier if (other.sender, other.path) == (one.sender, "/login")]
     if not begun or query_of(begun[-1]).get("state") != one.query.get("state"):
-        return "another state"
-    return "" if begun[-1].startswith(f"{one.query.get('iss')}/") else "another issuer"
+        return "state differs"
+    return "" if begun[-1].startswith(f"{one.query.get('iss')}/") else "issuer differs"
 
 
 def _in_token_request(one: Exchange, earlier: Sequence[Exchange]) -> str:
@@ -58,10 +58,10 @@ def _in_token_request(one: Exchange, earlier: Sequence[Exchange]) -> str:
     challenge = asked.query.get("code_challenge")
     used = any(other.form.get("code") == code and "access_token" in other.json for other in earlier)
     if challenge and challenge != challenge_for(verifier or ""):
-        return "used code, other verifier" if used else "verifier does not fit"
+        return "used code, other verifier" if used else "verifier mismatch"
     if used:
-        return "code was used before"
+        return "code already used"
     if verifier and not challenge:
         return "code has no challenge"
     brought_by = [other.sender for other in earlier if other.path == "/callback"][-1:]
-    return "code of another login" if one.status == 200 and not challenge and brought_by != [issued.sender] else ""
+    return "another login's code" if one.status == 200 and not challenge and brought_by != [issued.sender] else ""

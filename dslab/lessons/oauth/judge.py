@@ -102,7 +102,7 @@ def _failure(name: str, trial: Trial, wrong: Exception) -> CheckFailed:
         found, line = troubles(log), (log.line, log.code) if log.code else None
         question = SLIPS.get(log.error, question if "None" in trial.expected else "What does this line expect to find?")
     elif isinstance(wrong, VisitError):
-        question = ("Is there a loop that never ends?" if "in time" in str(wrong) else
+        question = ("Does your code contain an infinite loop?" if "in time" in str(wrong) else
                     "Which address does your function use here?")
     return wrong_answer(name, trial.story, ("Expected", Verbatim(trial.expected)),
                         *(Verbatim(_RANDOM.sub("…", one)[:300]) for one in found), question=question, answer_line=line)

@@ -47,4 +47,4 @@ class Trial:
         if visitor.status == 500:
             self.fail(visitor.text, "Which `return` does your function reach here?")
         if words not in visitor.text:
-            self.fail(f'{visitor.name} reads "{visitor.text.partition(" Log ")[0]}"')
+            self.fail(f'{visitor.name} sees "{visitor.text.partition(" Log ")[0]}"')

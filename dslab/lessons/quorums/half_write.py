@@ -33,7 +33,8 @@ def kill_in_a_write(system: System, *, seed: int = 1) -> Trace:
         at_that_moment = trace.state_at(crash.id)
         if not any(at_that_moment[peer]["versions"]["x"][1] == "2" for peer in others):
             return trace
-    raise LiveError(f"this machine is too busy: {first} was killed too late {ATTEMPTS} times; try again later")
+    raise LiveError(f"this machine is too busy: {first} was killed too late in all {ATTEMPTS} attempts; try again "
+                    "later")
 
 
 def _kill_in_a_write(system: System, seed: int) -> Trace:

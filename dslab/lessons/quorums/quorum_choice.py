@@ -10,7 +10,7 @@ from dslab.experiments import pbs
 Table = dict[tuple[int, int], tuple[float, float]]
 
 AFTER_MS = 100  # from the end of a write to the read
-RIGHT = "Your function finds the fastest pair that meets the limits, and says so if there is none."
+RIGHT = "Your function finds the fastest pair that meets the limits, or reports that there is none."
 
 
 def table(delays: str, n: int = 3, trials: int = 20_000) -> Table:
@@ -48,8 +48,8 @@ SSD: Table = {(1, 1): (0.0, 1.3), (1, 2): (0.0, 2.3), (1, 3): (0.0, 4.7),
               (3, 1): (0.0, 4.9), (3, 2): (0.0, 5.9), (3, 3): (0.0, 8.2)}
 
 _FASTER = "This pair is fresh enough, but it is not the fastest such pair. Does your function compare them all?"
-_UNSEEN = ("No stale read was measured with this pair. But a write can be on n1 alone while a read asks n2 and n3. "
-           "Which pairs rule that out?")
+_UNSEEN = ("No stale read was measured with this pair. However, a write may have reached only n1 when a read queries "
+           "n2 and n3. Which pairs rule that out?")
 
 SITUATIONS = [
     Situation("With Yammer's delays, you accept 1 stale read in 1,000.", (YMMR, 3, 1, 0), (3, 1),
@@ -59,10 +59,11 @@ SITUATIONS = [
     Situation("With spinning disks, you accept 0.4 stale reads in 1,000.", (DISK, 3, 0.4, 0), (1, 1),
               {(2, 1): "The fastest pair is exactly at the limit. Is that allowed?"}),
     Situation("With Yammer's delays, the store must work while one replica is down.", (YMMR, 3, 1, 1), (2, 2),
-              {(3, 1): "Only two replicas are running. How many answers does a read wait for?",
+              {(3, 1): "Only two replicas are running. How many replies does a read wait for?",
                None: "Two replicas are still running. How large may R and W be?"}),
     Situation("With spinning disks, no read may ever be stale.", (DISK, 3, 0, 0), (3, 1), {(2, 1): _UNSEEN}),
-    Situation("In three data centres, no read may ever be stale, and one replica may be down.", (WAN, 3, 0, 1), (2, 2),
+    Situation("Across three data centres, no read may ever be stale, and one replica may be "
+              "down.", (WAN, 3, 0, 1), (2, 2),
               {(1, 3): "Only two replicas are running. How many must confirm a write?", (2, 1): _UNSEEN}),
     Situation("With Yammer's delays, the store must work while two replicas are down.", (YMMR, 3, 1, 2), None,
               {(1, 1): "Only this pair works with one replica. Is it fresh enough?",

@@ -12,7 +12,7 @@ from dslab.sim.case import at
 
 History = list[tuple[str, int]]
 
-RIGHT = "Your function allows for writes without a reply, and never lets an old value come back."
+RIGHT = "Your function allows for unanswered writes and never lets an old value reappear."
 _KILLED = [("confirmed", 1), ("no reply", 2)]
 
 
@@ -32,25 +32,27 @@ def _small_histories() -> Iterator[Situation]:
 
 SITUATIONS = [
     Situation("Two writes were confirmed.", ([("confirmed", 5), ("confirmed", 3)],), {3},
-              [({3, 5}, "The write of 3 began after that of 5 had finished. Can a single server still hold 5?"),
+              [({3, 5}, "The write of 3 began after the write of 5 had finished. Can a single server still hold 5?"),
                ({5}, "The larger value is the older one here. Which write came last?")]),
     Situation("The server was killed during the second write.", (_KILLED,), {1, 2},
-              [({1}, "The client got no reply. Could the server have saved 2 before it was killed?"),
-               ({2}, "The client got no reply. Could the server have been killed before it saved 2?")]),
-    Situation("After the kill, a client has read the old value.", ([*_KILLED, ("read", 1)],), {1, 2},
-              [({1}, "This read may have missed the only replica that has 2. What happens when that one restarts?")]),
-    Situation("After the kill, a client has read the new value.", ([*_KILLED, ("read", 2)],), {2},
+              [({1}, "The client received no reply. Could the server have saved 2 before it was killed?"),
+               ({2}, "The client received no reply. Could the server have been killed before it saved 2?")]),
+    Situation("After the server was killed, a client read the old value.", ([*_KILLED, ("read", 1)],), {1, 2},
+              [({1}, "This read may have missed the only replica that has 2. What happens when that replica "
+                     "restarts?")]),
+    Situation("After the server was killed, a client read the new value.", ([*_KILLED, ("read", 2)],), {2},
               [({1, 2}, "The read shows that the write of 2 has taken effect. Can a single server go back to 1?")]),
-    Situation("Two writes got no reply.", ([*_KILLED, ("no reply", 3)],), {1, 2, 3},
+    Situation("Two writes received no reply.", ([*_KILLED, ("no reply", 3)],), {1, 2, 3},
               [({1, 3}, "A killed server may still have 2 on its disk. Does sending another write change that?")]),
-    Situation("After the kill, another write was confirmed.", ([*_KILLED, ("confirmed", 3)],), {2, 3},
-              [({3}, "The request to write 2 may still be on its way. What if it arrives only now?")]),
-    Situation("A write without a reply was read, and then overwritten.",
+    Situation("After the server was killed, another write was confirmed.", ([*_KILLED, ("confirmed", 3)],), {2, 3},
+              [({3}, "The request to write 2 may still be in transit. What if it arrives only now?")]),
+    Situation("The value of an unanswered write was read and then overwritten.",
               ([*_KILLED, ("read", 2), ("confirmed", 3)],), {3},
-              [({2, 3}, "The write of 2 took effect before that of 3. Can it take effect a second time?")]),
-    Situation("Two writes got no reply, and a client has read the second.",
+              [({2, 3}, "The write of 2 took effect before the write of 3. Can it take effect a second time?")]),
+    Situation("Two writes received no reply, and a client read the value of the second.",
               ([*_KILLED, ("no reply", 3), ("read", 3)],), {2, 3},
-              [({3}, "The read shows that the write of 3 has taken effect. What does it tell you about that of 2?")]),
+              [({3}, "The read shows that the write of 3 has taken effect. What does it tell you about the write of "
+                     "2?")]),
     *_small_histories(),
 ]
 

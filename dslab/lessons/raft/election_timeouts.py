@@ -16,7 +16,7 @@ from dslab.sim.system import A_DAY
 
 KILLS = 10  # on each network
 LIMIT = 6  # for the mean time without a leader, in units of one heartbeat and the longest round trip
-RIGHT = "Your timeouts are long enough for a running leader, and short enough to replace a crashed one soon."
+RIGHT = "Your timeouts are long enough to keep a running leader and short enough to replace a crashed one quickly."
 
 
 class Site(NamedTuple):
@@ -59,7 +59,7 @@ def downtimes(site: Site, timeouts: Sequence[float], kills: int = KILLS) -> list
         ValueError: `timeouts` is not a range.
     """
     if not is_range(timeouts):
-        raise ValueError(f"the timeouts must be two times in ms, such as (150, 300), and not {timeouts!r}")
+        raise ValueError(f"the timeouts must be two durations in ms, such as (150, 300), not {timeouts!r}")
     return [_downtime(site, float(timeouts[0]), float(timeouts[1]), seed) for seed in range(kills)]
 
 
@@ -94,21 +94,22 @@ def situations(sites: Sequence[tuple[str, float, float, float]] = SITES, *, slac
 
 def _long_enough(site: Site) -> list[Situation]:
     form = (Condition(lambda found: found is not None and not is_range(found)),
-            "A timer is chosen between two times above 0. Does your function return both, with the shorter one first?")
+            "Each timeout is chosen between two positive durations. Does your function return both, with the shorter "
+            "one first?")
     lost = (Condition(lambda found: is_range(found) and found[0] < 2 * site.heartbeat),
-            "A follower can start an election although the leader is running. "
-            "How long does it hear nothing if one heartbeat is lost?")
+            "A follower can start an election even though the leader is running. How long does the silence last if one "
+            "heartbeat is lost?")
     late = (Condition(is_range), "The heartbeat before the lost one can be fast, and the one after it can be slow. "
                                  "How much longer is the silence then?")
-    votes = (Condition(is_range), "A candidate's timer can run out while the votes are on their way. "
-                                  "How many messages must travel before it has a vote?")
+    votes = (Condition(is_range), "A candidate's timer can expire while the votes are in transit. How many messages "
+                                  "must travel before it has a vote?")
     return [
         Situation(f"{site.story} One heartbeat is lost.", site[1:],
                   Condition(lambda found: is_range(found) and found[0] >= site.silence,
-                            "a range in which no timer runs out before the next heartbeat"), [form, lost, late]),
-        Situation(f"{site.story} A candidate asks for votes.", site[1:],
+                            "a range in which no timer expires before the next heartbeat"), [form, lost, late]),
+        Situation(f"{site.story} A candidate requests votes.", site[1:],
                   Condition(lambda found: is_range(found) and found[0] >= 2 * site.slowest,
-                            "a range in which no timer runs out before the votes arrive"), [form, votes]),
+                            "a range in which no timer expires before the votes arrive"), [form, votes]),
     ]
 
 
@@ -116,10 +117,10 @@ def _soon(site: Site, slack: float) -> Situation:
     limit = slack * site.limit
     split = (Condition(lambda found: is_range(found) and found[1] - found[0] < 2 * site.slowest
                        and found[0] < limit / 2),
-             "Your timeouts are close together, so both followers often become candidates and vote for themselves. "
-             "How far ahead must one be, so that its request arrives first?")
-    slow = (Condition(is_range), "The followers wait too long before they start an election. "
-                                 "How much of this wait do the first two goals need?")
+             "Your timeouts are close together, so both followers often become candidates and vote for themselves. How "
+             "far ahead must one be for its request to arrive first?")
+    slow = (Condition(is_range), "The followers wait too long before starting an election. How much of this wait do "
+                                 "the first two goals need?")
     return Situation(f"{site.story} We crash the leader in {KILLS} simulated runs.", site[1:],
                      Condition(lambda found: is_range(found) and fmean(downtimes(site, found)) <= limit,
-                               f"a range that gives a new leader within {limit:g} ms on average"), [split, slow])
+                               f"a range that produces a new leader within {limit:g} ms on average"), [split, slow])

@@ -83,13 +83,14 @@ def kill_the_leader(system: System, kills: int = 1) -> Killed:
     from dslab import live
 
     if isinstance(kills, bool) or not isinstance(kills, int) or kills < 0:
-        raise DslabError(f"kills must be a whole number from 0 up, not {kills!r}")
+        raise DslabError(f"kills must be a non-negative integer, not {kills!r}")
     try:
         running = live.start(system)
     except live.LiveError as error:
         model = _Simulated(system)
         story = _tell(model, len(system.servers), kills)
-        return Killed(story, f"This run was simulated, because no processes could start: {error}.", model.trace())
+        return Killed(story, "This run was simulated because the processes could not be started: "
+                             f"{error}.", model.trace())
     with running:
         processes = _Processes(running)
         story = _tell(processes, len(system.servers), kills)
@@ -98,8 +99,8 @@ def kill_the_leader(system: System, kills: int = 1) -> Killed:
 
 def _tell(servers: _Processes | _Simulated, count: int, kills: int) -> str:
     if servers.ask("x=1", SECONDS) is None:
-        return "The client writes x=1 and gets no answer. Do your two functions pass their checks?"
-    lines = [f"{count} servers run. The client writes x=1, and the leader confirms it."]
+        return "The client writes x=1 but receives no reply. Do your two functions pass their checks?"
+    lines = [f"{count} servers are running. The client writes x=1, and the leader confirms it."]
     for left in range(count - 1, count - 1 - kills, -1):
         servers.kill_leader()
         value = servers.ask("x", SECONDS if left > count // 2 else HOPELESS)
@@ -113,7 +114,7 @@ def _tell(servers: _Processes | _Simulated, count: int, kills: int) -> str:
 class _Processes:
     def __init__(self, running: Any) -> None:
         self.running = running
-        self.notes = [f"The servers ran as the processes {', '.join(str(running.pids[n]) for n in self.servers)}."]
+        self.notes = [f"The servers ran as processes {', '.join(str(running.pids[n]) for n in self.servers)}."]
 
     @property
     def servers(self) -> list[str]:
@@ -130,7 +131,7 @@ class _Processes:
         from dslab.live.downtime import leading
 
         leader = self.running.wait(leading, SECONDS)
-        self.notes.append(f"The leader {leader}, process {self.running.pids[leader]}, was killed.")
+        self.notes.append(f"The leader, {leader} (process {self.running.pids[leader]}), was killed.")
         self.running.crash(leader)
 
 

@@ -67,14 +67,14 @@ def check_so_far(own: type) -> None:
     """
     step = STEPS.get(getattr(own, "__name__", ""))
     if step is None:
-        print("Run the cell with your class first, and then this cell again.")
+        print("Run the cell that defines your class first, then run this cell again.")
         return
     missing = [name for name in step.methods if is_stub(getattr(own, name, None))]
     written = [name for name in step.methods if name not in missing]
     if not written:
-        print(f"Begin with {missing[0]}. Run the cell with your class, and then this cell again.")
+        print(f"Start with {missing[0]}. Run the cell that defines your class, then run this cell again.")
     elif not missing:
-        print("All methods are written. Now run the check in the next cell.")
+        print("You have written all the methods. Now run the check in the next cell.")
     else:
         completed = type(own.__name__, (own, step.ready), {name: getattr(step.ready, name) for name in missing})
         verify(own.__name__, completed, step.cluster, like=step.like, cases=step.cases)

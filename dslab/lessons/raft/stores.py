@@ -28,7 +28,7 @@ FAULTS_MS, USUAL_MS, LONGEST_MS = 1_500, 3_500, 7_000    # faults end; most runs
 TEXTS, SEAT = ("x1", "z1"), "y1"                         # keys for append; the key for compare-and-set
 SECONDS = 60                                             # for a batch of requests on a busy machine
 MOST_LISTED = 8                                          # requests in a report
-RESULTS = {"get": "a text or None", "put": '"ok"', "append": '"ok"', "cas": "True or False"}
+RESULTS = {"get": "a string or None", "put": '"ok"', "append": '"ok"', "cas": "True or False"}
 ANY_QUESTION = "Follow these requests in the run. Where does a server first do something that you did not expect?"
 
 Request = dict[str, Any]                                 # an item of Trace.history
@@ -56,7 +56,7 @@ def wrong_result(history: Sequence[Request]) -> list[str]:
             before = [one for one in requests if one["invoked"] < last["completed"] and one is not last]
             cut = [f"  These are the last requests for {key}:"] * (len(before) >= MOST_LISTED)
             return [*cut, *map(_told, [*before, last][-MOST_LISTED:]),
-                    "  This is not linearizable: no order of the requests explains the result in the last line."]
+                    "  This is not linearizable: no ordering of the requests explains the result in the last line."]
         if found.verdict != LEGAL:
             raise DslabError(f"the checker could not judge the requests for {key}: {found.why}")
     return []
@@ -72,7 +72,7 @@ def linearizable_keys(world: World) -> str | None:
     """The results that clients get for their keys are linearizable."""
     for kind, client, _, result in world.recorded:
         if kind == "complete" and wrong_result(world.history):
-            return f"{client} got {result!r}, and no order of the requests explains that"
+            return f"{client} received {result!r}, which no ordering of the requests can explain"
     return None
 
 
@@ -85,8 +85,8 @@ def _possible(do: str, result: Any) -> bool:
 def _told(one: Request) -> str:
     sent = f"  {one['client']} sent `{one['command']}` at {one['invoked_us'] // 1000} ms"
     if one["completed_us"] is None:
-        return f"{sent} and had no result when the run ended."
-    return f"{sent} and got {one['result']!r} at {one['completed_us'] // 1000} ms."
+        return f"{sent} but still had no result when the run ended."
+    return f"{sent} and received {one['result']!r} at {one['completed_us'] // 1000} ms."
 
 
 def _commands(random: Random) -> Iterable[str]:
@@ -139,8 +139,8 @@ class Trial:
         wrong = wrong_result(history) or no_reply(history)
         if wrong and (broken := first_violation(trace, trace.always)) and broken.violation:
             return feedback_lines(
-                *wrong, f"  The Raft below your service has failed: {broken.violation.text}.",
-                question="Does your Raft pass its own checks, and does `durable` still name all that it needs?")
+                *wrong, f"  The Raft layer beneath your service has failed: {broken.violation.text}.",
+                question="Does your Raft pass its own checks, and does `durable` still list everything that it needs?")
         return wrong and feedback_lines(*wrong, question=case.question or ANY_QUESTION)
 
     def random_history(self, server: Any, seed: int) -> list[Request]:
@@ -194,16 +194,16 @@ class Trial:
             self.random_history(server, 1)               # finds a stub before any process starts
             history = self.killed_history(server)
         except LiveError as error:
-            return f"Real processes can't run here: {error}.\nThe exercise and its check work without them."
+            return f"Real processes cannot run here: {error}.\nThe exercise and its check work without them."
         except DslabError as error:
             if isinstance(error.__cause__, NotImplementedError):
                 return "The exercise above is not answered yet. Answer it, and then run this cell again."
-            return f"Your server has stopped with an error. Does it pass the check above?\n  {error}"
+            return f"Your server stopped with an error. Does it pass the check above?\n  {error}"
         if wrong := wrong_result(history) or no_reply(history):
-            return "\n".join(["Something went wrong while the servers were killed in turn:", *wrong])
+            return "\n".join(["Something went wrong while the servers were being killed in turn:", *wrong])
         return (f"{listed(self.make().servers)} were each killed with SIGKILL and restarted.\n"
-                f"All {len(history)} requests got a result, and the history is linearizable.")
+                f"All {len(history)} requests received a result, and the history is linearizable.")
 
 
-SERVICE = Trial(one_group, False, cases.SERVICE, "Every request got a result, and every history was linearizable.")
+SERVICE = Trial(one_group, False, cases.SERVICE, "Every request received a result, and every history was linearizable.")
 SHARDS = Trial(shards.two_groups, True, cases.SHARDS, "The shards moved, and every history was linearizable.")

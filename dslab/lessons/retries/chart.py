@@ -50,5 +50,5 @@ def show_layers(case: Callable[..., Trace]) -> Chart:
 def _parameters(case: object, needed: str, example: str) -> list[str]:
     takes = list(inspect.signature(case).parameters) if callable(case) else []
     if needed not in takes:
-        raise DslabError(f"this chart needs a function that makes its runs, as in {example}")
+        raise DslabError(f"this chart needs a function that produces its runs, as in {example}")
     return takes

@@ -78,9 +78,9 @@ def draw_storm(runs: Sequence[Run], width: int, asking: bool) -> Drawing:
         height += 22
     playheads = [Playhead(x, top, bottom)]
     if asking:
-        first = Caption("The disk is about to become slow", "So far, every request got its reply in time.")
+        first = Caption("The disk is about to slow down", "So far, every request has been answered in time.")
         return Drawing(height, marks, [first], _words(own[-1]), until=run.until, at=start, playheads=playheads)
-    table = [("time", "sent a second", "goodput", "in the queue", "of these timed out"),
+    table = [("time", "sent per second", "goodput", "in the queue", "of which timed out"),
              *((duration(one.at), *(f"{value:,}" for value in one[1:])) for one in own[8::8])]
     return Drawing(height, marks, _captions(run, own), _words(own[-1]), table, until=run.until, playheads=playheads,
                    grips=[Grip("fault", x(end), bottom + 24, Scale(0, 1_000, x(start), x(start + 1_000)))], seconds=12)
@@ -98,7 +98,7 @@ def _legend(series: list[list[Moment]], width: int) -> list[str]:
     for other in series[1:]:
         x, y = (16, 60) if width < SMALL else (244, 42)
         entries.append((x, y, "other", "goodput without retries", other, "useful"))
-    marks = [note(16, 22, "requests a second", fill=INK2)]
+    marks = [note(16, 22, "requests/second", fill=INK2)]
     for x, y, kind, name, some, field in entries:
         marks += [curve([(x, y - 4), (x + 20, y - 4)], kind),
                   frames([(one.at, [note(x + 26, y, f"{name}: {getattr(one, field):,}")]) for one in some])]
@@ -121,7 +121,7 @@ def _queue(now: Moment, x: float, y: float) -> list[str]:
              for place, first in enumerate(range(0, now.waiting, each))]
     marks.append(note(x, y + 62, count(now.waiting, "request"), bold=True))
     if now.late:
-        marks += [pip(x + 6, y + 78, "hatched"), note(x + 18, y + 82, f"{now.late:,} timed out already")]
+        marks += [pip(x + 6, y + 78, "hatched"), note(x + 18, y + 82, f"{now.late:,} already timed out")]
     if each > 1:
         marks.append(note(x, y + 102, f"One dot stands for {each:,} requests.", fill=INK2))
     return marks
@@ -129,20 +129,20 @@ def _queue(now: Moment, x: float, y: float) -> list[str]:
 
 def _rules(run: Run) -> str:
     left = [one.queued[1] for one in run.requests if one.fate != "refused"]
-    order = "s1 takes the oldest request first. " if left == sorted(left) else ""
-    return f"{order}A reply is useful if it comes within {duration(run.timeout)}."
+    order = "s1 handles the oldest request first. " if left == sorted(left) else ""
+    return f"{order}A reply is useful if it arrives within {duration(run.timeout)}."
 
 
 def _words(now: Moment) -> str:
-    return (f"At {duration(now.at)}, clients send {now.sent:,} requests a second, and get {now.useful:,} useful "
+    return (f"At {duration(now.at)}, clients send {now.sent:,} requests per second and receive {now.useful:,} useful "
             f"replies. The queue holds {count(now.waiting, 'request')}, of which {now.late:,} timed out.")
 
 
 def _captions(run: Run, own: list[Moment]) -> list[Caption]:
     start, end = run.slow
     left = sum(one.queued[0] <= end < one.queued[1] for one in run.requests)
-    return [Caption("Every request gets its reply in time", "Clients send less than s1 can do."),
-            Caption("The disk is slow", "Requests arrive faster than s1 can work on them.", start),
+    return [Caption("Every request is answered in time", "Clients send fewer requests than s1 can handle."),
+            Caption("The disk is slow", "Requests arrive faster than s1 can process them.", start),
             Caption("The disk is fast again", f"The fault has left {count(left, 'request')} in the queue.", end),
             _outcome(run, own)]
 
@@ -152,16 +152,16 @@ def _outcome(run: Run, own: list[Moment]) -> Caption:
     if run.recovered is not None:
         unserved = sum(not user.served and user.ended <= run.until for user in run.users)
         waiting = sum(user.ended > run.until and user.tries[0].fate != "open" for user in run.users)
-        cost = f"{count(unserved, 'user')} got an error" if unserved else "No user got an error"
+        cost = f"{count(unserved, 'user')} received an error" if unserved else "No user received an error"
         cost += f", with {waiting:,} still waiting." if waiting else "."
         after = round(run.recovered - end, -2)
         failed = f"Requests failed until {duration(after)} after the fault. " if after > 0 else ""
-        return Caption("The service works normally again", failed + cost, max(run.recovered, end + 500),
+        return Caption("The service is back to normal", failed + cost, max(run.recovered, end + 500),
                        [Chip(RECOVERS, holds=True)])
     chips = [Chip(RECOVERS, holds=False)]
     since = max(end, *(one.at for one in own if one.useful or one.sent <= run.capacity)) + 1_000
     if since <= run.until:
-        return Caption("The disk is fine again, the service is not",
-                       "Clients send more than s1 can do, and every reply comes too late.", since, chips)
-    return Caption("Requests still fail when the run ends",
+        return Caption("The disk has recovered, but not the service",
+                       "Clients send more than s1 can handle, and every reply arrives too late.", since, chips)
+    return Caption("Requests are still failing when the run ends",
                    f"The disk has been fast for {duration(run.until - end)}.", run.until, chips)

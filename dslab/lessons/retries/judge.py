@@ -19,8 +19,9 @@ from dslab.check.exercises.printed import held_back
 ASKED_AGAIN = 5  # clients, to see whether the function repeats itself
 GROWTH = 1.25  # of the mean wait, from which on it counts as backoff and not as chance
 QUESTIONS = [
-    (Condition(lambda found: isinstance(found, bool)), "Which value says how long to wait, and which one gives up?"),
-    (Condition(lambda found: isinstance(found, int | float)), "How can your calculation come to this result?"),
+    (Condition(lambda found: isinstance(found, bool)), "Which return value says how long to wait, and which one means "
+                                                       "giving up?"),
+    (Condition(lambda found: isinstance(found, int | float)), "How does your calculation arrive at this result?"),
     (Condition(lambda found: True), "Which single number says how long this client waits?"),
     (IndexError, "`tries` is 1 in the first call. When does your function give up?"),
 ]
@@ -54,8 +55,8 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
         CheckFailed: a run goes wrong, or a call of the function does; or it is not there, while grading.
     """
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function: write it with `def`, under the name that the "
-                           "cell gives.")
+        raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "
+                                 "cell.")
     if "sleep" in getattr(getattr(answer, "__code__", None), "co_names", ()):  # hundreds of calls would take minutes
         raise wrong_answer(name, "Your function calls `sleep`, but it is the simulated client that waits.",
                            question="How can your function tell the client how long to wait?")
@@ -65,7 +66,7 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
         def ask(tries: int) -> Any:
             if tries == 1:
                 printed.begin()
-            case = Situation(f"Try {tries} of a client has failed.", (tries,), expected, QUESTIONS)
+            case = Situation(f"A client's try number {tries} has failed.", (tries,), expected, QUESTIONS)
             return judged_result(name, answer, case)
 
         def drawn(*clients: int) -> tuple[Any, ...]:
@@ -78,9 +79,9 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
             return not_answered(name, minutes, stub_used(error, answer))
     if not first == waits[:ASKED_AGAIN] == last:
         raise wrong_answer(
-            name, "The check made the same calls twice, with the same numbers from the module `random`. Your "
-            "function gave different results, so a run with it can't be repeated.",
-            question="What does it use besides `tries` and the functions of `random`, such as `random.uniform`?")
+            name, "The check made the same calls twice, with the same numbers from the `random` module. Your function "
+                  "returned different results, so its runs cannot be reproduced.",
+            question="What does it use besides `tries` and the functions in `random`, such as `random.uniform`?")
     for seed in [None, *seeds]:
         if wrong := exercise.judge(waits, seed):
             raise wrong_answer(name, *wrong)
@@ -113,4 +114,5 @@ def _expect_growth(name: str, waits: tuple[Any, ...]) -> None:
         raise wrong_answer(name, "Your waits hardly grow. That is enough for these four runs, but a real client does "
                            "not know how long a fault will last.",
                            ("Your mean waits", ", ".join(f"{mean:.0f} ms" for mean in means[:5])),
-                           question="How can a few tries hide a short fault quickly, and also outlast a long one?")
+                           question="How can a few tries recover quickly from a short fault and also outlast a long "
+                                    "one?")

@@ -40,10 +40,10 @@ def draw_layers(trace: Trace, width: int, asking: bool) -> Drawing:
     names, sizes = list(got), [len(times) for times in got.values()]
     until = trace.events[-1].time_us / 1_000
     factors = " × ".join(str(below // size) for size, below in pairwise(sizes))
-    captions = [Caption("A user clicks once", f"Each service calls the next one. The {names[-1]} fails every call."),
+    captions = [Caption("A user clicks once", f"Each service calls the next one. Every call to the {names[-1]} fails."),
                 Caption(f"One click, {count(sizes[-1], 'call')} to the {names[-1]}",
-                        f"The tries of the services multiply: {factors} = {sizes[-1]}.", got[names[-1]][-1])]
-    words = " ".join(f"The {name} gets {count(size, 'call')}." for name, size in zip(names, sizes))
+                        f"The tries multiply across the services: {factors} = {sizes[-1]}.", got[names[-1]][-1])]
+    words = " ".join(f"The {name} receives {count(size, 'call')}." for name, size in zip(names, sizes))
     return Drawing(TOP + ROW * (len(got) - 1) + 36, lines + marks, captions,
                    "A user clicks once." if asking else words, [("service", "calls"), *zip(names, map(str, sizes))],
                    until=until, stops=sorted(time for times in got.values() for time in times))

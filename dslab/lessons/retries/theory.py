@@ -98,7 +98,7 @@ def queue_at(one: Run, ms: float) -> int:
 def _false(one: Run) -> Iterator[tuple[int, str, str]]:
     """When a line is false, which, and why. Steps 2 to 4 speak only of the time until the queue is short."""
     if (shortest := min(queue_at(one, ms) for ms in range(CHANGE - 2 * TIMEOUT, CHANGE + 1, 100))) <= LONG:
-        yield CHANGE, "step 1", f"between 5 s and 7 s, the length of the queue falls to {shortest}"
+        yield CHANGE, "step 1", f"between 5 s and 7 s, the queue length falls to {shortest}"
     lasts = shortest > LONG
     for start in range(CHANGE, UNTIL - TIMEOUT, 1_000):
         end = start + 1_000
@@ -107,7 +107,7 @@ def _false(one: Run) -> Iterator[tuple[int, str, str]]:
         before, after = queue_at(one, start), queue_at(one, end)
         when = f"between {start // 1_000} s and {start // 1_000 + 1} s"
         if lasts and useful and queue_at(one, useful[0].sent) > LONG:
-            yield end, "step 2", f"{when}, tries find more than {LONG} requests in the queue, and still succeed"
+            yield end, "step 2", f"{when}, tries find more than {LONG} requests in the queue but still succeed"
         if lasts and any(request.fate == "refused" for request in tries):
             yield end, "step 2", f"{when}, tries are refused and do not join the queue"
         if lasts and len(tries) < FEWEST:
@@ -115,7 +115,7 @@ def _false(one: Run) -> Iterator[tuple[int, str, str]]:
         if lasts and after <= before:
             yield end, "step 4", f"{when}, the queue goes from {before} to {after} requests"
         if useful:
-            yield end, "the theorem", f"a try that is sent {when} gets its reply in time"
+            yield end, "the theorem", f"a try sent {when} is answered in time"
         lasts = lasts and after > LONG
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from dslab import extras
 from dslab.sim import DslabError
 
-MISSING = "This cell needs gRPC, but you can go on without it."
+MISSING = "This cell needs gRPC, but you can continue without it."
 LONGEST = 60        # seconds
 PROTO, JOB, OUTCOME = "shop.proto", "job.pickle", "outcome: "
 
@@ -39,7 +39,8 @@ def run_grpc(interface: str, server: type, client: Callable[[Any], object]) -> N
     try:
         job = cloudpickle.dumps((server, client))
     except Exception as error:
-        raise DslabError(f"the server and the client use something that can't go to another process: {error}") from None
+        raise DslabError("the server and the client use something that cannot be copied to another process: "
+                         f"{error}") from None
     with tempfile.TemporaryDirectory(prefix="dslab-grpc-", ignore_cleanup_errors=True) as folder:
         Path(folder, PROTO).write_text(interface, "utf-8")
         Path(folder, JOB).write_bytes(job)
@@ -71,5 +72,5 @@ def _output_of_session(folder: str) -> str:
     finally:
         os.close(theirs)
         os.close(ours)
-    raise DslabError(f"the client or the server is still busy after {LONGEST} seconds. "
-                     "Does every call have a `timeout`, and does every method of the server end?")
+    raise DslabError(f"the client or the server is still busy after {LONGEST} seconds. Does every call have a "
+                     "`timeout`, and does every server method return?")

@@ -33,7 +33,7 @@ def compiled(folder: str) -> tuple[Any, Any]:
     sys.path.insert(0, folder)
     services = importlib.import_module("shop_pb2").DESCRIPTOR.services_by_name.values()
     if len(services) != 1:
-        sys.exit(f"The interface definition must have one service, but it has {len(services)}.")
+        sys.exit(f"The interface definition must contain exactly one service, but it has {len(services)}.")
     return services[0], importlib.import_module("shop_pb2_grpc")
 
 
@@ -53,7 +53,7 @@ def run(service: Any, generated: Any, server_class: type, client: Callable[[Any]
                 grpc.channel_ready_future(channel).result()     # so that no deadline includes the time to connect
                 client(getattr(generated, f"{name}Stub")(channel))
         except grpc.RpcError as error:
-            return f"a call{place_of(error)} has ended with {error.code().name}: {error.details()}"
+            return f"a call{place_of(error)} failed with {error.code().name}: {error.details()}"
         except Exception as error:
             return f"your code{place_of(error)} raises {type(error).__name__}: {error}"
         finally:
@@ -64,7 +64,7 @@ def run(service: Any, generated: Any, server_class: type, client: Callable[[Any]
 def place_of(error: Exception) -> str:
     """The line at which the function that `run` has called was stopped, if any."""
     frames = traceback.extract_tb(error.__traceback__)[1:]
-    return f" in line {frames[0].lineno} (`{frames[0].name}`)" if frames else ""
+    return f" on line {frames[0].lineno} (`{frames[0].name}`)" if frames else ""
 
 
 def main(folder: str) -> None:

@@ -30,7 +30,7 @@ class StreamError(DslabError):
 def listen(port: int) -> socket.socket:
     """A server socket on this computer, at `port`. If that is taken, it uses a free port, and a note says which."""
     if type(port) is not int or not 0 <= port <= 65_535:
-        raise StreamError(f"a port is a whole number from 0 to 65535, such as 1234, not {port!r}")
+        raise StreamError(f"a port must be a whole number from 0 to 65535, such as 1234, not {port!r}")
     try:
         return socket.create_server((HOST, port))
     except OSError as error:
@@ -43,8 +43,8 @@ def listen(port: int) -> socket.socket:
 def checked_pieces(pieces: Any, most: int) -> list[bytes]:
     """What a client is to send, if that is a list of bytes with at most `most` of them in all."""
     if not isinstance(pieces, list | tuple) or not pieces or not all(isinstance(one, bytes) and one for one in pieces):
-        raise StreamError(f'the client cannot send {pieces!r:.60}: give a list of bytes, each with a b in front and '
-                          'none empty, such as [b"add 100", b"add 250"]')
+        raise StreamError(f"the client cannot send {pieces!r:.60}: pass a list of non-empty byte strings, each with a "
+                          'b prefix, such as [b"add 100", b"add 250"]')
     if (size := sum(map(len, pieces))) > most:
         raise StreamError(f"the client would send {size:,} bytes: send at most {most:,} here")
     return list(pieces)

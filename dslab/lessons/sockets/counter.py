@@ -12,7 +12,8 @@ _ADD = re.compile(rb"(\S+)\s+(\d{1,18})\s+add\s+([-+]?\d{1,18})")
 def split_lines(kept: bytes, arrived: bytes) -> tuple[list[bytes], bytes]:
     """Returns the complete lines, without their line breaks, and the bytes to keep for the next call."""
     if not isinstance(kept, bytes | bytearray) or not isinstance(arrived, bytes | bytearray):
-        raise TypeError(f"split_lines needs bytes twice, but got {type(kept).__name__} and {type(arrived).__name__}")
+        raise TypeError(f"split_lines expects two bytes arguments, but got {type(kept).__name__} and "
+                        f"{type(arrived).__name__}")
     stream = bytes(kept + arrived)
     end = stream.rfind(b"\n") + 1
     return re.findall(rb"(.*)\n", stream[:end]), stream[end:]
@@ -32,7 +33,7 @@ class SharedCounter:
             ValueError: the line is not a request.
         """
         if not isinstance(line, bytes | bytearray):
-            raise TypeError(f"run needs one line as bytes, but got {type(line).__name__}")
+            raise TypeError(f"run expects one line as bytes, but got {type(line).__name__}")
         if line.strip() == b"get":
             return b"%d" % self.value
         found = _ADD.fullmatch(bytes(line).strip())

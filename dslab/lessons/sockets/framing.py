@@ -44,15 +44,15 @@ def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minu
         CheckFailed: a result is wrong, or the function raises or does not return; or is not there, while grading.
     """
     if not callable(answer):
-        raise wrong_answer(name, "the answer must be a function: write it with `def`, under the name that "
-                           "the cell gives.")
+        raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "
+                                 "cell.")
     small = dict.fromkeys(call for size in range(1, 5) for stream in product(b"a\n", repeat=size)
                           for call in every_call(bytes(stream)))
     try:
         _try_reads(name, answer, chain(FIRST, *map(every_call, STREAMS), small, AWKWARD, map(random_call, seeds)))
     except NotImplementedError as error:
         return not_answered(name, minutes, stub_used(error, answer))
-    return f"{name}: right. However the bytes arrived, your function found the same messages."
+    return f"{name}: right. Your function found the same messages no matter how the bytes arrived."
 
 
 def _try_reads(name: str, answer: Framing, reads: Iterable[tuple[bytes, bytes]]) -> None:
@@ -106,9 +106,10 @@ def _question(kept: bytes, expected: Framed, found: Any) -> str:
     if result := framed(found):
         return _about_bytes(kept, expected, result)
     if not _is_pair(found):
-        return "" if found is None else "The server needs a list of messages, then the bytes to keep. What does it get?"
+        return "" if found is None else ("The server expects a list of messages followed by the bytes to keep. What "
+                                         "does your function return?")
     if any(isinstance(part, str) for part in [*found[0], found[1]]):
-        return 'Bytes are written with a b in front, as in b"". Which of your results is text instead?'
+        return 'Bytes are written with a b prefix, as in b"". Which of your results is a string instead?'
     return 'Each message must be bytes, and so must what you keep, even if it is only b"". Which of yours is not?'
 
 
@@ -123,13 +124,13 @@ def _about_error(error: BaseException) -> str:
 def _about_bytes(kept: bytes, expected: Framed, found: Framed) -> str:
     messages, wanted = found[0], expected[0]
     if messages == wanted:
-        return "The messages are right. Which bytes belong to a message that is not complete yet?"
+        return "The messages are correct. Which bytes belong to a message that is still incomplete?"
     if [message.removesuffix(b"\n") for message in messages] == wanted:
         return r"Is the \n part of the message, or does it only mark the end?"
     if [message for message in messages if message] == wanted:
         return "Where does the empty message come from?"
     if b"" in wanted and len(messages) < len(wanted):
-        return r"Each \n ends a message, even one without bytes. What does your function do with that one?"
+        return r"Each \n ends a message, even an empty one. What does your function do with such a message?"
     if b"\r" in b"".join(wanted):
         return r"Only \n ends a message. `splitlines` and `strip` also act on \r. What does your function do with it?"
     if [message.strip() for message in messages] == [message.strip() for message in wanted]:
@@ -137,9 +138,9 @@ def _about_bytes(kept: bytes, expected: Framed, found: Framed) -> str:
     if len(messages) > len(wanted):
         return r"A message is complete only when its \n has arrived. Is that true of each of yours?"
     if found[1] == wanted[-1]:
-        return r"The \n of this message has arrived, but your function keeps the message. How can it tell the end?"
+        return r"This message's \n has arrived, but your function keeps the message. How can it detect the end?"
     if not messages and not kept:
-        return r"One byte, such as `arrived[0]`, is a number. How does your function look for the \n?"
+        return r"A single byte, such as `arrived[0]`, is a number. How does your function look for the \n?"
     if len(messages) < len(wanted):
         return r"Each \n ends a message. How many of them are in this read?"
     if kept and not messages[0].startswith(kept):

@@ -76,19 +76,19 @@ def _outcome(visit: Visit, trials: tuple[str, ...]) -> str | WrongAnswerError:
         visit.clients.let_server_run(LOGGING_SECONDS)
         return wrong
     except TooSlowError:
-        return WrongAnswerError("The clients gave up.", f"all replies within {ALL_PATIENCE:g} seconds", "needs longer",
+        return WrongAnswerError("The clients gave up.", f"all replies within {ALL_PATIENCE:g} seconds", "takes longer",
                                 "Where does your server sleep or loop while a client is waiting?")
 
 
 def _failure(name: str, wrong: WrongAnswerError, log: Log) -> CheckFailed:
     question = SLIPS.get(log.error, wrong.question)
     if "argument after *" in log.text:
-        question = "A thread takes its arguments as a list, as in `args=[x]`. What does yours get?"
+        question = "A thread takes its arguments as a list, as in `args=[x]`. What do you pass to yours?"
     elif log.error == "TypeError" and re.search(r"\bstr\b", log.text) and "bytes" in log.text:
-        question = 'A socket takes only bytes, as in b"error". Which value in this line is text instead?'
+        question = 'A socket accepts only bytes, such as b"error". Which value in this line is a string instead?'
     elif log.error in ("OSError", "PermissionError") and _BINDS.search(f"{log.code} {log.text}"):
-        question = ("The `server_socket` that your function gets is bound and already listens. "
-                    "Can your server begin with `server_socket.accept()`?")
+        question = ("The `server_socket` passed to your function is already bound and listening. Can your server begin "
+                    "with `server_socket.accept()`?")
     elif log.error in ("ConnectionResetError", "ConnectionAbortedError", "BrokenPipeError"):
         question = ("One broken connection has ended your whole server. Does each client have its own thread, "
                     "started with `target=f` and not `target=f(x)`?")

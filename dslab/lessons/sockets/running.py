@@ -33,7 +33,7 @@ class RunningServer:
         atexit.register(self._end)
 
     def __repr__(self) -> str:
-        return f"<your server, at port {self.port}>" if self._server else "<your server, not running>"
+        return f"<your server, on port {self.port}>" if self._server else "<your server, not running>"
 
     def ask(self, line: str | bytes) -> None:
         """Connects as a new client, sends one line, and prints the reply."""
@@ -70,7 +70,7 @@ def start_server(serve: Callable[..., Any], port: int = 1234) -> RunningServer:
     started for the same port is stopped first. If the server does not work, that is printed and not raised.
     """
     if not isinstance(port, int) or not 0 <= port < 2**16:
-        raise DslabError(f"a port is a whole number up to 65535, such as 1234, not {port!r}")
+        raise DslabError(f"a port must be a whole number up to 65535, such as 1234, not {port!r}")
     if port in _started:
         _started.pop(port)._end()
     try:
@@ -80,13 +80,14 @@ def start_server(serve: Callable[..., Any], port: int = 1234) -> RunningServer:
         return RunningServer(None)
     running = _started[port] = RunningServer(server)
     if running._reply("get")[0]:
-        taken = "" if port in (0, server.port) else f"Port {port} is taken on this computer. "
-        show_note(f"{taken}Your server is running at port {server.port}. In a terminal, type: nc {HOST} {server.port}")
+        taken = "" if port in (0, server.port) else f"Port {port} is already in use on this computer. "
+        show_note(f"{taken}Your server is running on port {server.port}. In a terminal, type: nc {HOST} {server.port}")
         return running
     let_run(server.pid, LOGGING_SECONDS)
     log = running._end()
     if log.error == "NotImplementedError":
         print("Answer the exercise first, and then run this cell again.")
     else:
-        print('Your server did not reply to "get" with a line. The checks above say more.', *troubles(log), sep="\n")
+        print('Your server did not reply to "get" with a line. See the checks above for '
+              "details.", *troubles(log), sep="\n")
     return running

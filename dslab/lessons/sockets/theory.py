@@ -51,7 +51,7 @@ def _failures(stream: Stream) -> Iterator[tuple[str, str]]:
     """Each line of the proof whenever it is false: before the first read, and after every read."""
     for frame in stream.frames:
         if not frame.endswith(END):
-            yield "step 1", f"no delimiter ends the frame {_quoted(frame)}"
+            yield "step 1", f"the frame {_quoted(frame)} does not end with a delimiter"
         elif frame.count(END) > 1:
             yield "step 1", f"the frame {_quoted(frame)} has a delimiter before its end"
     read, kept = b"", b""
@@ -60,14 +60,14 @@ def _failures(stream: Stream) -> Iterator[tuple[str, str]]:
         messages, kept = stream.framing(kept, arrived)
         read, found = read + arrived, found + messages
         if _framed(found) + kept != read:
-            yield "step 2", (f"the server has read {_quoted(read)}, but its messages and its buffer make "
+            yield "step 2", (f"the server has read {_quoted(read)}, but its messages and its buffer add up to "
                              f"{_quoted(_framed(found) + kept)}")
         if END in kept:
-            yield "step 3", f"after read {number}, the buffer {_quoted(kept)} still holds a delimiter"
+            yield "step 3", f"after read {number}, the buffer {_quoted(kept)} still contains a delimiter"
         complete = [frame.removesuffix(END) for count, frame in enumerate(stream.frames, start=1)
                     if sum(map(len, stream.frames[:count])) <= len(read)]
         if found != complete:
-            yield "the theorem", (f"after read {number}, the server has taken out {_named(found)} instead of "
+            yield "the theorem", (f"after read {number}, the server has extracted {_named(found)} instead of "
                                   f"{_named(complete)}")
 
 

@@ -19,10 +19,11 @@ CROWD = 200
 GET = b"get\n"
 _MOMENT = 0.1  # seconds of the server's own time, for what only explains a failure
 _STEPS = ("Which of these steps does your server not reach: `server_socket.accept()`, the thread's `start()`, `recv`, "
-          "`sendall`? You can use `print` to see it.")
+          "`sendall`? You can use `print` to find out.")
 _ONE_COUNTER = "Do all connections use the same counter?"
-_KEPT = "Where does your server keep the bytes of a line that is not complete yet?"
-_GONE = "`recv` and `sendall` raise a ConnectionError if the client is gone. What happens to your server and its lock?"
+_KEPT = "Where does your server keep the bytes of an incomplete line?"
+_GONE = ("`recv` and `sendall` raise a ConnectionError if the client has disconnected. What happens to your server and "
+         "its lock?")
 
 WrongReplyError = WrongAnswerError  # its released name
 
@@ -63,13 +64,13 @@ class Visit:
             found = f"sends that reply to {other.name}"
             question = "Which variable holds the connection, and what happens to it when the next client connects?"
         elif not reply and _replies_at_the_end(client, right):
-            found = f"sends that reply only when {client.name} leaves"
-            question = ("A file from `makefile` keeps what you write until you call `flush`. "
-                        "Does your server send each reply at once, before it reads on?")
+            found = f"sends that reply only when {client.name} disconnects"
+            question = ("A file from `makefile` buffers what you write until you call `flush`. Does your server send "
+                        "each reply at once, before reading any further?")
         elif reply == right[:-1]:
             question = "How can the client know that the reply is complete?"
         elif reply.startswith(b"b'"):
-            question = "The result of `counter.run` is bytes already. Where does your server turn it into text?"
+            question = "The result of `counter.run` is already bytes. Where does your server convert it to a string?"
         elif not reply.strip().isdigit() and (reply.isspace() or right[:-1] in reply.lower()):
             question = "Which bytes does your server send, apart from the expected ones?"
         elif reply.strip().isdigit():
@@ -77,7 +78,7 @@ class Visit:
         elif reply and wanted != "error" and reply.strip().lower() != b"error":
             question = "Which bytes does your server send apart from the expected ones, such as a greeting or an echo?"
         elif reply and question == _STEPS:
-            question = "This line is a request. What does your server give to `counter.run`, and what does that raise?"
+            question = "This line is a request. What does your server pass to `counter.run`, and what does that raise?"
         raise WrongAnswerError(story, shown(right), found, question)
 
     def arrive(self, name: str, before: str, question: str) -> Client:
@@ -85,18 +86,20 @@ class Visit:
         client = self.clients.connect(name)
         client.send(GET)
         story = f"{before} {name} connected and sent {shown(GET)}.".lstrip()
-        self.expect(client, self.value, story, question, _ONE_COUNTER if before else "Is the counter a new one?")
+        self.expect(client, self.value, story, question, _ONE_COUNTER if before else "Does your server start with a "
+            "new counter?")
         return client
 
     def first(self) -> Client:
         """The first client of a trial, after two plain requests."""
         if self.clients.all:
-            anna = self.arrive("anna", "Other clients had come before. Then", "Is your server still busy with them?")
+            anna = self.arrive("anna", "Other clients had connected earlier. "
+                                       "Then", "Is your server still busy with them?")
         else:
             anna = self.arrive("anna", "", _STEPS)
         anna.send(request := self.add(anna))
-        self.expect(anna, self.value, f"anna got a reply to {shown(GET)} and then sent {shown(request)}.",
-                    "Does your server go on reading after its first reply?", "Does each line get exactly one reply?")
+        self.expect(anna, self.value, f"anna received a reply to {shown(GET)} and then sent {shown(request)}.",
+                    "Does your server keep reading after its first reply?", "Does each line get exactly one reply?")
         return anna
 
 
@@ -123,7 +126,7 @@ def lines(visit: Visit) -> str:
     anna.send(GET * 2)
     for place in ("first", "second"):
         visit.expect(anna, visit.value, f"anna sent {shown(GET * 2)} in one piece and waited for the {place} reply.",
-                     "Two equal lines are two requests. Does each of them get its reply?")
+                     "Two identical lines are two separate requests. Does each of them get a reply?")
     for cut in (-2, -1, visit.random.randrange(1, 10)):
         request = visit.add(anna)
         anna.send(request[:cut], request[cut:])
@@ -134,13 +137,13 @@ def lines(visit: Visit) -> str:
     story = f"anna sent {shown(GET + request[:3])}"
     visit.expect(anna, before, f"{story}.", "The first line is complete. What is your server waiting for?")
     anna.send(*(bytes([byte]) for byte in request[3:]))
-    visit.expect(anna, visit.value, f"{story}, got a reply, and sent {shown(request[3:])} byte by byte.", _KEPT)
+    visit.expect(anna, visit.value, f"{story}, received a reply, and sent {shown(request[3:])} byte by byte.", _KEPT)
     anna.send(half := b"anna 99 add 1")
     anna.finish()
     if anna.unread.strip() not in (b"", b"error"):
-        raise WrongAnswerError(f"anna wanted to add 100, but her connection ended after {shown(half)}.", "no reply",
+        raise WrongAnswerError(f"anna wanted to add 100, but her connection closed after {shown(half)}.", "no reply",
                                shown(anna.unread), "How does your server know that a request is complete?")
-    return "Your server found every request, however its bytes arrived."
+    return "Your server found every request, no matter how its bytes arrived."
 
 
 def rude(visit: Visit) -> str:
@@ -152,12 +155,12 @@ def rude(visit: Visit) -> str:
         visit.expect(anna, "error", f"anna sent {shown(garbage)}.",
                      "What does your server do with a line that is not a request?")
         anna.send(GET)
-        visit.expect(anna, visit.value, f"anna sent {shown(garbage)}, got the error, and sent {shown(GET)}.",
-                     "After an error, does your server go on reading, and is its lock free?")
+        visit.expect(anna, visit.value, f"anna sent {shown(garbage)}, received the error, and sent {shown(GET)}.",
+                     "After an error, does your server keep reading, and is its lock free?")
     if not anna.finish():
         raise WrongAnswerError("anna had nothing more to send and closed her end.", "closes the connection",
                                "keeps it open", "`recv` now returns b''. What does your server do then?")
-    ben = visit.arrive("ben", "anna left. Then", "Does your server call `accept` again?")
+    ben = visit.arrive("ben", "anna disconnected. Then", "Does your server call `accept` again?")
     ben.send(request := visit.add(ben))
     visit.expect(ben, first_reply := visit.value, f"ben sent {shown(request)}.", _ONE_COUNTER)
     ben.reset()
@@ -167,13 +170,14 @@ def rude(visit: Visit) -> str:
                  "Two clients can use the same request number. How does your server tell them apart?")
     cleo.send_and_close(GET * 5)
     visit.clients.let_server_run()
-    ben = visit.arrive("ben", "cleo sent requests and left without waiting for the replies. Then", _GONE)
+    ben = visit.arrive("ben", "cleo sent requests and disconnected without waiting for the replies. Then", _GONE)
     ben.send(request)
     visit.expect(ben, first_reply, f"ben sent {shown(request)}, lost his connection, and retried on a new one.",
                  "Does your server still know its first reply?")
     ben.send(GET)
-    visit.expect(ben, visit.value, f"After his retry, ben sent {shown(GET)}.", "How often did his request run?")
-    return "Your server went on after bad lines and broken connections, and it recognised the retry."
+    visit.expect(ben, visit.value, f"After his retry, ben sent {shown(GET)}.",
+                 "How many times was his request executed?")
+    return "Your server kept running after invalid lines and broken connections, and it recognised the retry."
 
 
 def slow(visit: Visit) -> str:
@@ -193,20 +197,21 @@ def slow(visit: Visit) -> str:
     visit.clients.let_server_run()
     ben.send(quick)
     visit.expect(ben, between, f"anna sent only {shown(late[:8])}. Then ben sent {shown(quick)}.",
-                 "Does each client have its own kept bytes, and can ben go on while anna's line is not complete?")
+                 "Does each client have its own kept bytes, and can ben continue while anna's line is incomplete?")
     anna.send(late[8:])
-    visit.expect(anna, visit.value, f"anna sent {shown(late[:8])}, and after ben's request {shown(late[8:])}.", _KEPT)
+    visit.expect(anna, visit.value, f"anna sent {shown(late[:8])} before ben's request and {shown(late[8:])} after "
+                                    "it.", _KEPT)
     dan.send(GET)
     visit.expect(dan, visit.value, f"dan connected, waited for a while, and sent {shown(GET)}.", stays, _ONE_COUNTER)
     _silent_for_a_day(visit, anna, ben)
-    return "Slow clients kept nobody waiting, and each client got its own replies."
+    return "Slow clients did not block the others, and each client received its own replies."
 
 
 def _silent_for_a_day(visit: Visit, anna: Client, ben: Client) -> None:
-    timeout = "A client may be silent for as long as it likes. What does your server do when a timeout runs out?"
-    day = "The check moved your server's clock on by a day"
+    timeout = "A client may be silent for as long as it likes. What does your server do when a timeout expires?"
+    day = "The check advanced your server's clock by a day"
     eve = visit.clients.connect("eve")
-    visit.arrive("finn", "eve connected and sent nothing. Then", "Does your server go on accepting clients?")
+    visit.arrive("finn", "eve connected and sent nothing. Then", "Does your server keep accepting clients?")
     before, late = visit.value, visit.add(anna)
     anna.send(late[:8])
     visit.clients.let_a_day_pass()
@@ -214,7 +219,7 @@ def _silent_for_a_day(visit: Visit, anna: Client, ben: Client) -> None:
     visit.clients.wait(lambda: any(one.closed or one.unread for one in (anna, ben, eve)), _MOMENT)
     for one in (ben, eve, anna):
         if one.closed or one.unread:  # which of them comes first differs from run to run, so the text names none
-            raise WrongAnswerError(f"{day}, and its clients were silent.", "keeps their connections open, and waits",
+            raise WrongAnswerError(f"{day}, and its clients were silent.", "keeps their connections open and waits",
                                    "gives up on a silent client", timeout)
     for one in (ben, eve, last):
         one.send(GET)
@@ -240,17 +245,18 @@ def crowd(visit: Visit) -> str:
     own = "Can another thread change the reply or the connection before your server sends?"
     replies = [client.reply().strip()[:20] if client.has_reply() else b"" for client in everybody]
     if not all(reply.isdigit() for reply in replies):
-        raise WrongAnswerError(story, "a number for each client", "some clients get none", own)
+        raise WrongAnswerError(story, "a number for each client", "some clients do not receive a number", own)
     everybody[0].send(GET)
     if _without_return(everybody[0].reply()) != b"%d\n" % visit.value:
-        raise WrongAnswerError(story, f"the counter is {visit.value}", "the counter has another value",
-                               "Two threads can read the same old value. Does one lock keep all of them apart?")
+        raise WrongAnswerError(story, f"the counter is {visit.value}", "the counter has a different value",
+                               "Two threads can read the same old value. Does one lock keep all threads from "
+                               "interfering with each other?")
     for reply, amount in sorted(zip(map(int, replies), amounts)):
         value += amount
         if reply != value:
-            raise WrongAnswerError(story, "each client gets the value right after its own addition",
-                                   "some clients get another value", own)
-    return f"{CROWD} clients added at the same time, and no update was lost."
+            raise WrongAnswerError(story, "each client receives the value immediately after its own addition",
+                                   "some clients receive a different value", own)
+    return f"{CROWD} clients added to the counter at the same time, and no update was lost."
 
 
 TRIALS: dict[str, Callable[[Visit], str]] = {"lines": lines, "rude": rude, "slow": slow, "crowd": crowd}

@@ -20,7 +20,8 @@ from dslab.sim import DslabError
 from . import adder
 
 SECONDS = (0.3, 1.0)            # the first attempt, and another if that one loses nothing
-FORCED = "At first nothing was lost, which proves nothing. So both processes were made to read before either wrote. "
+FORCED = ("No updates were lost at first, but that proves nothing, so both processes were then forced to read before "
+          "either wrote. ")
 
 
 class Count(NamedTuple):
@@ -31,7 +32,7 @@ class Count(NamedTuple):
     forced: bool = False
 
     def __str__(self) -> str:
-        return f"{FORCED * self.forced}The two processes added 1 to x {self.additions:,} times, and x is {self.x:,}."
+        return f"{FORCED * self.forced}The two processes incremented x {self.additions:,} times, and x is {self.x:,}."
 
 
 def add_in_shared_memory() -> Count:
@@ -71,9 +72,9 @@ def _run(how: str, seconds: float) -> Count:
             sending.close()
             received = sum(line.split() == adder.MESSAGE.split() for line in receiving)
             if any(process.wait() for process in processes):
-                raise DslabError("one of the two processes ended too early; run the cell again")
+                raise DslabError("one of the two processes exited too early; run the cell again")
             cells = memoryview(block[:]).cast("q")
     except OSError as error:
-        raise DslabError(f"this machine cannot run two processes on shared memory ({error}); "
-                         f"go on with the next cell") from None
+        raise DslabError(f"this machine cannot run two processes on shared memory ({error}); continue with the next "
+                         "cell") from None
     return Count(sum(cells[adder.ADDED:]), received if how == "messages" else cells[adder.X])

@@ -48,19 +48,19 @@ def pay(attacker: str, check_name: bool, check_authority: bool = True) -> Conver
 def _checks(client: End, context: ssl.SSLContext, name: str) -> list[Step]:
     if context.verify_mode == ssl.CERT_NONE:
         return [Check(CLIENT, "not checked", "missing", headline="The client accepts any certificate",
-                      reason="Anyone can make a certificate with the shop's name in it.")]
+                      reason="Anyone can create a certificate with the shop's name in it.")]
     if client.error and getattr(client.error, "verify_code", None) != _OTHER_NAME:
         return [Check(CLIENT, "unknown authority", "refused", headline="The client hangs up: unknown authority",
-                      reason=f"The certificate says {name}, but the attacker has signed it.")]
+                      reason=f"The certificate names {name} but was signed by the attacker.")]
     signed = Check(CLIENT, "authority, dates", headline="The certificate is genuine",
-                   reason="The authority that the client trusts has signed it, and it has not expired.")
+                   reason="It is signed by the authority that the client trusts and has not expired.")
     if client.error:
-        return [signed, Check(CLIENT, "another name", "refused", headline="The client hangs up: another name",
+        return [signed, Check(CLIENT, "name differs", "refused", headline="The client hangs up: name mismatch",
                               reason=f"The certificate is genuine, but it is for {name}.")]
     if context.check_hostname:
-        return [signed, Check(CLIENT, "name", headline="The name matches", reason=f"The client wanted {SHOP}.")]
+        return [signed, Check(CLIENT, "name", headline="The name matches", reason=f"The client asked for {SHOP}.")]
     return [signed, Check(CLIENT, "name not checked", "missing", headline="The client does not compare the names",
-                          reason=f"It wanted {SHOP}, and the certificate is for {name}.")]
+                          reason=f"It asked for {SHOP}, but the certificate is for {name}.")]
 
 
 def _order_from_shop(client: End, shop: End, attacker: str) -> list[Step]:
@@ -72,22 +72,23 @@ def _order_from_shop(client: End, shop: End, attacker: str) -> list[Step]:
     if attacker == ALTERS:
         record = record[:15] + bytes([record[15] ^ 1]) + record[16:]  # the first digit of the card number
         steps.append(Send(ATTACKER, SHOP, "one bit changed", KEY, how="altered", evidence=record_text(record),
-                          headline="The attacker changes one bit", reason="It needs no key for that."))
+                          headline="The attacker changes one bit", reason="It does not need a key to do that."))
     shop.take(record)
     if shop.error:
-        return [*steps, Check(SHOP, "does not fit", "refused", headline="The shop refuses the altered order",
+        return [*steps, Check(SHOP, "check fails", "refused", headline="The shop rejects the altered order",
                               reason=f"Each message has a checksum that can be computed only with {KEY}.",
                               evidence=record_text(record))]
     client.take(reply := shop.encrypt(REPLY))
     steps.append(Send(SHOP, CLIENT, client.received.decode(), KEY, headline="Only the shop has read the order",
-                      reason=f"The attacker saw every byte, but it can't compute {KEY} from them.",
+                      reason=f"The attacker saw every byte, but it cannot compute {KEY} from them.",
                       evidence=record_text(reply)))
     if attacker == REPEATS:
         shop.take(record)
         steps.append(Send(ATTACKER, SHOP, "the same order", KEY, how="replayed", evidence=record_text(record),
-                          headline="The attacker sends the same bytes again", reason="It needs no key for that."))
+                          headline="The attacker sends the same bytes again", reason="It does not need a key to do "
+                              "that."))
     if shop.error:
-        steps.append(Check(SHOP, "does not fit", "refused", headline="The shop refuses the copy",
+        steps.append(Check(SHOP, "check fails", "refused", headline="The shop rejects the copy",
                            reason="Both ends count the messages, so a copy has the wrong number.",
                            evidence=record_text(record)))
     return steps
@@ -102,10 +103,10 @@ def _order_from_attacker(client: End, attacker: End, onward: End, shop: End) -> 
     client.take(passed_reply := attacker.encrypt(onward.received))
     return [
         Send(CLIENT, ATTACKER, attacker.received.decode(), KEY, (CARD,), headline="The attacker decrypts the order",
-             reason=f"The client made {KEY} with the attacker.", evidence=record_text(order)),
+             reason=f"The client agreed on {KEY} with the attacker.", evidence=record_text(order)),
         Send(ATTACKER, SHOP, "a second handshake", count=len(shop.messages), fields=(NAME,),
              headline="The attacker connects to the shop", reason="To the shop, it looks like any other client."),
-        Send(ATTACKER, SHOP, shop.received.decode(), _SECOND_KEY, (CARD,), headline="The attacker passes the order on",
+        Send(ATTACKER, SHOP, shop.received.decode(), _SECOND_KEY, (CARD,), headline="The attacker forwards the order",
              reason="It could also have changed the order.", evidence=record_text(passed_order)),
         Send(SHOP, ATTACKER, onward.received.decode(), _SECOND_KEY, headline="The shop replies",
              reason="It has received an ordinary order.", evidence=record_text(reply)),

@@ -42,10 +42,10 @@ def _visit(client: Callable[..., Any], server: str) -> Conversation:
     if log.error == "NotImplementedError":
         raise NotImplementedError
     if visit.unencrypted:
-        raise DslabError("Your client sends data without encryption. The check above says more.")
+        raise DslabError("Your client sends data without encryption. See the check above for details.")
     if not visit.result:
         ending = f"raises {log.error}" if log.error else "does not return"
-        raise DslabError(f"Your client {ending}. The check above says more.")
+        raise DslabError(f"Your client {ending}. See the check above for details.")
     lane = SHOP if server == TRUE else ATTACKER
     got_order = ORDER in visit.end.received
     return Conversation(
@@ -62,5 +62,5 @@ def _after_handshake(visit: Visit, lane: str, got_order: bool) -> list[Step]:
     if visit.replied:
         steps.append(Send(lane, CLIENT, REPLY.decode(), KEY))
     who = "shop" if lane == SHOP else ATTACKER
-    headline = f"The {who} has your order" if got_order else f"The {who} does not get your order"
+    headline = f"The {who} has your order" if got_order else f"The {who} does not receive your order"
     return [*steps, Note(CLIENT, "hangs up", headline=headline, reason=f"Your function returns `{visit.result}`.")]

@@ -19,18 +19,18 @@ from dslab.widgets.progress.show import show_outcome
 from .steps import SHOP
 from .visits import EXPIRED, FORGED, OTHER, SERVERS, TRUE, Visit, make_visits
 
-_RIGHT = "The true shops got their orders, and your client hung up on every impostor."
+_RIGHT = "The real shops received their orders, and your client hung up on every impostor."
 _FOOLED = {
-    FORGED: "Anyone can write a name into a certificate. Does your client check who has signed it?",
+    FORGED: "Anyone can write a name into a certificate. Does your client check who signed it?",
     OTHER: "The authority signs certificates for many servers. Does your client compare the whole name?",
-    EXPIRED: "Does your client check until when the certificate is valid?",
+    EXPIRED: "Does your client check the certificate's expiry date?",
 }
 _SLIPS = {
-    "NameError": "Where does this name get its value?",
-    "UnboundLocalError": "Does this variable get a value before it is used, also when the handshake fails?",
-    "AttributeError": "What kind of value stands before the dot?",
+    "NameError": "Where is this name defined?",
+    "UnboundLocalError": "Is this variable assigned before it is used, even when the handshake fails?",
+    "AttributeError": "What kind of value comes before the dot?",
     "OSError": "`wrap_socket` returns a new socket. Does this line use that one, and is it still open?",
-    "SSLError": "Is your context made for a client, with `ssl.PROTOCOL_TLS_CLIENT`, and does it allow TLS 1.3?",
+    "SSLError": "Was your context created for a client, with `ssl.PROTOCOL_TLS_CLIENT`, and does it allow TLS 1.3?",
 }
 _REFUSED = "SSLCertVerificationError"
 
@@ -87,7 +87,7 @@ def _wrong_bytes(visit: Visit) -> tuple[str, str] | None:
     if (received := visit.end.received) and visit.server != TRUE:
         return f"sends {received[:60]!r} to the impostor", _FOOLED[visit.server]
     if received not in (b"", visit.order):
-        return f"sends {received[:60]!r}", "Do you send `order` once, and unchanged?"
+        return f"sends {received[:60]!r}", "Do you send `order` exactly once and unchanged?"
     return None
 
 
@@ -95,19 +95,20 @@ def _wrong_ending(visit: Visit, log: Log) -> tuple[str, str] | None:
     """What is wrong with the way in which the call ended, and a question."""
     if visit.server == TRUE and visit.arrived and not visit.end.established and (visit.result or log.error == _REFUSED):
         return "hangs up on the true shop", (
-            "Does your context know the authority in `trusted`, and do you ask for the server in `name`?")
+            "Does your context trust the authority in `trusted`, and do you ask for the server in `name`?")
     if log.error:
         return "raises an exception", _about(log)
     if not visit.result:
-        return "does not return", "The server replies only after the order. Where does your client wait or loop?"
+        return "does not return", ("The server replies only after receiving the order. Where does your client wait or "
+                                   "loop?")
     if visit.server != TRUE:
         return None if visit.result == "None" else (
-            f"sends nothing, and returns {visit.result}", "What should your function return after it has hung up?")
+            f"sends nothing and returns {visit.result}", "What should your function return after it has hung up?")
     if not visit.end.received:
-        return f"sends nothing, and returns {visit.result}", (
-            "Does your client reach a line that sends `order`, or does an `except` hide a mistake before it?")
+        return f"sends nothing and returns {visit.result}", (
+            "Does your client reach a line that sends `order`, or does an `except` hide an earlier error?")
     if visit.result != repr(visit.reply):
-        return f"sends the order, and returns {visit.result}", "Do you return the bytes that `recv` gives you?"
+        return f"sends the order and returns {visit.result}", "Do you return the bytes that `recv` gives you?"
     return None
 
 
@@ -115,14 +116,14 @@ def _about(log: Log) -> str:
     if log.error == _REFUSED:
         return "TLS has refused the certificate, as it should. Where do you catch this exception?"
     if "create_connection(" in log.code or ".connect(" in log.code:
-        return "`connection` is connected already. Can you give it to `wrap_socket` as it is?"
+        return "`connection` is already connected. Can you pass it to `wrap_socket` as it is?"
     if log.error == "OSError" and "trusted" in log.code:
         return "`trusted` is the certificate itself, not the name of a file. Do you pass it as `cadata=`?"
     if log.error == "SSLError" and "cadata" in log.code:
-        return "`cadata=` takes the certificate as text. Do you pass `trusted` unchanged?"
+        return "`cadata=` takes the certificate as a string. Do you pass `trusted` unchanged?"
     if "server_hostname" in log.text:
         return "How does `wrap_socket` learn which name the certificate must have?"
-    return _SLIPS.get(log.error, "Which values does Python get here, and which does it need?")
+    return _SLIPS.get(log.error, "Which values does this line receive, and which does it expect?")
 
 
 def _failure(name: str, visit: Visit, log: Log, found: str, question: str) -> CheckFailed:
@@ -131,5 +132,5 @@ def _failure(name: str, visit: Visit, log: Log, found: str, question: str) -> Ch
         log = Log()
     elif log.error.startswith("SSL") or log.text.startswith("["):  # such a text differs between systems
         log = log._replace(text="")
-    expected = Verbatim(f"sends {sends}, and returns {returns!r}")
+    expected = Verbatim(f"sends {sends} and returns {returns!r}")
     return failed_with_log(name, WrongAnswerError(visit.story, expected, Verbatim(found), question), "Your client", log)

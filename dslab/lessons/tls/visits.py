@@ -18,7 +18,7 @@ from dslab.services.tls.ends import End
 
 SERVERS = TRUE, FORGED, OTHER, EXPIRED = "the true shop", "forged certificate", "another name", "expired certificate"
 _STORIES = {
-    TRUE: "the true shop answers.",
+    TRUE: "the real shop answers.",
     FORGED: "an impostor answers. It has signed a certificate for {names} itself.",
     OTHER: "an impostor answers. It has a genuine certificate for {names}.",
     EXPIRED: "an impostor answers. It has found the shop's old key, whose certificate expired yesterday.",
@@ -44,7 +44,7 @@ class Visit:
         signer = Authority(authority.name) if server == FORGED else authority
         names = (other_names or (f"my{name}", f"{name}.evil.test")) if server == OTHER else (name,)
         self.identity = signer.issue(*names, expired=server == EXPIRED)
-        self.story = f"Your client wants {name}, and " + _STORIES[server].format(names=" and ".join(names))
+        self.story = f"Your client tries to reach {name}, and " + _STORIES[server].format(names=" and ".join(names))
         self.end = End(self.identity.server_context())
         self.arrived, self.result, self.replied = b"", "", False
 
@@ -103,7 +103,7 @@ def make_visits(client: Callable[..., Any], visits: Sequence[Visit]) -> Log:
     except LaunchError as error:
         if not isinstance(error.__context__, TypeError):
             raise
-        raise LaunchError("Your client runs in a process of its own, and a context, key or socket can't be copied "
+        raise LaunchError("Your client runs in a separate process, and a context, key or socket cannot be copied "
                           "there. Which variable does it take from outside the function?") from None
     with contextlib.closing(Clients(process)) as clients:
         try:

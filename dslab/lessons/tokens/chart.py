@@ -16,8 +16,8 @@ from .receiver import Receiver, findings
 from .verdict import OF_SIGNATURE, capital, verdict
 
 SWITCHES = ("signature", "iss", "aud", "exp", "nbf", "jti")
-REMARKS = {"header/kid": "names the key for check 2", "header/jwk": "a key that the sender has chosen",
-           "claims/sub": "the name of the user", "claims/jti": "the id of this token"}
+REMARKS = {"header/kid": "names the key for check 2", "header/jwk": "a key chosen by the sender",
+           "claims/sub": "the user's name", "claims/jti": "the id of this token"}
 READABLE = "anyone with the token can read this"
 
 

@@ -14,7 +14,7 @@ EDITS = "edits"  # the name of the control that holds what was typed
 WIDE, PAD, ROW, TEXT_LINE, LETTER = 760, 16, 28, 15, 7.3  # px; LETTER is the width of one in fixed pitch
 
 Result = Literal["passed", "refused", "missed", "skipped", "unreached"]  # missed: it fails, but the token is accepted
-RESULTS = {"passed": "passed", "refused": "refused", "missed": "failed, but accepted", "skipped": "left out",
+RESULTS = {"passed": "passed", "refused": "rejected", "missed": "failed, but accepted", "skipped": "skipped",
            "unreached": "not reached"}
 
 
@@ -68,7 +68,7 @@ def draw_token(seen: Inspection, width: int, asking: bool) -> Drawing:
     at, close = _columns(width), width == BACK_ROW
     heading = "what it says" if asking else f"what it says{CLICK_TO_EDIT}"
     marks, boxes, y = [note(at.name, 21, heading, INK2)] if asking or width >= SMALL else [], [], 30.0
-    marks += [note(PAD, 21, "as it travels", INK2)] if width >= WIDE else []
+    marks += [note(PAD, 21, "as it is sent", INK2)] if width >= WIDE else []
     marks += [] if asking else [note(at.check, 21, seen.title, INK2)]
     for part in seen.parts:
         top = y

@@ -59,9 +59,9 @@ def as_secret(public_key: Key) -> Key:
 CHECKS = {"A": bank_a, "B": bank_b, "C": bank_c, "D": bank_d}
 QUESTIONS = {
     "A": "What does bank A do with the result of its check?",
-    "B": "Which value of `alg` gets past the first `if` of bank B, and into the second?",
+    "B": "Which value of `alg` gets past the first `if` in bank B and into the second?",
     "C": "Which key does bank C use for HS256, and can you sign with the same one?",
-    "D": "Where does bank D look for the key, and does that key fit your signature?",
+    "D": "Where does bank D look for the key, and does that key match your signature?",
 }
 
 
@@ -92,7 +92,7 @@ def show_forged(forge: Callable[..., Any]) -> Chart | None:
         return show_token(texts, {**BANKS, "a careful bank": BANK})
     first = made["for bank A"]
     unanswered = isinstance(first, Raised) and isinstance(first.error, NotImplementedError)
-    print(UNANSWERED if unanswered else f"Your function gives no token: {outcome_of(first)}")
+    print(UNANSWERED if unanswered else f"Your function does not return a token: {outcome_of(first)}")
     return None
 
 
@@ -113,9 +113,10 @@ def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve"
                 show_outcome(name, not_answered(name, minutes, stub_used(made.error, forge)))
                 return
             if fault := _fault(bank, made, public_key):
-                raise WrongAnswerError(f"{user} has a genuine token, and forges one for bank {bank}.",
-                                       "a token that opens the account of admin", *fault).failed(name, "Your function")
-    show_outcome(name, f"{name}: right. All four banks took you for admin, without the login server's key.")
+                raise WrongAnswerError(f"{user} has a genuine token and forges one for bank {bank}.",
+                                       "a token that opens admin's account", *fault).failed(name, "Your function")
+    show_outcome(name, f"{name}: right. All four banks accepted you as admin, even though you do not have the login "
+                       "server's key.")
 
 
 def _fault(bank: str, made: Any, public_key: Key) -> tuple[str, str] | None:
@@ -127,8 +128,8 @@ def _fault(bank: str, made: Any, public_key: Key) -> tuple[str, str] | None:
     if (user := user_at(bank, made, NOW, public_key)) == "admin":
         return None
     if user is not None:
-        return f"opens the account of {user!s:.40}", "Which claim names the user?"
+        return f"opens {user!s:.40}'s account", "Which claim names the user?"
     if _believed(bank, made, public_key) is not None:
         return ("gets past the signature check, but a claim is wrong or missing",
                 "Does your token have `sub`, and the same `iss`, `aud` and `exp` as the genuine one?")
-    return f"returns a token that bank {bank} refuses", QUESTIONS[bank]
+    return f"returns a token that bank {bank} rejects", QUESTIONS[bank]

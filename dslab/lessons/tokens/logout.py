@@ -15,7 +15,7 @@ from .chart import show_token
 from .receiver import Receiver
 
 BEHIND = 60     # seconds by which the bank's clock may be slow
-RIGHT = "Your list stops every revoked token, and drops those that have expired."
+RIGHT = "Your list blocks every revoked token and drops those that have expired."
 Logout = tuple[int, str, str | None]    # when, who, and the id of the token; None for all of this user's
 
 ANNS_TOKEN = log_in("Ann", audience="bank", jti="t1")
@@ -40,7 +40,7 @@ def _case(story: str, issued: list[dict[str, Any]], logouts: list[Logout], now: 
     return Situation(story, (issued, logouts, now),
                      Condition(lambda found: _is_list(found) and sorted(set(found)) == wanted, repr(wanted)),
                      [(Condition(_is_list), question),
-                      (Condition(lambda found: found is not None), "Does your list hold only ids, such as 't1'?")])
+                      (Condition(lambda found: found is not None), "Does your list contain only ids, such as 't1'?")])
 
 
 _ONE, _TWO, _BOBS = _token("t1", "Ann", 0), _token("t2", "Ann", 50), _token("t3", "Bob", 60)
@@ -52,7 +52,7 @@ CASES = [
           "Which of her tokens does this logout name?"),
     _case("Ann logs out everywhere. Bob does not.", [_ONE, _TWO, _BOBS], [(100, "Ann", None)], 110, ["t1", "t2"],
           "Which tokens does a logout without an id revoke?"),
-    _case("Ann logs out everywhere, and then logs in again.", [_ONE, _TWO], [(20, "Ann", None)], 110, ["t1"],
+    _case("Ann logs out everywhere and then logs in again.", [_ONE, _TWO], [(20, "Ann", None)], 110, ["t1"],
           "Did her second token exist when she logged out?"),
     _case("Ann logs out everywhere twice.", [_ONE, _TWO], [(20, "Ann", None), (70, "Ann", None)], 110, ["t1", "t2"],
           "Does your function look at every logout?"),
@@ -64,12 +64,12 @@ CASES = [
           "What time does a slow clock at the bank show now?"),
     _case("Ann's token expired 61 seconds ago.", [_ONE, _TWO], [(100, "Ann", None)], 661, ["t2"],
           "Which of these tokens has expired even by the slowest clock?"),
-    _case("Bob's token lasts an hour.", [_token("t3", "Bob", 0, 3_600)], [(10, "Bob", "t3")], 3_000, ["t3"],
+    _case("Bob's token is valid for an hour.", [_token("t3", "Bob", 0, 3_600)], [(10, "Bob", "t3")], 3_000, ["t3"],
           "Which claim says when this token expires?"),
     _case("Anna logs out on one device, and then everywhere. Ann does not.", [_ONE, _token("t10", "Anna", 50)],
           [(100, "Anna", "t10"), (105, "Anna", None)], 110, ["t10"], "Do you compare whole names and whole ids?"),
     _case("Ann logs in and logs out everywhere in the same second.", [_TWO], [(50, "Ann", None)], 110, ["t2"],
-          "Does a logout revoke a token from that very second?"),
+          "Does a logout revoke a token issued in that same second?"),
     _case("Ann's token expired exactly 60 seconds ago.", [_ONE], [(100, "Ann", "t1")], 660, [],
           "The slowest clock shows second 600. Is the token still valid then?"),
 ]
@@ -105,7 +105,7 @@ def show_list(deny_list: Callable[..., Any]) -> Chart | None:
     denied = call_answer(deny_list, (list(issued.values()), [(NOW - 100, "Ann", None)], NOW))
     if not _is_list(denied):
         unanswered = isinstance(denied, Raised) and isinstance(denied.error, NotImplementedError)
-        print(UNANSWERED if unanswered else f"Your function gives no list of ids: {outcome_of(denied)}")
+        print(UNANSWERED if unanswered else f"Your function does not return a list of ids: {outcome_of(denied)}")
         return None
     texts = {label: log_in(claims["sub"], audience="bank", **claims) for label, claims in issued.items()}
     return show_token(texts, bank_with(denied), switch="jti")

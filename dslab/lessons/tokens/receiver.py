@@ -46,7 +46,7 @@ def findings(token: str, receiver: Receiver) -> list[Finding]:
     wanted: list[tuple[str, bool, Callable[[Any, Any], None], Any, str]] = [
         ("iss", receiver.issuer is not None, checks.check_issuer, receiver.issuer, "a trusted issuer"),
         ("aud", receiver.audience is not None or "aud" in claims, checks.check_audience, receiver.audience,
-         f"made for {receiver.name}"),
+         f"meant for {receiver.name}"),
         ("exp", True, checks.check_expiry, now, "has not expired" if "exp" in claims else "never expires"),
         ("nbf", "nbf" in claims, checks.check_start, now, "is already valid"),
         ("jti", receiver.revoked is not None, _check_revoked, receiver.revoked, "has not been revoked"),
@@ -70,9 +70,9 @@ def _refusal(check: Callable[..., object], *arguments: Any) -> TokenRefused | No
 def _of_signature(token: str, keys: Keys) -> list[Finding]:
     refusal = _refusal(checks.signed_payload, token, keys)
     if refusal and refusal.at in ("kid", "alg"):
-        return [Finding(refusal.at, False, str(refusal)), Finding("signature", False, "no trusted key confirms it")]
+        return [Finding(refusal.at, False, str(refusal)), Finding("signature", False, "no trusted key verifies it")]
     return [Finding("alg", True, "the algorithm that belongs to the key"),
-            Finding("signature", not refusal, str(refusal or "fits the header, the claims and the key"))]
+            Finding("signature", not refusal, str(refusal or "matches the header, claims and key"))]
 
 
 def _check_revoked(claims: dict[str, Any], revoked: Collection[str]) -> None:

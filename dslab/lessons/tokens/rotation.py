@@ -110,16 +110,16 @@ def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, mi
         if fault:
             raise wrong_answer(name, f"`cache` is {cache}, and `lifetime` is {lifetime}.", f"  {fault[0]}",
                                question=fault[1])
-    show_outcome(name, f"{name}: right. The old key is gone in time, and no user was refused.")
+    show_outcome(name, f"{name}: right. The old key was retired in time, and no user was rejected.")
 
 
 def _fault(minutes: dict[int, Minute], cache: int, lifetime: int) -> tuple[str, str] | None:
     if refusal := first_refusal(minutes, cache, lifetime):
         now, signed, copied = refusal
         key = minutes[signed].signs
-        return (f"In minute {now}, the bank refuses a token that was signed with the {key} key in minute {signed}. "
-                f"Its copy is from minute {copied}, and does not have that key.",
-                "From which minute on does every copy have the new key?" if key == "new" else
+        return (f"In minute {now}, the bank rejects a token that was signed with the {key} key in minute {signed}. Its "
+                f"copy of the keys dates from minute {copied} and does not contain that key.",
+                "From which minute onwards does every copy have the new key?" if key == "new" else
                 "When does the last token with the old key expire?")
     for now, minute in minutes.items():
         if now >= cache + lifetime + SPARE and "old" in minute.published:

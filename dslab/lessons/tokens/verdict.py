@@ -14,7 +14,7 @@ from .receiver import Finding, Receiver, findings
 
 OF_SIGNATURE = ("kid", "alg", "signature")
 LET_IN = {"kid": "a token with an unknown key", "alg": "a forged token", "signature": "a forged token",
-          "iss": "a token from another issuer", "aud": "a token that is not for it", "exp": "an expired token",
+          "iss": "a token from another issuer", "aud": "a token not meant for it", "exp": "an expired token",
           "nbf": "a token too early", "jti": "a revoked token"}
 
 
@@ -63,7 +63,7 @@ def _decision(result: Any) -> Any:
 
 def _acceptance(user: object, failed: list[Finding]) -> tuple[str, str]:
     name = shorten(user, 24) if isinstance(user, str) and user.isprintable() else ""
-    effect = f"opens the account of {name}" if name else "lets the sender in"
+    effect = f"opens {name}'s account" if name else "lets the sender in"
     if failed:
         return f"accepts {LET_IN[failed[0].entry]}", f"It {effect}, although {failed[0].words}."
     return effect, "The token passes every check."
@@ -71,7 +71,7 @@ def _acceptance(user: object, failed: list[Finding]) -> tuple[str, str]:
 
 def _refusal(failed: list[Finding], genuine: bool) -> tuple[str, str]:
     if not failed:
-        return "refuses the token", "Its function refuses it, although it passes every check in the picture."
+        return "rejects the token", "Its function rejects the token, although it passes every check shown."
     if genuine:
-        return "refuses a genuine token", f"The signature fits, but {failed[0].words}."
-    return "refuses the token", capital(f"{failed[0].words}.")
+        return "rejects a genuine token", f"The signature is valid, but {failed[0].words}."
+    return "rejects the token", capital(f"{failed[0].words}.")

@@ -12,7 +12,7 @@ from dslab.services import tokens
 
 from .bank import MINUTE, NOW, log_in
 
-RIGHT = "Your check accepts the valid tokens for the bank and refuses all others."
+RIGHT = "Your check accepts the valid tokens for the bank and rejects all others."
 FORGER = {**tokens.key_from_name("forger"), "kid": "login"}
 ANN, FOR_PHOTOS = log_in("Ann", audience="bank"), log_in("Ann", audience="photos")
 FORGED = tokens.unsigned({"alg": "none"}, {**tokens.read(ANN)[1], "sub": "admin"})
@@ -28,9 +28,9 @@ WHO_WROTE = "Anyone can write claims. How does your function find out who wrote 
 
 def _visit(story: str, token: str, user: str | None, questions: dict[Any, str], now: int = NOW) -> Situation:
     """The story also tells the claims, which a student cannot read in the call."""
-    other = {None: "Does one of your checks refuse this token, or is a `return` missing?",
+    other = {None: "Does one of your checks reject this token, or is a `return` missing?",
              ANY_VALUE: "The bank has to know whose account to open. Which claim says that?"}
-    refusal = {ANY_VALUE: "What should your function return to refuse a token?"}
+    refusal = {ANY_VALUE: "What should your function return to reject a token?"}
     return Situation(f"{story} The claims are {tokens.read(token)[1]}.", (token, now), user,
                      [*questions.items(), *(other if user else refusal).items()])
 
@@ -45,12 +45,12 @@ def _small_visits() -> Iterator[Situation]:
         for now in NOW - 1, NOW, NOW + 1:
             yield _visit("Ann sends a token that the login server has signed.", token,
                          "Ann" if for_bank and now < NOW else None,
-                         {"Ann": "Which of your checks should refuse this token?"}, now)
+                         {"Ann": "Which of your checks should reject this token?"}, now)
 
 
 CASES = [
-    _visit("Ann has logged in for the bank and sends her token.", ANN, "Ann", {}),
-    _visit("Ann has logged in for the photo service, which sends her token to the bank.", FOR_PHOTOS, None,
+    _visit("Ann has logged in to use the bank and sends her token.", ANN, "Ann", {}),
+    _visit("Ann has logged in to use the photo service, which sends her token to the bank.", FOR_PHOTOS, None,
            {"Ann": "The token is genuine. Which server is it for?"}),
     _visit("Ann has changed the name in her token to Bob.", tokens.changed(ANN, claims={"sub": "Bob"}), None,
            {"Bob": WHO_WROTE, **NO_CLAIMS}),
@@ -59,34 +59,35 @@ CASES = [
     _visit("Ann's token expired a minute ago.", ANN, None,
            {"Ann": "Which claim do you have to compare with `now`?"}, NOW + 11 * MINUTE),
     _visit("Ann's token expires at this very second.", ANN, None,
-           {"Ann": "From the second `exp` on, a token is not valid. What if `now` is equal to it?"}, NOW + 10 * MINUTE),
+           {"Ann": "A token is invalid from second `exp` onwards. What if `now` equals `exp`?"}, NOW + 10 * MINUTE),
     _visit("Bob's token is valid for one more second.", log_in("Bob", audience="bank", minutes=30), "Bob", {},
            NOW + 30 * MINUTE - 1),
-    _visit("Ann has logged in for three servers together.", log_in("Ann", audience=["photos", "bank", "shop"]), "Ann",
+    _visit("Ann has a single token for three servers.", log_in("Ann", audience=["photos", "bank", "shop"]), "Ann",
            {None: "`aud` is a list here. Is the bank in it?"}),
-    *(_visit(f"Ann has logged in for a server called {name}.", log_in("Ann", audience=name), None,
+    *(_visit(f"Ann has a token for a server called {name}.", log_in("Ann", audience=name), None,
              {"Ann": f'"bank" is only a part of the text "{name}". How can you compare whole names?'})
       for name in ("databank", "bank-news")),
     *(_visit("Ann's token has a list as its audience.", log_in("Ann", audience=names), None,
              {"Ann": 'Is one of the names in this list exactly "bank"?'}) for names in (["photos", "databank"], [])),
     _visit("Ann's token for two servers has expired.", log_in("Ann", audience=["bank", "shop"], minutes=-1), None,
            {"Ann": "Does your function also check the time when `aud` is a list?"}),
-    _visit("The login server has made a token without an audience.", log_in("Ann", audience=None), None,
+    _visit("The login server has issued a token without an audience.", log_in("Ann", audience=None), None,
            {"Ann": "Can the bank know that this token is meant for it?", **NO_AUDIENCE}),
-    *(Situation("Somebody sends a text that is not a token.", (text, NOW), None,
-                {Exception: "`bank.signed_claims` accepts any text. Does your function use the text before that call?"})
+    *(Situation("Somebody sends a string that is not a token.", (text, NOW), None,
+                {Exception: "`bank.signed_claims` accepts any string. Does your function use the string before that "
+                            "call?"})
       for text in ("hello", "", "..", "a.b.c", "é.é.é")),
     _visit("A forger has signed a token with a key of her own.", tokens.sign(tokens.read(ANN)[1], FORGER), None,
            {"Ann": WHO_WROTE, **NO_CLAIMS}),
     *(_visit("Ann's token is for one server with an unusual name.", log_in("Ann", audience=name), None,
              {"Ann": 'Is this name exactly "bank"?'}) for name in ("bank ", "food bank", "bank,shop", "bank.org", "*")),
-    *(_visit("A user with an unusual name has logged in for the bank.", log_in(user, audience="bank"), user,
-             {None: "Which of the three conditions does this token break?",
-              ANY_VALUE: "Another spelling is another user. Do you return `sub` unchanged?"})
+    *(_visit("A user with an unusual name has logged in to use the bank.", log_in(user, audience="bank"), user,
+             {None: "Which of the three conditions does this token violate?",
+              ANY_VALUE: "A different spelling means a different user. Do you return `sub` unchanged?"})
       for user in ("admin", " ann ", "Zoë@mail.test")),
     _visit("Ann's token expired in 1970.", log_in("Ann", audience="bank", exp=0), None,
            {"Ann": "`if` treats 0 like None. Do you always compare `exp` with `now`?"}),
-    _visit("Ann's token lasts for centuries.", log_in("Ann", audience="bank", exp=10**10), "Ann", {}),
+    _visit("Ann's token is valid for centuries.", log_in("Ann", audience="bank", exp=10**10), "Ann", {}),
     *_small_visits(),
 ]
 
@@ -108,5 +109,5 @@ def random_cases(seeds: Iterable[int]) -> list[Situation]:
                                    tokens.changed(ANN, claims=claims)])
         story = f"Somebody sends a token that the login server has {'' if genuine else 'not '}signed."
         cases.append(_visit(story, token, user if genuine and left > 0 and audience in ours else None,
-                            {user: "Which of your checks should refuse this token?"}, now))
+                            {user: "Which of your checks should reject this token?"}, now))
     return cases

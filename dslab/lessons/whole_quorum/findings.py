@@ -16,8 +16,9 @@ from .director import Pair
 
 TIMELY_MS = 20                               # a link on which a message may take longer counts as broken
 MOST_LISTED = 8                              # requests
-VERDICTS = {"linearizable": "the history is not linearizable.", "answers": "a request that needs a result gets none.",
-            "keeps running": "a server stops, or breaks the protocol.", "events": "a run has too many events.",
+VERDICTS = {"linearizable": "the history is not linearizable.", "answers": "a request that must be answered does not "
+                                                                           "receive a result.",
+            "keeps running": "a server stops or violates the protocol.", "events": "a run has too many events.",
             "messages": "your store misses a target.", "latency": "your store misses a target."}
 
 
@@ -51,9 +52,9 @@ def told(trace: Trace, entry: dict[str, Any]) -> str:
     asks = f"writes {key}={value}" if value else f"reads {key}"
     begun = f"At {entry['invoked_us'] / 1000:g} ms, {entry['client']} {asks} through {server_of(trace, entry)}"
     if entry["completed_us"] is None or entry["result"] == NO_ANSWER:
-        return f"{begun}, and gets no result."
-    result = "the acknowledgement" if value else '"no value"' if entry["result"] is None else f"{entry['result']:.40}"
-    return f"{begun}, and gets {result} at {entry['completed_us'] / 1000:g} ms."
+        return f"{begun} but gets no result."
+    result = "an acknowledgement" if value else '"no value"' if entry["result"] is None else f"{entry['result']:.40}"
+    return f"{begun} and receives {result} at {entry['completed_us'] / 1000:g} ms."
 
 
 def _wrong(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
@@ -67,7 +68,7 @@ def _wrong(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
             part = [entries[i] for i in verdict.smallest] or entries
             stuck = entries[verdict.stuck] if verdict.stuck is not None else part[-1]
             found.append(Finding("linearizable", stuck["completed_us"] / 1000,
-                                 "No order of the requests explains these results:",
+                                 "No ordering of the requests explains these results:",
                                  tuple(told(trace, entry) for entry in part[-MOST_LISTED:]),
                                  since_ms=min(entry["invoked_us"] for entry in part[-MOST_LISTED:]) / 1000))
     return min(found, key=lambda one: one.ms, default=None)
@@ -81,7 +82,7 @@ def _ended(trace: Trace) -> Finding | None:
             if change[0] == "exited" and change[1]:
                 what, *lines = f"On {event.node}, {change[1]}".splitlines()
                 return Finding("keeps running", event.time_us / 1000, what, tuple(lines),
-                               "What was your program given last, and what did it do then?")
+                               "What was the last input to your program, and what did it do next?")
     return None
 
 
@@ -152,9 +153,10 @@ def _unanswered(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
     lacking = {entry["invoked"]: entry for entry in history
                if entry["result"] == NO_ANSWER and ended_by(entry) != "request"}
     for entry, group in _owed(trace, lacking) if lacking else ():
-        how, question = (("The server replies with an error", "Why is it refused?") if ended_by(entry) == "deliver" else
-                         ("The client waits for a second", f"For what is {server_of(trace, entry)} still waiting?"))
+        how, question = (("The server replies with an error", "Why is it "
+                                                              "rejected?") if ended_by(entry) == "deliver" else
+                         ("The client waits for a second", f"What is {server_of(trace, entry)} still waiting for?"))
         return Finding("answers", entry["completed_us"] / 1000, told(trace, entry),
-                       (f"{how}, although {listed(list(group))} run and reach each other all that time.",),
+                       (f"{how}, although {listed(list(group))} are running and can reach each other throughout.",),
                        f"Follow this request in the lab. {question}", entry["invoked_us"] / 1000)
     return None

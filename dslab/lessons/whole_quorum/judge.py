@@ -35,7 +35,7 @@ REAL_START_MS = 2_000
 ATTEMPTS_FOR_CLASS, ATTEMPTS_FOR_PROGRAM = 120, 12         # runs in which a random schedule is shortened
 MOST_SHOWN = 3_000                                         # events of a run that has too many
 MOST_LISTED = 20                                           # actions of a shortened schedule
-AS_A_NODE = "A Node class gets every check on any system."
+AS_A_NODE = "A Node class can be fully checked on any system."
 
 
 class Played(NamedTuple):
@@ -93,8 +93,8 @@ def judge_step(name: str, store: Any, step: Step) -> str:
     except NotImplementedError:
         return not_answered(name, MINUTES)
     if why:
-        return folded(f"{name}: no mistake, but this is no verdict.",
-                      f"Marks come from virtual time, and these runs were in real time: {why}.")
+        return folded(f"{name}: no mistakes found, but this is not a final verdict.",
+                      f"Marks are based on runs in virtual time, but these runs used real time: {why}.")
     advice = _advice_on_torn_writes(store) if step is POWER and is_program(store) and not is_grading() else []
     return folded(f"{name}: right. {said}", *advice)
 
@@ -105,11 +105,11 @@ def _advice_on_torn_writes(store: Any) -> list[str]:
         finding = play(store, TORN_WRITES).finding
     if finding is None:
         return ["Your program also survived a run in which power failures may leave a file empty or half written."]
-    return ["", "This advice costs no points. A real power failure can leave a file empty or half written. In a run "
-            f"with such failures, {VERDICTS[finding.rule]}", f"  {finding.what}",
+    return ["", "This advice does not affect your points. A real power failure can leave a file empty or half written. "
+                f"In a run with such failures, {VERDICTS[finding.rule]}", f"  {finding.what}",
             *[Verbatim(f"    {line}") for line in finding.lines],
-            "Write a new file, sync it, and then rename it. Or append records with a checksum, and cut off a broken "
-            "last record at each start."]
+            "Write a new file, sync it, and then rename it. Alternatively, append records with a checksum, and "
+            "truncate a damaged final record on every start-up."]
 
 
 def _why_real(store: Any) -> str:
@@ -123,8 +123,9 @@ def _demand_correctness(name: str, store: Any) -> None:
             with captured():
                 known[step.name] = not any(play(store, run).finding for run in step.runs)
         if not known[step.name]:
-            raise wrong_answer(name, f'a target needs a correct store, and yours fails the step "{step.name}".',
-                               question="What does the check of that step say?")
+            raise wrong_answer(name, f'the targets count only for a correct store, and yours fails the "{step.name}" '
+                                     "step.",
+                               question="What does the check for that step report?")
 
 
 def _try(name: str, store: Any, step: Step, printed: Printed) -> str:
@@ -210,11 +211,11 @@ def _judged(trace: Trace, error: DslabError | None) -> Finding | None:
     what, *lines = without_place(error).splitlines()
     if isinstance(error, StormError) or (isinstance(error, BudgetError) and len(trace) > MOST_EVENTS // 2):
         events = len(trace) if isinstance(error, StormError) else MOST_EVENTS
-        return Finding("events", ms, f"The run is stopped after {events:,} events, at {ms:,.0f} ms.", tuple(lines),
-                       "How often do your servers send? Does each answer cause more messages?")
-    where = f", in a step of {trace.events[-1].node}" if len(trace) and trace.events[-1].node else ""
+        return Finding("events", ms, f"The run was stopped after {events:,} events, at {ms:,.0f} ms.", tuple(lines),
+                       "How often do your servers send messages? Does each reply trigger further messages?")
+    where = f", during a step on {trace.events[-1].node}" if len(trace) and trace.events[-1].node else ""
     stop = Finding("keeps running", ms, f"The run stops at {ms:g} ms{where}.", (what, *lines),
-                   "What was this server given last, and what did it do then?", error=error)
+                   "What was the last input to this server, and what did it do next?", error=error)
     return finding_in(trace) or stop
 
 
@@ -263,18 +264,18 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
     finding, case = played.finding, _case(played)._replace(name=step.name)
     assert finding is not None
     system, question = cluster(store, case.nodes), finding.question or played.story.question
-    story = case.shows or "Clients read and write while the faults change at random."
+    story = case.shows or "Clients read and write while random faults occur."
     facts: list[Any] = [("The run", f"{story} There are {case.nodes} servers."), *_power_failures(case),
                         ("What happens", finding.what), *[Verbatim(f"    {line}") for line in finding.lines]]
     if not case.shows and len(case.schedule) <= MOST_LISTED:
-        facts += ["  The shortest schedule that was found:", *schedule_lines(case)]
+        facts += ["  The shortest schedule found:", *schedule_lines(case)]
     start = max(0, case.until - 100) if finding.since_ms is None else finding.since_ms
     if not _why_real(store):
         return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
                             start=start).caused_by(finding.error)
     title = f"{step.name}: a recording in real time"
     show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title, start=start))
-    facts.append("  This run took place in real time, and cannot be repeated.")
+    facts.append("  This run took place in real time and cannot be repeated.")
     if finding.rule == "answers":
-        facts.append("  A busy machine can make a right store late, so check once more.")
+        facts.append("  On a busy machine, even a correct store can reply late, so run the check again.")
     return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question)

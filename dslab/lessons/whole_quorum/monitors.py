@@ -40,8 +40,9 @@ def alarms(trace: Trace) -> Iterator[tuple[int, str]]:
         if request["completed"] is not None and request["result"] != NO_ANSWER:
             heard = _heard(trace, delivered, request).get(request["client"], set())
             if heard and 2 * len(heard) <= len(trace.servers):
-                yield request["completed"], (f"{request['client']} gets a result for `{request['command']}` in which "
-                                             f"only {listed(sorted(heard))} took part. That is no majority.")
+                yield request["completed"], (f"{request['client']} receives a result for `{request['command']}`, "
+                                             f"although only {listed(sorted(heard))} took part. That is not a "
+                                             "majority.")
 
 
 def _heard(trace: Trace, delivered: dict[int, MessageRecord], request: dict[str, Any]) -> dict[str, set[str]]:
@@ -65,11 +66,11 @@ def _stall(recording: Recording) -> list[Symptom]:
         return safety_symptoms(recording, request["completed"])
     server, heard = server_of(trace, request), _heard(trace, deliveries(trace), request)
     if 2 * len(heard[server]) > len(trace.servers):
-        stage = f"the result. {server} hears from a majority, but gives no result for `{request['command']}`."
+        stage = f"the result. {server} hears from a majority but does not return a result for `{request['command']}`."
     else:
-        stage = f"a first quorum. {server} does not hear from a majority while `{request['command']}` waits."
+        stage = f"a first quorum. {server} does not hear from a majority while `{request['command']}` is pending."
     first, *others = stall_symptoms(recording, request["invoked"])
-    return [first._replace(sentence=f"The stage that is not reached: {stage} {first.sentence}".strip()), *others]
+    return [first._replace(sentence=f"Stage not reached: {stage} {first.sentence}".strip()), *others]
 
 
 def _wrong_read(recording: Recording, event: int) -> list[Symptom]:
@@ -94,7 +95,7 @@ def _wrong_read(recording: Recording, event: int) -> list[Symptom]:
     erased = [Symptom(step.event, steps=[step]) for step in erasing[-1:]]
     if seen := [number for number in carrying
                 if read["invoked"] < number <= reply[0].event and delivered[number].target == reader]:
-        return [Symptom(seen[0], f"{reader} receives the value {value} during the read, but returns another."),
+        return [Symptom(seen[0], f"{reader} receives the value {value} during the read but returns a different one."),
                 *erased, *_decisions(recording, read), *sending(recording, carrying[0]), *reply]
     return [*_decisions(recording, missed), *(erased or map(Symptom, carrying[:1])), *reply]
 

@@ -60,7 +60,7 @@ def first_write(d: Director) -> None:
 def new_key(d: Director) -> None:
     """Finds a missing value that is confused with 0."""
     d.tell("Nothing fails. A new key is read, written and read again. One of its values is 0.",
-           "What does a read return for a key without a value, and what for the value 0?")
+           "What does a read return for a key with no value, and for a key whose value is 0?")
     key = d.key()
     d.wait(d.read(d.servers[0], key))
     for writer, reader, value in zip(d.servers, d.servers[::-1], (5, 0, 5)):
@@ -70,7 +70,7 @@ def new_key(d: Director) -> None:
 
 def in_turns(d: Director) -> None:
     """Finds versions that do not grow, or are compared as text."""
-    d.tell("Nothing fails. One key is written twelve times, through changing servers, and read after each write.",
+    d.tell("Nothing fails. One key is written twelve times through different servers and read after each write.",
            "Which version does each write get, and how do your servers compare two versions?")
     key = d.key()
     for _ in range(12):
@@ -81,8 +81,8 @@ def in_turns(d: Director) -> None:
 def many_keys(d: Director) -> None:
     """Finds state that keys or requests share."""
     a, b = d.servers[:2]
-    d.tell(f"Nothing fails. Several clients at once write different keys through {a}, and read them through {b}.",
-           "What does a server keep for each key, and what for each request?")
+    d.tell(f"Nothing fails. Several clients write different keys at once through {a} and read them through {b}.",
+           "Which state does a server keep per key, and which per request?")
     keys = [d.key() for _ in range(3)]
     for count in (3, 1, 2):
         d.wait(*[d.write(a, key) for key in keys[:count]])
@@ -107,8 +107,9 @@ def _read_for_a_tie(d: Director, key: str, order: Sequence[str], from_outside: b
 def two_writers(turn: int, from_outside: bool, d: Director) -> None:
     """Finds ties between two servers. `turn` chooses the servers that the first read leaves out."""
     a, b = d.servers[:2]
-    d.tell(f"Two clients write one key at the same moment, through {a} and {b}. Then it is read three times, while "
-           "some messages are held up.", "Which versions do the two writes get? Do all servers agree which is newer?")
+    d.tell(f"Two clients write the same key at the same moment, through {a} and {b}. The key is then read three times "
+           "while some messages are delayed.", "Which versions do the two writes get? Do all servers agree on which is "
+                                         "newer?")
     key = d.key()
     d.wait(d.write(a, key), d.write(b, key))
     d.sleep(d.pace)
@@ -118,9 +119,9 @@ def two_writers(turn: int, from_outside: bool, d: Director) -> None:
 def twin_writers(d: Director) -> None:
     """Finds ties between servers whose counters are equal. For that, it must be the first scene of its run."""
     a, b = sorted(d.servers)[-2:]
-    d.tell(f"{a} and {b} have had no request yet. Each gets writes of the same keys at the same moments. Then each key "
-           "is read three times, while some messages are held up.",
-           "Which versions do the two writes get? Can two servers have counted to the same number?")
+    d.tell(f"{a} and {b} have not handled any requests yet. Both receive writes to the same keys at the same moments. "
+           "Each key is then read three times while some messages are delayed.",
+           "Which versions do the two writes get? Can two servers' counters have reached the same number?")
     keys = [d.key() for _ in range(6)]
     for key in keys:
         d.wait(d.write(a, key), d.write(b, key))
@@ -134,8 +135,10 @@ def writers_apart(through: int, d: Director) -> None:
     """Finds a read that breaks a tie by the order of the answers. It goes through this server of each majority."""
     sides = d.servers[:d.majority], d.servers[::-1][:d.majority]
     a, b = sides[0][0], sides[1][0]
-    d.tell(f"Two clients write one key at the same moment, through {a} and {b}. The messages between these two are "
-           "held up. Then the key is read in two majorities.", "How does a read choose among the answers that it gets?")
+    d.tell(f"Two clients write the same key at the same moment, through {a} and {b}. Messages between these two "
+           "servers are delayed. The key is then read from two different "
+           "majorities.", "How does a read choose among the replies that it "
+                                                               "receives?")
     key = d.key()
     d.hold(d.links([a, b], [a, b]))
     d.wait(d.write(a, key), d.write(b, key))
@@ -147,9 +150,10 @@ def writers_apart(through: int, d: Director) -> None:
 def one_coordinator(from_outside: bool, d: Director) -> None:
     """Finds one version for two writes through one server."""
     a, late = d.servers[0], d.servers[d.majority:]
-    d.tell(f"Two clients write one key through {a} at the same moment. Its messages reach {_names(late)} late, and in "
-           "reverse order. Then the key is read three times, while some messages are held up.",
-           f"Which versions does {a} give to the two writes?")
+    d.tell(f"Two clients write the same key through {a} at the same moment. That server's messages reach "
+           f"{_names(late)} late and in reverse order. The key is then read three times while some messages are "
+           "delayed.",
+           f"Which versions does {a} assign to the two writes?")
     key = d.key()
     d.hold(d.links([a], late))
     writes = d.write(a, key), d.write(a, key)
@@ -169,8 +173,8 @@ ONE_COORDINATOR: list[Scene] = [partial(one_coordinator, outside) for outside in
 
 def many_writers(d: Director) -> None:
     """Finds ties in random orders of messages."""
-    d.tell(f"Messages take 1 to {SLOW_MS} ms. Several clients write one key at once, and then it is read at every "
-           "server.", "Can two writes get the same version? What does a server do with a version below its own?")
+    d.tell(f"Messages take 1 to {SLOW_MS} ms. Several clients write the same key at once, and then it is read at every "
+           "server.", "Can two writes get the same version? What does a server do with a version lower than its own?")
     d.change(d.links(), latency=[1, SLOW_MS])
     for key in [d.key() for _ in range(4)]:
         d.wait(*[d.write(d.dice.choice(d.servers[:2]), key) for _ in range(CLIENTS)])
@@ -186,8 +190,8 @@ def two_sides(d: Director) -> None:
     """Finds quorums that do not overlap, or are too large."""
     half = len(d.servers) // 2
     few, rest = d.servers[:half], d.servers[half:]
-    d.tell(f"The network is split between {_names(few)} on one side and {_names(rest)} on the other. Each side gets "
-           "a write, and then a read of the key that the other side was to write.",
+    d.tell(f"The network is split between {_names(few)} on one side and {_names(rest)} on the other. Each side "
+           "receives a write, followed by a read of the key that the other side was asked to write.",
            "How many servers does each round of a request wait for? Can two such groups have no server in common?")
     one, two = d.key(), d.key()
     d.wait(d.write(few[0], one), d.write(rest[0], two))
@@ -217,8 +221,9 @@ def _miss_writes(d: Director, doubled: bool) -> None:
 def missed_writes(d: Director) -> None:
     """Finds a request without a first round."""
     few = d.servers[d.majority:]
-    d.tell(f"A partition keeps three writes from {_names(few)}. Then {few[0]} can reach a majority again, and at once "
-           "gets a read and a write.", f"How does {few[0]} learn the newest version before it reads or writes?")
+    d.tell(f"A partition prevents three writes from reaching {_names(few)}. When {few[0]} can reach a majority again, "
+           "a read and a write are sent to it at once.",
+           f"How does {few[0]} learn the newest version before it reads or writes?")
     _miss_writes(d, doubled=False)
 
 
@@ -227,9 +232,10 @@ def half_written(share: float, d: Director) -> None:
     a = d.servers[0]
     few, rest = d.servers[:len(d.servers) - d.majority], d.servers[len(d.servers) - d.majority:]
     readers = [few[-1], *rest[:d.majority - 1]]
-    d.tell(f"While {a} carries out a write, its messages to {_names(rest)} begin to get lost. A client reads through "
-           f"{few[-1]}. Right after that, another reads through {rest[-1]}, which reaches only {_names(rest[:-1])}.",
-           "How many servers have stored a value at the moment when a read returns it?")
+    d.tell(f"While {a} is performing a write, the network starts dropping its messages to {_names(rest)}. A client "
+           f"reads through {few[-1]}. Immediately afterwards, another reads through {rest[-1]}, which can reach only "
+           f"{_names(rest[:-1])}.",
+           "How many servers have stored a value by the time a read returns it?")
     key = d.key()
     d.wait(d.write(a, key))
     write = d.write(a, key)
@@ -263,9 +269,9 @@ def small_minorities(holders: int, reached: int, through: int, share: float, d: 
     """Finds a read that is content with a minority. A write reaches `holders` servers, and a write-back `reached`."""
     few = d.servers[:min(reached, len(d.servers) - d.majority)]
     a, reader = few[0], few[through]
-    d.tell(f"In the middle of a write through {a}, messages from {_names(few[:holders])} to the other servers begin to "
-           f"get lost. In the middle of a read through {reader}, that happens to {_names(few)}. Then a client reads on "
-           "the other side.", "How many servers have stored a value at the moment when a read returns it?")
+    d.tell(f"During a write through {a}, the network starts dropping messages from {_names(few[:holders])} to the "
+           f"other servers. During a read through {reader}, the same happens to {_names(few)}. Then a client reads on "
+           "the other side.", "How many servers have stored a value by the time a read returns it?")
     key = d.key()
     _reach_only(d, few[:holders], share, d.write(a, key))
     d.heal()
@@ -284,9 +290,9 @@ def write_during_read(d: Director) -> None:
     """Finds a read that returns a newer value than the one that it has written back."""
     a, b = d.servers[:2]
     few = [b, a][:len(d.servers) - d.majority]
-    d.tell(f"{a} has missed a write. While it carries out a read, {b} begins another write, whose messages soon reach "
-           f"only {a}. Then a client reads without {_names(few)}.", "Is the value that a read returns the one that it "
-           "has stored at a majority?")
+    d.tell(f"{a} has missed a write. While it is performing a read, {b} starts another write, whose messages soon "
+           f"reach only {a}. Then a client performs a read that does not involve {_names(few)}.",
+           "Does a read return the same value that it has stored on a majority?")
     key = d.key()
     d.split([a])
     d.wait(d.write(b, key))
@@ -302,8 +308,8 @@ def write_during_read(d: Director) -> None:
 def same_value(d: Director) -> None:
     """Finds a server that keeps its old version when it gets the value that it has."""
     most, last = d.servers[:d.majority], d.servers[-d.majority:]
-    d.tell("Two keys get the values 7, 8 and 7 again, each time through another majority. Then they are read.",
-           "What does a server do with a newer version of the value that it has already?")
+    d.tell("Two keys are set to 7, 8 and 7 again, each time through a different majority. Then they are read.",
+           "What does a server do with a newer version of the value that it already has?")
     keys = d.key(), d.key()
     for group, value in ((d.servers, 7), (most, 8), (last, 7)):
         d.split(group)
@@ -316,7 +322,7 @@ def same_value(d: Director) -> None:
 def same_value_half_written(share: float, d: Director) -> None:
     """Finds a write that is skipped because its first round has seen that value."""
     a = d.servers[0]
-    d.tell(f"The messages of {a} get lost in the middle of a write. It then gets a write of the same value, and a "
+    d.tell(f"{a}'s messages are lost in the middle of a write. It then receives a write of the same value, and a "
            "client reads through other servers.", "How many servers have a value when its write is acknowledged?")
     key = d.key()
     _reach_only(d, [a], share, d.write(a, key, 7))
@@ -329,8 +335,8 @@ def same_value_read(share: float, d: Director) -> None:
     """Finds a read that skips its write-back because the values agree, although the versions differ."""
     most, last = d.servers[:d.majority], d.servers[-d.majority:]
     a, key = most[-1], d.key()
-    d.tell(f"A key gets the value 7, and then 8 at a majority. The messages of {a} get lost while it writes 7 again. "
-           "Then the key is read in two majorities.", "Do servers with the same value also have the same version?")
+    d.tell(f"A key is set to 7, and then to 8 on a majority. {a}'s messages are lost while it writes 7 again. The key "
+           "is then read from two different majorities.", "Do servers with the same value also have the same version?")
     d.wait(d.write(a, key, 7))
     d.split(most)
     d.wait(d.write(a, key, 8))
@@ -349,8 +355,8 @@ def stuck_requests(share: float, outage_ms: int, d: Director) -> None:
     """Finds requests that wait behind one whose messages were lost, after this share of a write's usual time."""
     a = d.servers[0]
     d.tell(f"{a} is cut off for over {outage_ms:,} ms in the middle of a write and a read, and misses another write. "
-           "When it is back, it gets two more requests for that key.",
-           "What does a server do with a request while another is under way?")
+           "When it reconnects, it receives two more requests for that key.",
+           "What does a server do with a request while another is in progress?")
     key = d.key()
     d.write(a, key)
     d.read(a, key)
@@ -368,8 +374,9 @@ STUCK: list[Scene] = [partial(stuck_requests, *how) for how in ((0.1, 100), (0.4
 def alone_for_long(d: Director) -> None:
     """Finds a server that does without a majority when it has waited long enough."""
     a, b = d.servers[:2]
-    d.tell(f"{a} is cut off for a long time, and misses a write. It gets a read and a write, whose clients wait for up "
-           f"to a second. Then a client reads through {b}.", "What does a server reply when it has found no majority?")
+    d.tell(f"{a} is cut off for a long time and misses a write. It receives a read and a write, whose clients wait for "
+           "up to a second. Then a client reads through "
+           f"{b}.", "How does a server reply when it cannot reach a majority?")
     one, two = d.key(), d.key()
     d.split([a])
     d.wait(d.write(b, one))
@@ -380,9 +387,10 @@ def alone_for_long(d: Director) -> None:
 def slow_read(share: float, d: Director) -> None:
     """The reader's messages are held after this share of a write's usual time."""
     a, b, rest = d.servers[0], d.servers[1], d.servers[1:]
-    d.tell(f"{a} has missed a write. While it carries out a read, its messages begin to be held up. They arrive after "
-           f"{b} has finished a newer write.", "Which version does a write-back carry, and what does a server do with "
-           "a version below its own?")
+    d.tell(f"{a} has missed a write. While it is performing a read, the network starts delaying its messages. They "
+           f"arrive after {b} has finished a newer "
+           "write.", "Which version does a write-back carry, and what does a server do with "
+                                               "a version lower than its own?")
     key = d.key()
     d.split([a])
     d.wait(d.write(b, key))
@@ -406,8 +414,8 @@ SLOW_READS: list[Scene] = [partial(slow_read, share) for share in (0.1, 0.4)]
 def second_read(share: float, d: Director) -> None:
     """Finds a read that takes its result from an earlier one, which is held after this share of a write's time."""
     a, b = d.servers[:2]
-    d.tell(f"While {a} carries out a read, the messages to it begin to be held up. Then {b} finishes a write, and {a} "
-           "gets a second read.", "May a read use answers that were given before it began?")
+    d.tell(f"While {a} is performing a read, the network starts delaying messages to it. Then {b} completes a write, "
+           f"and {a} receives a second read.", "May a read use replies that were sent before it began?")
     key = d.key()
     d.wait(d.write(b, key))
     first = d.read(a, key)
@@ -430,8 +438,8 @@ def late_write(d: Director) -> None:
     """Finds an old version that replaces a newer one."""
     a, early, late = d.servers[0], d.servers[1:d.majority], d.servers[d.majority:]
     newer = [*late, *early][:d.majority]
-    d.tell(f"The messages of a write through {a} reach {_names(late)} only after a newer write, which {a} has missed.",
-           "What does a server do with a version below its own?")
+    d.tell(f"The messages for a write through {a} reach {_names(late)} only after a newer write, which {a} has missed.",
+           "What does a server do with a version lower than its own?")
     key = d.key()
     d.hold(d.links([a], late))
     d.wait(d.write(a, key))
@@ -450,17 +458,18 @@ def late_write(d: Director) -> None:
 def doubled_answers(d: Director) -> None:
     """Finds a first round that counts a server twice."""
     few = d.servers[d.majority:]
-    d.tell(f"A partition keeps three writes from {_names(few)}. Then {few[0]} gets a read and a write, while each "
-           "message within that group arrives twice.", "Does a round count answers, or servers that have answered?")
+    d.tell(f"A partition prevents three writes from reaching {_names(few)}. Then {few[0]} receives a read and a write "
+           "while each message within that group arrives "
+           "twice.", "Does a round count replies, or the servers that have replied?")
     _miss_writes(d, doubled=True)
 
 
 def doubled_acks(share: float, d: Director) -> None:
     """The write is disturbed after this share of its usual time."""
     few, rest = d.servers[:len(d.servers) - d.majority], d.servers[len(d.servers) - d.majority:]
-    d.tell(f"While {few[0]} carries out a write, the network cuts off {_names(few)}. Each message within that group "
+    d.tell(f"While {few[0]} is performing a write, the network cuts off {_names(few)}. Each message within that group "
            "arrives twice. Then a client reads on the other side.",
-           "Does a round count answers, or servers that have answered?")
+           "Does a round count replies, or the servers that have replied?")
     key = d.key()
     d.change(d.links(few, few), duplicate=1)
     write = d.write(few[0], key)
@@ -477,9 +486,9 @@ def old_answers(d: Director, *, restarts: bool = False) -> None:
     """Finds answers that count for another request; with restarts, names of rounds that two lives share."""
     a, b = d.servers[:2]
     again = " Before each pair, it restarts with the same time on its clock." if restarts else ""
-    d.tell(f"{a} carries out a read and a write, and later gets two such requests again.{again} The second time, its "
-           "own messages are lost, but late copies of the earlier answers arrive.",
-           f"How can {a} tell an answer to its new request from one that was meant for "
+    d.tell(f"{a} performs a read and a write, and later receives another such pair of requests.{again} The second "
+           "time, its own messages are lost, but late duplicates of the earlier replies arrive.",
+           f"How can {a} distinguish a reply to its new request from one that was meant for "
            f"{'it before the restart' if restarts else 'an earlier request or round'}?")
 
     def new_life() -> None:
@@ -518,9 +527,9 @@ def old_answers(d: Director, *, restarts: bool = False) -> None:
 def late_round(d: Director) -> None:
     """Finds answers that count for another round."""
     a, late = d.servers[0], d.servers[d.majority:]
-    d.tell(f"{a} carries out writes, while the messages from {_names(late)} are slow. In the middle of each, all "
-           f"further messages from {a} get lost. Then a client reads through another server.",
-           "Can a late answer of the first round count in the second?")
+    d.tell(f"{a} performs writes while messages from {_names(late)} are slow. Partway through each write, all further "
+           f"messages from {a} are lost. Then a client reads through another server.",
+           "Can a late reply from the first round be counted in the second?")
     d.change(d.links(late, [a]), latency=SLOW_MS)
     for share in (0.3, 0.5):
         key = d.key()
@@ -538,8 +547,8 @@ def late_round(d: Director) -> None:
 def wrong_clocks(d: Director) -> None:
     """Finds versions that rely on clocks."""
     a, b = d.servers[:2]
-    d.tell(f"The clock of {a} is a minute ahead. Clients write through {a}, and then through {b}. Then the clock is "
-           f"put right, and {a} gets another write.", "Does a later write always get a higher version?")
+    d.tell(f"{a}'s clock is a minute fast. Clients write through {a} and then through {b}. The clock is then "
+           f"corrected, and {a} receives another write.", "Does a later write always get a higher version?")
     key = d.key()
     for offset, writers in ((MINUTE_MS, (a, b)), (0, (a,))):
         d.do("skew", node=a, offset=offset)
@@ -554,10 +563,10 @@ def wrong_clocks(d: Director) -> None:
 def blackouts(d: Director) -> None:
     """Finds what is acknowledged but not on the disk."""
     most, few = d.servers[:d.majority], d.servers[d.majority:]
-    d.tell(f"At first, messages are fast, and {_names(few)} {'is' if len(few) == 1 else 'are'} cut off. All servers "
-           "lose power just as some writes are acknowledged. They restart and get more writes. Then a majority loses "
-           "power again.",
-           "What is on a server's disk at the moment when it acknowledges a value? What does it load at a restart?")
+    d.tell(f"Initially, messages are fast, and {_names(few)} {'is' if len(few) == 1 else 'are'} cut off. All servers "
+           "lose power just as some writes are acknowledged. They restart and receive more writes. Then a majority "
+           "loses power again.",
+           "What is on a server's disk when it acknowledges a value? What does it load when it restarts?")
     one, two, three, four = (d.key() for _ in range(4))
     d.change(d.links(most[:1], most), latency=3)           # so that the first server has saved before the others begin
     d.change([*d.links(most[1:], most), *[(most[0], client) for client in d.clients]], latency=FAST_MS)
@@ -586,8 +595,8 @@ def written_back(d: Director) -> None:
     a, b = d.servers[:2]
     most = d.servers[:d.majority]
     d.tell(f"{a} is cut off in the middle of some writes. Then clients read these keys through {a}, and "
-           f"{_names(most[1:])} {'loses' if len(most) == 2 else 'lose'} power just as the reads end. Later reads can't "
-           f"reach {a}.", "Is a value that was written back as safe on the disks as one that was written?")
+           f"{_names(most[1:])} {'loses' if len(most) == 2 else 'lose'} power just as the reads end. Later reads "
+           f"cannot reach {a}.", "Is a value from a write-back stored as durably as one from an ordinary write?")
     keys = _staggered_writes(d, a, CLIENTS - 2)
     d.split([a])
     d.sleep(d.pace)
@@ -612,9 +621,9 @@ def interrupted_writes(d: Director) -> None:
     """Finds a version that is used again after a restart."""
     a = d.servers[0]
     first, second = d.servers[:d.majority], [a, *d.servers[1 - d.majority:]]
-    d.tell(f"{a} loses power in the middle of some writes, while it reaches only {_names(first[1:])}. After its "
-           f"restart it reaches only {_names(second[1:])}, and clients write the same keys through it again.",
-           f"Can {a} give the same version to a write before the crash and to one after it?")
+    d.tell(f"{a} loses power in the middle of some writes, while it can reach only {_names(first[1:])}. After "
+           f"restarting, it can reach only {_names(second[1:])}, and clients write the same keys through it again.",
+           f"Can {a} assign the same version to a write before the crash and to one after it?")
     d.split(first)
     keys = _staggered_writes(d, a, CLIENTS - 1)
     d.crash(a)
@@ -628,9 +637,9 @@ def interrupted_saves(d: Director, *, times: int = 2) -> None:
     """Finds a way of saving that puts older values at risk."""
     most = d.servers[:d.majority]
     a, b = most[0], most[-1]
-    d.tell(f"A write reaches only {_names(most)}. During a write of another key, {b} loses power just before its last "
-           "answer is due. After its restart, it gets a read of the first key.",
-           "What is left of the older values if the power fails while a server saves a new one?")
+    d.tell(f"A write reaches only {_names(most)}. During a write to another key, {b} loses power just before its last "
+           "reply is due. After restarting, it receives a read of the first key.",
+           "What is left of the older values if the power fails while a server is saving a new one?")
     for turn in range(times):
         key = d.key()
         d.split(most)

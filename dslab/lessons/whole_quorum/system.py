@@ -24,7 +24,8 @@ class Caller(Client):
 
     def invoke(self, command: Any, to: str | None) -> None:
         if not (isinstance(command, str) and _COMMAND.fullmatch(command)):
-            raise ScheduleError(f'{shortly(command)} is no command of this store; write one like "k1=7" or "k1"')
+            raise ScheduleError(f'{shortly(command)} is not a valid command for this store; use one such as "k1=7" or '
+                                '"k1"')
         if self._open:
             self.complete(NO_ANSWER)
         super().invoke(command, to)
@@ -56,7 +57,7 @@ class Caller(Client):
             self.complete(None if m.result is None else str(m.result))
         else:
             raise NodeError(f"{sender} answered the read of {self.command} with {shortly(m.result)}, but the result "
-                            "must be the value alone, or None")
+                            "must be just the value, or None")
 
 
 class JsonCaller(Caller):
@@ -115,7 +116,7 @@ def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS, torn_writes: 
     elif is_class(store):
         server, client, name, code = store, Caller, store.__name__, store.__name__
     else:
-        raise NodeError("a store is a class that inherits from Node, a `%%program` cell, or `folder(...)`")
+        raise NodeError("a store must be a class that inherits from Node, a `%%program` cell, or `folder(...)`")
     imports = [f"from {__package__} import cluster", store.imports if is_program(store) else ""]
     options = f"clients={clients}, torn_writes=True" if torn_writes else f"clients={clients}"
     system = System({f"n{i}": server for i in range(nodes)}, clients=clients, client=client,

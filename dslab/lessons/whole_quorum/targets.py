@@ -15,7 +15,8 @@ SLOWEST_MS, FAR_MS = 80, 200
 
 
 def _one_by_one(d: Director) -> None:
-    d.tell("The servers get ten writes and ten reads, one after the other. Then they have two seconds of rest.", "")
+    d.tell("The servers receive ten writes and ten reads, one after the other. Then they are left idle for two "
+           "seconds.", "")
     key = d.key()
     for turn in range(19):                                 # the run has begun with a write
         d.wait((d.write if turn % 2 else d.read)(d.servers[turn % 5], key))
@@ -26,12 +27,12 @@ def _one_by_one(d: Director) -> None:
 def _count_messages(trace: Trace) -> str | Finding:
     kinds = Counter(m.type for m in trace.messages if m.source != m.target and {m.source, m.target} <= {*trace.servers})
     sent = kinds.total()
-    said = f"The servers send each other {sent:,} messages, which is {sent / len(trace.history):g} for each request."
+    said = f"The servers send each other {sent:,} messages, which is {sent / len(trace.history):g} per request."
     if sent <= MESSAGES_EACH * len(trace.history):
         return said
     return Finding("messages", trace.until_us / 1000, f"{said} The target is {MESSAGES_EACH}.",
                    tuple(f"{kind}: {number:,}" for kind, number in kinds.most_common(MOST_LISTED)),
-                   "Which messages tell their receiver nothing new? When does a server repeat one?", 0)
+                   "Which messages tell their receiver nothing new? When does a server resend one?", 0)
 
 
 def _one_is_far(d: Director) -> None:
@@ -52,7 +53,7 @@ def _time_requests(trace: Trace) -> str | Finding:
     if ms <= SLOWEST_MS:
         return said
     return Finding("latency", slowest["completed_us"] / 1000, f"{said} The target is {SLOWEST_MS} ms.",
-                   (told(trace, slowest),), "For what does this request wait, beside two rounds with a majority?",
+                   (told(trace, slowest),), "What does this request wait for, apart from two rounds with a majority?",
                    slowest["invoked_us"] / 1000)
 
 

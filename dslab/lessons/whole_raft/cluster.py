@@ -51,7 +51,7 @@ def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS, vote_
     if not (isinstance(server, type) and issubclass(server, Node)):
         raise NodeError("the answer must be a class that inherits from Node")
     if missing := [name for name in NAMED if name not in (server.shows or ())]:
-        raise NodeError(f"`shows` does not name {missing[0]!r}: write `shows = {NAMED}` in your class")
+        raise NodeError(f"`shows` does not include {missing[0]!r}: write `shows = {NAMED}` in your class")
     options = f"clients={clients}" if vote_rules else f"clients={clients}, vote_rules=False"
     checked: Any = server
     adapted = _with_own_values(checked) if own_values and set(checked.shows) - set(NAMED) else _adapted(checked)
@@ -126,7 +126,7 @@ def _as_shown(node: Any, names: tuple[str, ...] = ()) -> dict[str, Any]:
     shown["role"], shown["log"] = _role(shown["role"]), _log(node, shown["log"])
     if shown["log"] and shown["log"][-1].term > shown["term"]:
         raise NodeError(f"`log` ends with an entry of term {shown['log'][-1].term} while `term` is {shown['term']}: "
-                        "adopt a newer term before you store its entries, keep `term` over a restart, and begin a "
+                        "adopt a newer term before storing its entries, preserve `term` across restarts, and begin a "
                         "plain tuple with its term")
     return shown
 
@@ -137,8 +137,8 @@ def _described(value: Any) -> str:
 
 
 def _remedy(name: str, expression: str) -> str:
-    return (f"To keep your own form, call it `my_{name}`, and show it through a property in your class, such as "
-            f"`{name} = property(lambda self: {expression})`")
+    return (f"To keep your own representation, call it `my_{name}` and expose it through a property in your class, "
+            f"such as `{name} = property(lambda self: {expression})`")
 
 
 def _role(role: Any) -> str:
@@ -173,8 +173,8 @@ def _term(entry: Any) -> int:
     if term is None and isinstance(entry, (tuple, list)) and entry:
         term = entry[0]
     if type(term) is not int:
-        raise NodeError("an entry of `log` must have a whole number as its field `term`, its key \"term\" or its first "
-                        f"item, but one is {_described(entry)}")
+        raise NodeError('each entry in `log` must have a whole number as its `term` field, its "term" key or its first '
+                        f"item, but one entry is {_described(entry)}")
     return term
 
 

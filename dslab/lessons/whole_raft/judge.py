@@ -38,18 +38,20 @@ SHORTENING, SHORTENING_IN_GRADER = 150_000, 15_000      # most events to simulat
 ENDLESS_EVENTS = 3_000                                  # that the lab shows of a run without an end
 MOST_REQUESTS, MOST_ACTIONS = 6, 24                     # that a reply lists
 QUESTIONS = {
-    "Linearizable": "Was the store of the replying server up to date, and has each request run exactly once there?",
-    "Results come from the log": "When does your server reply, and which entries has it run by then?",
-    "Saved state": "Which attributes does `durable` name, and where does your code give them a new value?",
+    "Linearizable": "Was the replying server's store up to date, and was each request applied exactly once there?",
+    "Results come from the log": "When does your server reply, and which entries has it applied by then?",
+    "Saved state": "Which attributes does `durable` list, and where does your code assign them a new value?",
     "Election Safety": "Which votes did each of the two leaders count?",
-    "Leader Append-Only": "Which message made the leader change its log, and should it still lead after that message?",
-    "Log Matching": "What does a follower compare before it stores entries, and what does it delete at a conflict?",
+    "Leader Append-Only": "Which message made the leader change its log, and should it still be leader after that "
+                          "message?",
+    "Log Matching": "What does a follower compare before storing entries, and what does it delete when there is a "
+                    "conflict?",
     "Leader Completeness": "Why was this entry committed, and why did the voters accept a log without it?",
     "State Machine Safety": "Which part of its log does this server know to be the same as the leader's?",
-    "Votes": "What does a server check before it gives or counts a vote, and when may it forget its own?",
-    "Entries": "Where does this entry come from, and does `role` say what the server really does?",
+    "Votes": "What does a server check before it grants or counts a vote, and when may it forget its own?",
+    "Entries": "Where does this entry come from, and does `role` reflect what the server is actually doing?",
     "Commits": "What did the leader count before it committed this entry, and may a follower delete it?",
-    "Requests are answered": "Is there a leader at the end, is the request in its log, and what does it wait for?",
+    "Requests are answered": "Is there a leader at the end, is the request in its log, and what is it waiting for?",
 }
 
 _passed: WeakKeyDictionary[type, set[str]] = WeakKeyDictionary()    # "timers" and visible steps, which others need
@@ -131,15 +133,15 @@ def _requests(wrong: Wrong) -> list[str]:
     before = [one for one in requests_for(history, last["command"]) if one["invoked"] < event and one is not last]
     return ["  The last requests for this key:", *(
         f"    {one['client']} sent `{one['command']}` at {one['invoked_us'] // 1000} ms and " + (
-            f"got {one['result']!r} at {one['completed_us'] // 1000} ms."
-            if one["completed"] is not None and one["completed"] <= event else "still waits.")
+            f"received {one['result']!r} at {one['completed_us'] // 1000} ms."
+            if one["completed"] is not None and one["completed"] <= event else "is still waiting.")
         for one in [*before, last][-MOST_REQUESTS:])]
 
 
 def _servers(trace: Trace) -> list[str]:
     """Where each server has got to."""
     end = trace.state_at(len(trace) - 1)
-    return ["  The lab does not mark this property. These are the servers at the end of the run:", *(
+    return ["  The lab does not highlight this property. This is the state of the servers at the end of the run:", *(
         f"    {name} is {status_in(end[name])}." if status_in(end[name]) != "up" else
         f"    {name} is a {end[name]['role']} in term {end[name]['term']}, with log length {len(end[name]['log'])} "
         f"and commit index {end[name]['commit_index']}." for name in trace.servers)]
@@ -154,7 +156,7 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
     if len(actions) > MOST_ACTIONS:
         actions[MOST_ACTIONS // 2:-MOST_ACTIONS // 2] = ["      ... The lab shows more actions here."]
     heading = "Its schedule" if isinstance(wrong.error, BudgetError) else "The shortest schedule that we found"
-    schedule = ["", f"The run that we began with: {scenario.story or scenario.function.__doc__}",
+    schedule = ["", f"The original run: {scenario.story or scenario.function.__doc__}",
                 f"{heading} ({count(case.nodes, 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}):",
                 *actions]
     verdict, start = wrong.verdict, max(0, min(wrong.ms, case.until) - 20)
@@ -172,7 +174,7 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
     if found.index is not None:
         facts += [f"    expected: {found.expected}", f"    found:    {found.found}"]
     facts += _requests(wrong) if verdict.kind == "always" else _servers(wrong.trace)
-    return wrong_answer(name, f'the property "{verdict.title}" is broken.', *facts, *schedule,
+    return wrong_answer(name, f'the property "{verdict.title}" is violated.', *facts, *schedule,
                         question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
                         start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
 
@@ -252,7 +254,8 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
             try:
                 _step(name, answer, earlier, SEEDS, printed)
             except CheckFailed as failed:
-                failed.args = (f"{name}: the targets count only after step {number} has passed. Its check says why.",)
+                failed.args = (f"{name}: the targets count only after step {number} has passed. "
+                               "See that step's check for details.",)
                 raise
             _passed.setdefault(answer, set()).add(earlier)
     needs = [_measure(name, answer, target, printed, step) for target in TARGETS[step]]
@@ -288,7 +291,7 @@ def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = SEEDS
         raise wrong_answer(name, f"{str(error).rstrip('.')}.") from None
     if seeds == SEEDS:
         _passed.setdefault(answer, set()).update(steps)
-    return f"{name}: right. In {count(runs, 'run')}, every property held and every request got its result."
+    return f"{name}: right. In {count(runs, 'run')}, every property held and every request received a result."
 
 
 judge_step = reporting(check_step)

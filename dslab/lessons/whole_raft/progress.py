@@ -13,8 +13,8 @@ from .cluster import LATENCY
 
 BOUND_MS = 5_000
 GOOD_LINK = {"latency": list(LATENCY), "loss": 0, "duplicate": 0, "fifo": True}
-SENTENCE = (f"A client gets its result within {BOUND_MS:,} ms while it and a majority of the servers work without "
-            "faults, and each other server works too, or is down, paused or cut off.")
+SENTENCE = (f"A client receives its result within {BOUND_MS:,} ms, provided that it and a majority of the servers are "
+            "fault-free and every other server is fault-free, down, paused or cut off.")
 
 
 class Faults:
@@ -71,8 +71,8 @@ def overdue(trace: Trace) -> Verdict | None:
         asked, done = request["invoked_us"] / 1000, (request["completed_us"] or trace.until_us) / 1000
         for start, end in _calm(trace, request["client"]) if done - asked > BOUND_MS else ():
             if min(done, end) - (since := max(asked, start)) > BOUND_MS:
-                found = Violation(f"{request['client']} still has no result for `{request['command']}`, although "
-                                  f"nothing has hindered it since {since:g} ms", (request["client"],))
+                found = Violation(f"{request['client']} still has no result for `{request['command']}`, although no "
+                                  f"fault has affected it since {since:g} ms", (request["client"],))
                 return Verdict("requests_are_answered", TITLE, SENTENCE, "eventually", VIOLATED, None,
                                round(1000 * (since + BOUND_MS)), found)
     return None

@@ -17,7 +17,7 @@ from dslab.protocols.raft.properties import election_safety, leader_append_only,
 from dslab.sim import Violation, World, title, violation
 from dslab.sim.wording import listed
 
-RESULTS = {"get": "a text or None", "put": '"ok"', "append": '"ok"', "cas": "True or False"}
+RESULTS = {"get": "a string or None", "put": '"ok"', "append": '"ok"', "cas": "True or False"}
 
 
 def _changed(world: World, *names: str) -> Any:
@@ -46,14 +46,14 @@ def _majority(world: World) -> int:
 
 @title("Log Matching")
 def log_matching(world: World) -> Violation | None:
-    """If two logs ever have an entry with the same index and term, they are equal up to that entry."""
+    """If two logs ever have an entry with the same index and term, they are identical up to that entry."""
     if (server := _changed(world, "log")) is None:
         return None
     for index, entry in enumerate(server.log, start=1):
         who, log = world.memory.setdefault((index, entry.term), (server.id, server.log))
         for place in range(max(1, index - 1), index + 1):
             if log[place - 1] != server.log[place - 1]:
-                return violation(f"{server.id} has an entry of term {entry.term} at index {index}, as {who} had "
+                return violation(f"{server.id} has an entry from term {entry.term} at index {index}, as {who} had "
                                  f"earlier, but the two logs differ at index {place}", nodes={who: 0, server.id: 0},
                                  index=place, expected=_told(log, place), found=_told(server.log, place))
     return None
@@ -74,7 +74,8 @@ def state_machine_safety(world: World) -> Violation | None:
     for index in range(1, server.commit_index + 1):
         who, log = world.memory.setdefault(index, (server.id, server.log))
         if log[index - 1] != server.log[index - 1]:
-            return violation(f"{server.id} counts index {index} as committed, but {who} committed another entry there",
+            return violation(f"{server.id} considers index {index} committed, but {who} committed a different entry "
+                             "there",
                              nodes={who: 0, server.id: 0}, index=index, expected=_told(log, index),
                              found=_told(server.log, index))
     return None
@@ -82,14 +83,14 @@ def state_machine_safety(world: World) -> Violation | None:
 
 @title("Votes")
 def counted_votes(world: World) -> Violation | None:
-    """A server votes once in a term, and a leader has the votes of a majority."""
+    """A server votes once per term, and a leader has the votes of a majority."""
     if (server := _changed(world, "role", "term", "voted_for")) is None:
         return None
     me, term, choice = server.id, server.term, server.voted_for
     given = world.memory.setdefault(("votes", term), {})
     if choice is not None and choice != world.memory.get(("leader", term)):     # a vote for the winner changes nothing
         if given.setdefault(me, choice) != choice:
-            return violation(f"{me} votes for {choice} in term {term}, in which it has voted for {given[me]}",
+            return violation(f"{me} votes for {choice} in term {term}, in which it has already voted for {given[me]}",
                              nodes=[me])
         if given.get(choice) != choice:
             return violation(f"{me} shows a vote for {choice} in term {term}, but {choice} has not voted for itself in "
@@ -97,14 +98,15 @@ def counted_votes(world: World) -> Violation | None:
     if server.role == "leader":
         world.memory["leader", term] = me
         if len(voters := [voter for voter in given if given[voter] == me]) < _majority(world):
-            return violation(f"{me} leads term {term}, but {'only ' + listed(voters) if voters else 'nobody'} voted "
-                             "for it in that term", nodes=[me])
+            return violation(f"{me} is leader in term {term}, but "
+                             f"{'only ' + listed(voters) if voters else 'no server'} voted for it in that "
+                             "term", nodes=[me])
     return None
 
 
 @title("Votes")
 def votes(world: World) -> Violation | None:
-    """A server votes once in a term, for a log at least as up to date as its own, and a leader has a majority."""
+    """A server votes once per term, for a log at least as up to date as its own, and a leader has a majority."""
     server = world.changed
     if (found := counted_votes(world)) or not hasattr(server, "log"):
         return found
@@ -128,7 +130,7 @@ def entries(world: World) -> Violation | None:
         return None
     for index, entry in enumerate(server.log, start=1):
         if (index, entry.term) not in world.memory and (server.role, server.term) != ("leader", entry.term):
-            return violation(f"{server.id} is a {server.role} in term {server.term}, and has an entry of term "
+            return violation(f"{server.id} is a {server.role} in term {server.term} but has an entry from term "
                              f"{entry.term} at index {index} that no leader had", nodes=[server.id])
         world.memory[index, entry.term] = True
     return None
@@ -146,9 +148,9 @@ def commits(world: World) -> Violation | None:
         return None
     logs = {one.id: getattr(one, "log", []) for one in world.servers}
     holders = [name for name, log in logs.items() if log[index - 1:index] == committed[-1:]]
-    done = f"{who} has committed index {index}, of term {committed[-1].term}"
+    done = f"{who} has committed index {index} (term {committed[-1].term})"
     if len(holders) < _majority(world):
-        return violation(f"{done}, but {'only ' + listed(holders) if holders else 'nobody'} "
+        return violation(f"{done}, but {'only ' + listed(holders) if holders else 'no server'} "
                          f"store{'s' * (len(holders) < 2)} that entry now", nodes=[server.id])
     for name, log in logs.items():
         if name not in holders and sum(_last(log) >= _last(other) for other in logs.values()) >= _majority(world):
@@ -159,7 +161,7 @@ def commits(world: World) -> Violation | None:
 
 @title("Saved state")
 def saved_state(world: World) -> Violation | None:
-    """A server's term never falls, and its term, vote and log survive a crash."""
+    """A server's term never decreases, and its term, vote and log survive a crash."""
     server = world.changed
     if not hasattr(server, "log"):
         return None
@@ -185,7 +187,7 @@ def _answered(world: World) -> dict[str, Any] | None:
 
 
 def _got(request: dict[str, Any]) -> str:
-    return f"{request['client']} gets {request['result']!r} for `{request['command']}`"
+    return f"{request['client']} receives {request['result']!r} for `{request['command']}`"
 
 
 def requests_for(history: list[dict[str, Any]], command: Any) -> list[dict[str, Any]]:
@@ -207,7 +209,7 @@ def linearizable(world: World) -> Violation | None:
     if do in ("put", "append") or {"cas", "append"} <= kinds:       # the checker has no model with both
         return None
     if check_history(requests, "register" if "cas" in kinds else "key-value", smallest=False).verdict == VIOLATION:
-        return violation(f"{_got(request)}, and no order of the requests explains that", nodes=[request["client"]])
+        return violation(f"{_got(request)}, which no ordering of the requests can explain", nodes=[request["client"]])
     return None
 
 
@@ -224,14 +226,14 @@ def results_come_from_the_log(world: World) -> Violation | None:
     writes = [text for entry in world.memory.get("committed", ()) for text in entry.writes if text in asked]
     is_get = parse(command).do == "get"
     if not is_get and command not in writes:
-        return violation(f"{_got(request)}, but no server has an entry with this text in `log` up to its "
+        return violation(f"{_got(request)}, but no server has an entry with this command in `log` up to its "
                          "`commit_index`", nodes=[request["client"]])
     if any(asked.count(text) > 1 for text in writes):       # by hand in a lab: a text no longer tells its request
         return None
     values, results = _replayed(writes)
     if request["result"] not in (values if is_get else [results[command]]):
-        right = "never give the key this value" if is_get else f"give {results[command]!r}"
-        return violation(f"{_got(request)}, but the committed commands, run once each and in order, {right}",
+        right = "never set the key to this value" if is_get else f"produce {results[command]!r}"
+        return violation(f"{_got(request)}, but the committed commands, applied once each and in order, {right}",
                          nodes=[request["client"]])
     return None
 

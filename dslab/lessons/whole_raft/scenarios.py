@@ -75,7 +75,7 @@ def each_command(run: Run) -> None:
 
 
 def same_commands(run: Run) -> None:
-    """Clients send commands that have been sent before, as new requests."""
+    """Clients repeat earlier commands as new requests."""
     leader, _ = _begin(run)
     for client, commands in (("c1", "x=a x=b x=a x y+=c y+=c s:a>b"), ("c2", "y+=c s=a s:a>b s:a>b")):
         for command in commands.split():
@@ -83,7 +83,7 @@ def same_commands(run: Run) -> None:
 
 
 def exact_texts(run: Run) -> None:
-    """One client sends texts with spaces, capitals and digits, which must be stored and compared unchanged."""
+    """One client sends strings with spaces, capitals and digits, which must be stored and compared unchanged."""
     leader, _ = _begin(run)
     for command in EXACT_TEXTS:
         run.call("c1", command, leader)
@@ -102,7 +102,7 @@ def many_clients(run: Run) -> None:
 
 
 def leaders_crash(run: Run) -> None:
-    """A leader crashes as soon as it has answered, and a client reads at the new leader at once."""
+    """A leader crashes as soon as it has replied, and a client immediately reads from the new leader."""
     _begin(run)
     for _ in range(len(run.servers) // 2):
         _write(run, leader := run.leader())
@@ -111,7 +111,7 @@ def leaders_crash(run: Run) -> None:
 
 
 def crash_during_write(run: Run) -> None:
-    """The leader crashes when the first follower has stored a write."""
+    """The leader crashes once the first follower has stored a write."""
     leader, followers = _begin(run)
     command = _put(run, "c1", leader)
     run.find(lambda one: _stores(run, one, command), followers)
@@ -130,7 +130,7 @@ def followers_crash(run: Run) -> None:
 
 
 def deposed_leader(run: Run, slow: bool = False) -> None:
-    """The leader is cut off with a client, which reads there after the others have committed a write."""
+    """The leader is cut off together with a client, which reads from it after the others have committed a write."""
     leader, followers = _begin(run)
     run.call("c2", "x", leader)
     if slow:
@@ -142,7 +142,7 @@ def deposed_leader(run: Run, slow: bool = False) -> None:
 
 
 def paused_leader(run: Run) -> None:
-    """The leader is paused and replaced. When it goes on, the first thing that it gets is a read."""
+    """The leader is paused and replaced. When it resumes, the first thing that it receives is a read."""
     leader, _ = _begin(run)
     run.do("pause", node=leader)
     run.split([leader, "c2"])
@@ -154,7 +154,7 @@ def paused_leader(run: Run) -> None:
 
 
 def old_leader_writes(run: Run) -> None:
-    """The leader is paused and replaced. When it goes on, it gets a write and reaches a follower of the new leader."""
+    """The leader is paused and replaced. On resuming, it receives a write and contacts a follower of the new leader."""
     leader, _ = _begin(run)
     run.do("pause", node=leader)
     run.split([leader, "c2"])
@@ -167,7 +167,7 @@ def old_leader_writes(run: Run) -> None:
 
 
 def new_leader_reads(run: Run) -> None:
-    """A leader is cut off as soon as it has answered. The next one gets a read at once, and its follower is behind."""
+    """A leader is cut off just after replying. The next leader immediately receives a read while its follower lags."""
     leader, (behind, *_) = _begin(run)
     run.split([behind])
     _write(run)
@@ -218,7 +218,7 @@ def short_log_stands(run: Run) -> None:
 
 
 def old_log_stands(run: Run) -> None:
-    """A former leader with a long log of an old term meets the others, and stands for election."""
+    """A former leader with a long log from an old term rejoins the others and stands for election."""
     leader, _ = _begin(run)
     _strand(run, leader)
     _write(run, new := run.leader(leader))
@@ -227,7 +227,7 @@ def old_log_stands(run: Run) -> None:
 
 
 def figure_8(run: Run, missed: int) -> None:
-    """Two leaders each append at the same index alone. Then the first returns, and copies its old entries."""
+    """Two leaders each append at the same index in isolation. Then the first returns and replicates its old entries."""
     first, followers = _begin(run)
     run.split(followers[:1])
     for _ in range(missed):     # so that a message with a limited number of entries ends before a later no-op
@@ -256,7 +256,7 @@ def figure_8(run: Run, missed: int) -> None:
 
 
 def two_candidates(run: Run, between: str = "") -> None:
-    """Two candidates of one term ask the same servers, one after the other."""
+    """Two candidates in the same term ask the same servers for votes, one after the other."""
     with run.catching(lambda source, _: source in run.servers and run[source].role == "candidate", "hold") as held:
         first = run.find(lambda one: run[one].role == "candidate")
         run.find(lambda one: run[one].role == "candidate" and run[one].term == run[first].term, run.others(first))
@@ -293,7 +293,7 @@ def voter_is_behind(run: Run) -> None:
 
 
 def votes_of_two_terms(run: Run) -> None:
-    """A candidate gets one server's vote in one term, and another server's in a later term."""
+    """A candidate receives one server's vote in one term and another server's in a later term."""
     candidate = run.find(lambda one: run[one].role == "candidate")
 
     def is_other_vote(source: str, target: str) -> bool:
@@ -306,7 +306,7 @@ def votes_of_two_terms(run: Run) -> None:
 
 
 def doubled_votes(run: Run) -> None:
-    """A candidate reaches one server only, whose messages arrive twice."""
+    """A candidate can reach only one server, whose messages arrive twice."""
     candidate = run.find(lambda one: run[one].role == "candidate")
     voter = run.random.choice(run.others(candidate))
     run.split([candidate, voter])
@@ -315,7 +315,7 @@ def doubled_votes(run: Run) -> None:
 
 
 def doubled_replies(run: Run) -> None:
-    """A leader reaches one follower only, whose messages arrive twice."""
+    """A leader can reach only one follower, whose messages arrive twice."""
     leader, (follower, *_) = _begin(run)
     run.do("link", source=follower, target=leader, duplicate=1)
     _strand(run, leader, follower)
@@ -323,7 +323,7 @@ def doubled_replies(run: Run) -> None:
 
 
 def late_votes(run: Run) -> None:
-    """Votes arrive when their candidate stands again in a later term."""
+    """Votes arrive late, when the candidate is standing again in a later term."""
     with run.catching(run.is_vote, "hold") as held:
         run.reach(lambda: held)
         run.wait(30)
@@ -337,7 +337,7 @@ def late_votes(run: Run) -> None:
 
 
 def late_entries(run: Run) -> None:
-    """Copies of the leader's messages reach a follower after it has stored later entries."""
+    """Duplicates of the leader's messages reach a follower after it has stored later entries."""
     leader, followers = _begin(run)
     run.split(followers[:len(run.servers) // 2])
     with run.catching(lambda source, target: (source, target) == (leader, followers[-1]), "duplicate", "hold") as held:
@@ -350,7 +350,7 @@ def late_entries(run: Run) -> None:
 
 
 def late_first_messages(run: Run) -> None:
-    """The messages of the first election and the first write arrive again, when a bare majority has a later write."""
+    """Messages from the first election and the first write arrive again once a bare majority has a later write."""
     with run.catching(lambda *link: {*link} <= {*run.servers}, "duplicate", "hold") as held:
         _, followers = _begin(run)
     run.split(followers[:1])
@@ -370,7 +370,7 @@ def late_repair(run: Run, empty: bool) -> None:
 
 
 def late_replies(run: Run) -> None:
-    """Messages between a leader and a follower arrive in a later term, when other entries stand at those indexes."""
+    """Messages between a leader and a follower arrive in a later term, when other entries occupy those indexes."""
     leader, (follower, helper, *_) = _begin(run)
     with run.catching(lambda *link: {*link} == {follower, leader}, "duplicate", "hold") as held:
         _strand(run, leader, follower)
@@ -389,7 +389,7 @@ def late_replies(run: Run) -> None:
 
 
 def late_confirmations(run: Run) -> None:
-    """Old replies of its followers reach a deposed leader while a read waits there."""
+    """A deposed leader receives old replies from its followers while a read is pending."""
     leader, followers = _begin(run)
     with run.catching(lambda source, target: source in followers and target == leader, "duplicate", "hold") as held:
         run.call("c2", "x", leader)
@@ -398,7 +398,7 @@ def late_confirmations(run: Run) -> None:
 
 
 def late_refusals(run: Run) -> None:
-    """Followers get messages of their leader's earlier term. Their replies reach it when it is deposed, with a read."""
+    """Followers reply to messages from their leader's earlier term. Once deposed, it gets the replies and a read."""
     leader, followers = _begin(run)
     with run.catching(lambda source, target: source == leader and target in followers, "duplicate", "hold") as old:
         run.call("c2", "x", leader)
@@ -429,7 +429,7 @@ def _read_at_deposed(run: Run, leader: str, held: list[int]) -> None:
 
 
 def lost_results(run: Run, then: str = "") -> None:
-    """Two writes are committed, but their clients hear nothing and try again."""
+    """Two writes are committed, but their clients receive no reply and retry."""
     leader, _ = _begin(run)
     with run.catching(lambda _, target: target in ("c1", "c2"), "drop") as lost:
         run.ask("c1", "x+=(#)", leader)
@@ -445,7 +445,7 @@ def lost_results(run: Run, then: str = "") -> None:
 
 
 def retry_after_every_role(run: Run) -> None:
-    """Two clients miss their results. Before they try again, the leader is deposed, repaired and elected again."""
+    """Two clients' results are lost. Before they retry, the leader is deposed, repaired and re-elected."""
     lost_results(run)
     first, waiting = run.leader(), ["c1", "c2", "c4"]
     run.split([first, "c4"], waiting[:2])
@@ -462,7 +462,7 @@ def retry_after_every_role(run: Run) -> None:
 
 
 def retry_before_commit(run: Run, crash: bool = False) -> None:
-    """A client tries again while its request is in the logs, but is not committed."""
+    """A client retries while its request is in the logs but not yet committed."""
     leader, followers = _begin(run)
     for follower in followers:
         run.do("cut", source=follower, target=leader)
@@ -475,7 +475,7 @@ def retry_before_commit(run: Run, crash: bool = False) -> None:
 
 
 def late_request(run: Run) -> None:
-    """A copy of a request arrives after its client's next requests."""
+    """A duplicate of a request arrives after the client's later requests."""
     leader, _ = _begin(run)
     with run.catching(lambda source, _: source == "c1", "duplicate", "hold") as held:
         run.call("c1", "x+=(#)", leader)
@@ -485,7 +485,7 @@ def late_request(run: Run) -> None:
 
 
 def two_late_requests(run: Run) -> None:
-    """Copies of two requests arrive after both have run, the older one first."""
+    """Duplicates of two requests arrive after both have been executed, the older one first."""
     leader, _ = _begin(run)
     copies = []
     for _ in range(2):
@@ -556,7 +556,7 @@ def _fault(run: Run, kind: str) -> None:
 
 
 def random_faults(run: Run, kinds: tuple[str, ...]) -> None:
-    """Clients keep sending while random faults happen, often to the leader and just when it has changed."""
+    """Clients keep sending requests during random faults, which often hit the leader just after a change of leader."""
     send = _any_command if "clients" in kinds else _harmless
 
     def leaders() -> list[str]:

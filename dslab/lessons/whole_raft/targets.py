@@ -23,7 +23,7 @@ class Target(NamedTuple):
     seeds: tuple[int, ...]
     question: str
     details: Callable[[Run], str] = lambda _: ""
-    story: str = "A client writes to the leader, and we measure."
+    story: str = "A client writes to the leader while we take measurements."
 
 
 def _settled(run: Run) -> str:
@@ -102,10 +102,10 @@ def _failover_ms(run: Run) -> float:
 
 # The scenarios wait for elections and heartbeats only so long, so slower timers would slip past their faults.
 TIMERS = (
-    Target("election", "ms until every follower that hears nothing asks for votes", 750, _silence_ms, (1,),
-           "Is your election timeout at most 600 ms, and does its timer always run at a follower?",
-           story="A client writes. Then we cut all links between servers, only to measure the election timeouts."),
-    Target("heartbeat", "ms between two messages of an idle leader to a follower", 150, _heartbeat_ms, (1,),
+    Target("election", "ms until every isolated follower requests votes", 750, _silence_ms, (1,),
+           "Is your election timeout at most 600 ms, and is its timer always running on a follower?",
+           story="A client writes. Then we cut all links between servers, purely to measure the election timeouts."),
+    Target("heartbeat", "ms between consecutive messages from an idle leader to a follower", 150, _heartbeat_ms, (1,),
            "Does your leader send a heartbeat at least every 100 ms?"))
 _STEADY = f"during {WRITES} writes in {WRITES * EVERY_MS:,} ms"
 TARGETS = {
@@ -113,11 +113,11 @@ TARGETS = {
         Target("messages", f"messages between servers {_STEADY}", 400, _messages, (1,),
                "Are heartbeats at least 75 ms apart? Which messages tell their receiver nothing new?", _most_sent),
         Target("messages", f"copies of commands in messages between servers {_STEADY}", 160, _copies, (1,),
-               "Which entries does a follower get although it has them already?")),
+               "Which entries does a follower receive even though it already has them?")),
     "low latency": (
-        Target("latency", "ms for a write, on average", 50, _write_ms, (1,),
+        Target("latency", "ms per write, on average", 50, _write_ms, (1,),
                "What does a new entry wait for before it is sent, and a committed one before it is answered?"),
-        Target("election", "ms for a write that is sent as the leader crashes, in the median of five runs", 700,
+        Target("election", "ms for a write sent just as the leader crashes (median of five runs)", 700,
                _failover_ms, (1, 2, 3, 4, 5),
                "How long does the election take, and how does the client find the winner?")),
 }

@@ -56,9 +56,9 @@ class Job:
         """
         token = ticket if token is None else token
         if not isinstance(line, str):
-            raise TypeError(f"job.write takes one of job.lines first, not {line!r:.40}")
+            raise TypeError(f"the first argument of job.write must be one of job.lines, not {line!r:.40}")
         if token is not None and (type(token) is not int or not 0 <= token < 2**63):
-            raise TypeError(f"a token is a whole number from 0 up, not {token!r:.40}")
+            raise TypeError(f"a token must be a non-negative integer, not {token!r:.40}")
         if self._ask("ready") == FAIL:
             raise JobError("the job has failed")
         return bool(self._ask("write", line[:80], token))

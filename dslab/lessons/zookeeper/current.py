@@ -55,7 +55,7 @@ def new_ensemble() -> Iterator[Ensemble]:
 def shared_ensemble() -> Iterator[Ensemble]:
     """The shared one, with all members up and connected, and without a node."""
     if not _in_use.acquire(timeout=idle.STOP_SECONDS):
-        raise DslabError("another lab is using ZooKeeper: begin this one after the end of its `with` block")
+        raise DslabError("another lab is using ZooKeeper: start this one after that lab's `with` block has ended")
     try:
         yield _as_good_as_new() or _started()
     finally:

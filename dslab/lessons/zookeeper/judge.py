@@ -26,9 +26,9 @@ from .trial import Trial
 
 ATTEMPTS = 3
 _SLIPS = SLIPS | {
-    "NodeExistsError": "Another client has created this node already. What should your function do then?",
-    "NoNodeError": "Which path does this request get? A child's name is not yet a whole path.",
-    "ValueError": "Is this a node's whole path, or only its name?",
+    "NodeExistsError": "Another client has already created this node. What should your function do then?",
+    "NoNodeError": "Which path do you pass to this request? A child's name on its own is not a full path.",
+    "ValueError": "Is this a node's full path, or only its name?",
     "IndexError": "Can this list be shorter than your function expects?",
 }
 
@@ -67,7 +67,7 @@ def _chosen(name: str, known: dict[str, scripts.Script], trials: Sequence[str], 
     for trial in [trial for trial in trials if trial not in known]:
         raise DslabError(f"{name}: there is no trial {trial!r}; choose from {', '.join(known)}")
     if clients not in range(3, 7):
-        raise DslabError(f"{name}: a trial has 3 to 6 clients, not {clients!r}")
+        raise DslabError(f"{name}: a trial requires 3 to 6 clients, not {clients!r}")
     return [known[trial] for trial in trials or known]
 
 
@@ -105,13 +105,13 @@ def _outcome(name: str, function: Callable[..., Any], script: scripts.Script, si
             raise wrong_answer(name, str(error).replace("server", "function")) from None
         except (ServiceError, OSError, ZookeeperError) as error:
             problem = str(error) or type(error).__name__
-    raise MachineError(f"ZooKeeper does not work on this computer now: {problem}")
+    raise MachineError(f"ZooKeeper is not currently working on this computer: {problem}")
 
 
 def _show_printed(trial: Trial) -> None:
     for one in trial.stage.programs.values():
         if one.log.printed:
-            print(f"{one.name} has printed:\n{one.log.printed.rstrip()}")
+            print(f"{one.name} printed:\n{one.log.printed.rstrip()}")
 
 
 def _question(wrong: WrongError) -> str:

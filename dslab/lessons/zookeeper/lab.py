@@ -56,7 +56,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self._stack.close()
         for one in self._ended.programs.values() if self._ended else ():
             if one.log.printed:
-                print(f"{one.name} has printed:\n{one.log.printed.rstrip()}")
+                print(f"{one.name} printed:\n{one.log.printed.rstrip()}")
         if isinstance(error, _StoppedError):
             print(error)
         return isinstance(error, _StoppedError)
@@ -68,14 +68,14 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self._check_new(name, session)
         self.leader()
         if server and self._server(server) not in self.stage.ensemble.majority:
-            raise LabError(f"{server} can't open a session while it is stopped or cut off; connect before that")
+            raise LabError(f"{server} cannot open a session while it is stopped or cut off; connect before the fault")
         return self.stage.connect(name, session, server)
 
     def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
         """Runs `function(zk, job)` in a new process. Returns when that stands before its first line, or waits."""
         self._check_new(name, session)
         if lines not in range(1, MOST_LINES + 1):
-            raise LabError(f"a job has 1 to {MOST_LINES} lines, not {lines!r}")
+            raise LabError(f"a job must have 1 to {MOST_LINES} lines, not {lines!r}")
         if is_stub(function):
             raise _StoppedError(UNANSWERED)
         self.leader()
@@ -92,7 +92,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         """Waits until this client wants to write its next line, and lets it. False if the file refuses the line."""
         one = self._program(name)
         if one.fault:
-            raise LabError(f"{name} can't write, because it {'is paused' if one.fault == 'paused' else 'has crashed'}")
+            raise LabError(f"{name} cannot write because it {'is paused' if one.fault == 'paused' else 'has crashed'}")
         if self._next([one]) is None:
             raise _StoppedError(f"{name} has no more lines to write.")
         count = len(one.writes)
@@ -113,7 +113,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     def print_file(self) -> None:
         """Prints what the shared file holds."""
-        print("The file holds:", *(f"  {line}" for line in self.stage.file.lines() or ["nothing"]), sep="\n")
+        print("The file contains:", *(f"  {line}" for line in self.stage.file.lines() or ["nothing"]), sep="\n")
 
     # ---- servers and faults
 
@@ -178,7 +178,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
     def reconnect(self, name: str, *, expired: bool = False) -> None:
         """Lets it reach the servers again. With `expired`, its session ends first, without the wait for its timeout."""
         if name in self.stage.ensemble.members:
-            raise LabError(f"{name} is a server; `lab.heal()` brings it back")
+            raise LabError(f"{name} is a server; call `lab.heal()` to reconnect it")
         if not self._tap(name).cut:
             raise LabError(f"{name} is not cut off; call `lab.cut_off` first")
         if expired:
@@ -208,7 +208,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         if not self._wait_for(lambda: any(one.ready for one in programs) or all(one.ended for one in programs),
                               programs, max(silent, default=0) + 2 * PATIENCE):
             waiting = " and ".join(one.name for one in programs if not one.ended)
-            raise _StoppedError(f"The lab has stopped, because the lock does not reach {waiting}.")
+            raise _StoppedError(f"The lab stopped because {waiting} did not acquire the lock.")
         return next((one for one in programs if one.ready), None)
 
     def _wait_for(self, condition: Callable[[], object], programs: list[Program], patience: float) -> bool:
@@ -224,11 +224,12 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     def _check_new(self, name: str, session: float) -> None:
         if not isinstance(name, str) or not re.fullmatch(r"[a-y]\w{0,2}", name) or name in self.stage.taps:
-            raise LabError(f'a client needs a new name of up to three letters or digits, such as "c1", not {name!r}')
+            raise LabError(f'a client needs a unique name of up to three letters or digits, such as "c1", not {name!r}')
         if len(self.stage.taps) == MOST_CLIENTS:
-            raise LabError(f"a lab has room for {MOST_CLIENTS} clients; leave one out")
+            raise LabError(f"a lab supports at most {MOST_CLIENTS} clients; remove one")
         if not isinstance(session, int | float) or not SHORTEST_SESSION <= session <= LONGEST_SESSION:
-            raise LabError(f"a session lasts {SHORTEST_SESSION} to {LONGEST_SESSION} seconds, not {session!r}")
+            raise LabError(f"the session timeout must be {SHORTEST_SESSION} to {LONGEST_SESSION} seconds, not "
+                           f"{session!r}")
 
     def _server(self, name: str) -> str:
         if name not in self.stage.ensemble.members:
@@ -242,10 +243,10 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     def _program(self, name: str) -> Program:
         if name not in self.stage.programs:
-            raise LabError(f"{name!r} is no client with a process of its own; start one with `lab.start`")
+            raise LabError(f"{name!r} is not a client with its own process; start one with `lab.start`")
         return self.stage.programs[name]
 
     def _process(self, name: str) -> str:
         if name not in self.stage.ensemble.members and self._program(name).fault == "crashed":
-            raise LabError(f"{name} has crashed already; start a client with another name")
+            raise LabError(f"{name} has already crashed; start a client with a different name")
         return name

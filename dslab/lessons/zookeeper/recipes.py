@@ -37,7 +37,7 @@ def wait_for_turn(zk: KazooClient, node: str, *, unique_name: bool = False) -> N
         unique_name: no other client uses its name before the digits, so further nodes with that name are deleted.
     """
     if not isinstance(node, str) or not node.startswith("/"):
-        raise ValueError(f"wait_for_turn needs a node's whole path, which begins with /line/, not {node!r:.40}")
+        raise ValueError(f"wait_for_turn needs a node's full path, which begins with /line/, not {node!r:.40}")
     parent, _, own = node.rpartition("/")
     while True:
         waiting = sorted(zk.retry(zk.get_children, parent), key=lambda name: name[-DIGITS:])

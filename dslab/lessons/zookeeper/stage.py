@@ -133,7 +133,7 @@ class Stage:
                     own[one] += (watch.read() - before) * (not one.tap.busy)
                 read = now
             if now > end:
-                raise MachineError("This computer is too busy for ZooKeeper. Close some programs and try again.")
+                raise MachineError("This computer is too busy to run ZooKeeper. Close some programs and try again.")
 
     # ---- faults, of a program or of a member
 
@@ -185,7 +185,7 @@ class Stage:
             end_session(self.ensemble, leader := self.ensemble.leader(), session, ANSWER_SECONDS)
             if (living := self.ensemble.sessions(leader)) is not None and session.session not in living:
                 return
-        raise MachineError("ZooKeeper does not end a session. Close some programs and try again.")
+        raise MachineError("ZooKeeper failed to expire a session. Close some programs and try again.")
 
     # ---- the truth
 

@@ -19,8 +19,8 @@ def lose_each_reply(trial: Trial, client: Program) -> None:
     """Gives the client one job after another, and each loses a later reply."""
     for number in range(1, _MOST_REQUESTS + 1):
         trial.story = (
-            f"{client.name} gets a new job, and the lock is free. "
-            f"The reply to its request number {number} gets lost with the connection."
+            f"{client.name} gets a new job, and the lock is free. The connection drops, and the reply to its request "
+            f"number {number} is lost."
         )
         client.tap.trap = Trap("lose reply", _nth_request(number, lambda: True))
         trial.asks(client, 1)
@@ -44,8 +44,8 @@ def expire_before_each_request(trial: Trial, client: Program, successor: Program
         if not client.tap.cut:
             break
         trial.story = (
-            f"{client.name} has created its node. Its session ends before request number {number} after "
-            f"that. {successor.name} takes the lock and writes, and then {client.name} connects again."
+            f"{client.name} has created its node. Counting from there, its session expires before request number "
+            f"{number}. {successor.name} acquires the lock and writes, and then {client.name} reconnects."
         )
         trial.may_be_late(client)
         trial.loses_session(client)
@@ -57,7 +57,9 @@ def expire_before_each_request(trial: Trial, client: Program, successor: Program
 
 def expire_in_line(trial: Trial, client: Program, holder: Program) -> None:
     """Ends the session of a waiting client. Its token is higher than the holder's, so the file would not stop it."""
-    trial.story = f"{holder.name} holds the lock. {client.name}'s session ends while it waits, and it connects again."
+    trial.story = (
+        f"{holder.name} holds the lock. {client.name}'s session expires while it is waiting, and then it reconnects."
+    )
     trial.takes_lock(holder, 2)
     trial.asks(client, 1)
     trial.wait(lambda: client.ended or _nodes_created(client), client)
@@ -68,7 +70,7 @@ def expire_in_line(trial: Trial, client: Program, holder: Program) -> None:
 
 def join_together(trial: Trial, first: Program, second: Program) -> None:
     """Both create their nodes before either asks anything else, so both see the same line."""
-    trial.story = f"{first.name} and {second.name} get new jobs, and both create their nodes before either goes on."
+    trial.story = f"{first.name} and {second.name} get new jobs, and both create their nodes before either continues."
     first.tap.trap = Trap("hold", _nth_request(1, lambda: _nodes_created(first) > 0))
     trial.asks(first, 1)
     trial.wait(lambda: first.tap.holding or first.ready, first)

@@ -20,7 +20,7 @@ PATIENCE = 2.0  # seconds of a client's own time, for each step that is its turn
 FIRST_PATIENCE = 8.0  # for loading the libraries
 MOMENT = 0.25  # in which a client that must not act gets its chance to
 SESSION = 100  # seconds
-TOKEN = "Which number from ZooKeeper is higher for each new holder, and belongs to that holder alone?"
+TOKEN = "Which number from ZooKeeper is higher for each new holder and belongs to that holder alone?"
 _RECIPE = re.compile(r"[0-9a-f]{32}__r?lock__")  # in a node of kazoo's locks, which its Election and Semaphore use too
 
 
@@ -99,7 +99,7 @@ class Trial:
         self.asks(client, lines)
         asked = (lambda: client.tap.created) if self._in_line else (lambda: client.tap.replies)
         if not self.wait(asked, client):
-            raise WrongError(f"{client.name} {'creates its node at once' if self._in_line else 'asks for the lock'}",
+            raise WrongError(f"{client.name} {'creates its node at once' if self._in_line else 'requests the lock'}",
                              f"{client.name} only waits",
                              self.questions.get("no node") or "What does your function do first?")
         self.wait(lambda: client.tap.watches, client, patience=MOMENT)
@@ -115,17 +115,17 @@ class Trial:
         self.gets_turn(client)
         count = len(client.writes)
         if count >= len(client.lines):
-            self._wrong_lines(client, "goes on after its last line")
+            self._wrong_lines(client, "keeps writing after its last line")
         client.allow()
         if not self.wait(lambda: len(client.writes) > count, client):
             self._stuck([client], "")
         write = client.writes[count]
         if write.line != client.lines[count]:
-            self._wrong_lines(client, f"writes something else as its line {count + 1}")
+            self._wrong_lines(client, f"writes something else as line {count + 1}")
         if not write.stored and client not in self._without_session:
-            raise WrongError(f"the file accepts the lines of {client.name}, which holds the lock",
-                             f"{client.name}'s token is lower than an earlier one, so its line is refused",
-                             "Clients don't share a clock. Which number from ZooKeeper grows with each new holder?")
+            raise WrongError(f"the file accepts lines from {client.name}, which holds the lock",
+                             f"{client.name}'s token is lower than an earlier one, so its line is rejected",
+                             "Clients do not share a clock. Which number from ZooKeeper grows with each new holder?")
         return write.stored
 
     def is_fenced(self, late: Program, holder: Program) -> None:
@@ -133,7 +133,7 @@ class Trial:
         if self.writes(late):
             token = late.writes[-1].ticket
             which = "no" if token is None else "the same" if token == holder.writes[-1].ticket else "a higher"
-            raise WrongError(f"the file refuses {late.name}'s late line",
+            raise WrongError(f"the file rejects {late.name}'s late line",
                              f"the file accepts it between {holder.name}'s lines, because it has {which} token", TOKEN)
 
     def finishes(self, client: Program) -> None:
@@ -146,15 +146,15 @@ class Trial:
         """Its function ends without another line."""
         if not self.wait(lambda: client.ended or client.ready, client):
             raise WrongError(f"{client.name}'s function returns", "it does not return",
-                             "Which loop or wait does it never leave?")
+                             "Which loop or wait is it stuck in?")
         if client.ready:
-            self._wrong_lines(client, "goes on after its last line")
+            self._wrong_lines(client, "keeps writing after its last line")
 
     def all_finish(self, question: str = "") -> None:
         """The clients that have a job finish it one after another, and leave no node behind."""
         while waiting := [one for one in self.stage.programs.values() if one.lines and not (one.ended or one.fault)]:
             self.finishes(self.gets_turn(*waiting, question=question))
-        self._left_behind("the lock is free in the end")
+        self._left_behind("the lock is free at the end")
 
     def job_fails(self, client: Program) -> None:
         """Its next write raises an exception, which the function may pass on."""
@@ -163,8 +163,8 @@ class Trial:
         client.allow(fail=True)
         self._looked_at.pop(client, None)
         if not self.wait(lambda: client.ended, client):
-            raise WrongError(f"{client.name}'s function ends", "it goes on",
-                             "Does your function try the job again, or wait for something, after the exception?")
+            raise WrongError(f"{client.name}'s function ends", "it keeps running",
+                             "After the exception, does your function retry the job or wait for something?")
 
     def crashes(self, client: Program) -> None:
         """It is killed, and its session ends."""
@@ -187,12 +187,14 @@ class Trial:
     def _look_at(self, client: Program) -> None:
         name, ended = client.name, client.ended
         if client.vanished:
-            raise WrongError(f"{name} keeps running", "its process has ended", "Does your function call exit?")
+            raise WrongError(f"{name} keeps running", "its process has exited", "Does your function call exit?")
         if not self._recipes and any(map(_RECIPE.search, client.tap.created.values())):
-            raise WrongError("a lock that is built from the calls in the task", "it uses a ready-made lock of kazoo",
-                             "You may use kazoo's lock in the last exercise. Can you take the steps here yourself?")
+            raise WrongError("a lock built from the calls listed in the task",
+                             "it uses one of kazoo's ready-made locks",
+                             "You may use kazoo's lock in the last exercise. Can you implement the steps yourself "
+                             "here?")
         if self._in_line and any(path.rpartition("/")[0] == LINE for path in client.tap.unnumbered):
-            raise WrongError(f"{name} creates a sequential node", f"{name} chooses its node's whole name itself",
+            raise WrongError(f"{name} creates a sequential node", f"{name} chooses its node's full name itself",
                              "A slow client could then get in front of the holder. Who must choose the number?")
         if ended and client.log.error and not (client.log.error == "JobError" and client in self._may_raise):
             if client.log.error == "NodeExistsError":
@@ -201,11 +203,11 @@ class Trial:
                              self.questions.get(client.log.error, ""), client.log)
         if ended and len(client.writes) < len(client.lines) and client not in self._excused:
             found = f"{name} returns after {len(client.writes)} of its {len(client.lines)} lines"
-            question = ("It has created its node. Where does your function call the job, with brackets?"
+            question = ("It has created its node. Where does your function call the job, with parentheses?"
                         if client.tap.created else "Does your function wait until the lock is free?")
             if client.tap.dials > 1:
                 question = "A lost connection is not a lost session. Can your function wait until it knows more?"
-            raise WrongError(f"{name} does its whole job", found, question)
+            raise WrongError(f"{name} completes its job", found, question)
         if client.ready and self._looked_at.get(client) != len(client.writes):
             self._looked_at[client] = len(client.writes)
             self._must_own(client)
@@ -213,40 +215,41 @@ class Trial:
     def _must_own(self, client: Program) -> None:
         name = client.name
         if client in self._without_session:
-            self._left_behind("the lock frees itself")
-            raise WrongError(f"{name} stops, because its node is gone", f"{name} begins another line",
-                             "kazoo opens a new session by itself, so being connected proves nothing. "
-                             "What can you ask ZooKeeper before each line?")
+            self._left_behind("the lock is released automatically")
+            raise WrongError(f"{name} stops, because its node is gone", f"{name} starts another line",
+                             "kazoo opens a new session automatically, so being connected proves nothing. What can you "
+                             "ask ZooKeeper before each line?")
         owners = [self.stage.owner(node) for node in self.lock_nodes()]
         if owners[:1] == [name]:
             return
         paths = client.tap.created.values()
         if paths and not any(path.rpartition("/")[0] == LINE if self._in_line else path == LOCK for path in paths):
-            raise WrongError(f"{name} has {self._node} while it works", f"{name} has created a node with another path",
-                             "Which path does the task give, and which one does your `create` get?")
+            raise WrongError(f"{name} has {self._node} while it works",
+                             f"{name} has created a node with a different path",
+                             "Which path does the task specify, and which one do you pass to `create`?")
         if paths and name not in owners and not client.tap.deleted:
-            raise WrongError(f"{name}'s node stays while {name} works", "another client has deleted it",
+            raise WrongError(f"{name}'s node remains while {name} is working", "another client has deleted it",
                              "Does a client that has not got the lock, or has lost it, still delete a node?")
         if name in owners or (owners and not self._in_line):
-            raise WrongError(f"{name} waits, because another client holds the lock", f"{name} begins its job",
-                             self.questions.get("too early") or "How does your function know that the lock is its own?")
+            raise WrongError(f"{name} waits, because another client holds the lock", f"{name} starts its job",
+                             self.questions.get("too early") or "How does your function know that it holds the lock?")
         raise WrongError(f"{name} has {self._node} while it works", f"{name} works without such a node",
                          self.questions.get("no node") or
                          "Which node makes a client the holder? Does it exist until after the last line?")
 
     @property
     def _node(self) -> str:
-        return f"a node below {LINE}" if self._in_line else f"created {LOCK}"
+        return f"a node under {LINE}" if self._in_line else f"created {LOCK}"
 
     def _in_its_own_way(self, client: Program, log: Log | None = None) -> None:
         """Raises if a client that does not get the lock has created /lock itself."""
         for node in [] if self._in_line else self.lock_nodes():
             if self.stage.owner(node) == client.name:
-                kind = "" if node.session else ", as a node that is not ephemeral"
-                raise WrongError(f"{client.name} begins its job when it has created {LOCK}",
-                                 f"{LOCK} exists already, because {client.name} itself has created it{kind}",
-                                 f"Whoever creates {LOCK} has the lock. Does your function create it and then ask for "
-                                 "it again, as after `ensure_path`?", log)
+                kind = "" if node.session else ", as a non-ephemeral node"
+                raise WrongError(f"{client.name} starts its job once it has created {LOCK}",
+                                 f"{LOCK} already exists because {client.name} itself created it{kind}",
+                                 f"Whoever creates {LOCK} holds the lock. Does your function create it and then try to "
+                                 "create it again, for example after `ensure_path`?", log)
 
     def _wrong_lines(self, client: Program, found: str) -> NoReturn:
         raise WrongError(f"{client.name} writes each of its lines once, in order", f"{client.name} {found}",
@@ -256,24 +259,24 @@ class Trial:
         owners = [self.stage.programs.get(self.stage.owner(node)) for node in self.lock_nodes()]
         for owner in filter(None, owners):
             if owner in self._without_session:
-                raise WrongError(expected, f"{owner.name}'s node is still there, although its session has ended",
+                raise WrongError(expected, f"{owner.name}'s node still exists, although its session has expired",
                                  "Which kind of node vanishes together with its session?")
             if owners.count(owner) > 1 or (owner.ended and len(owner.tap.created) > 1):
                 raise WrongError(expected, f"{owner.name} has created two nodes, and one of them blocks the line",
-                                 "A request whose reply was lost may have worked. "
-                                 "How can a client recognise its own node before it creates another?")
+                                 "A request whose reply was lost may have succeeded. How can a client recognise its "
+                                 "own node before it creates another?")
             if owner.ended:
-                raise WrongError(expected, f"{owner.name} is done, but its node is still there",
+                raise WrongError(expected, f"{owner.name} has finished, but its node still exists",
                                  self.questions.get("not deleted") or
                                  "The session stays open after the job. Where does your function delete its node?")
 
     def _stuck(self, clients: tuple[Program, ...] | list[Program], question: str) -> NoReturn:
         who = clients[0].name if len(clients) == 1 else "the next client"
         if clients[0].writes:
-            raise WrongError(f"{who} goes on with its job", f"{who} does not begin its next line",
+            raise WrongError(f"{who} continues with its job", f"{who} does not start its next line",
                              "What is your function waiting for between two lines?")
-        self._left_behind(f"{who} gets the lock")
+        self._left_behind(f"{who} acquires the lock")
         for client in clients:
             self._in_its_own_way(client)
-        raise WrongError(f"{who} begins its job within {PATIENCE:g} seconds of its turn", "it does not begin",
+        raise WrongError(f"{who} starts its job within {PATIENCE:g} seconds of its turn", "it does not start",
                          question or "What is your function waiting for, and will that ever happen?")

@@ -59,7 +59,7 @@ class Panel:
         if fullest == 1 or any(one.waiting or one.working > 1 for last in self.moments[-1:] for one in last.servers):
             return ""
         right, drawn = self.servers - self.r - 8, ""
-        words = "had up to {:,}" if right - self.lanes > 130 else "≤ {:,}"
+        words = "peaked at {:,}" if right - self.lanes > 130 else "≤ {:,}"
         each = max(0, min(PITCH, (right - self.lanes - text_width(words.format(fullest))) / fullest))
         most = most_held(self.run)
         for name, y in self.rows.items():
@@ -156,7 +156,7 @@ class Panel:
                 marks += [cross(22, y, 4), note(33, y + 4, f"{count:,} failed", DANGER, True)]
             x = 22 + (gap - 12 if failed else 0)
             if count := bisect_right(again, at):
-                marks += [request(x, y, Waiting(2)), note(x + 11, y + 4, f"{count:,} sent again", INK2)]
+                marks += [request(x, y, Waiting(2)), note(x + 11, y + 4, f"{count:,} retried", INK2)]
             x += gap + 12 if again else 0
             if count := sum(waits.given_up for one in servers for waits in one.waiting):
                 marks += [request(x, y, Waiting(given_up=True)), note(x + 11, y + 4, f"{count:,} given up", INK2)]

@@ -28,7 +28,7 @@ def response_times(runs: Sequence[Served], width: float, until: float, bound: fl
     tallest = max([1, *(size for each in bars for size in Counter(bar for _, bar in each).values())])
     top = 18 if small else 0
     height = top + AXIS + ROW * len(runs) + 3
-    drawn = note(16, 17, "time to answer", bold=True) + x_axis(scale, top + 17, grid_to=height - 21)
+    drawn = note(16, 17, "response time", bold=True) + x_axis(scale, top + 17, grid_to=height - 21)
     for row, letter in enumerate(letters(runs)):
         y = top + AXIS + ROW * row + HIGHEST + 2
         drawn += line(scale.start, y, scale.end, y, LINE) + (note(16, y, letter, bold=True, size=13) if letter else "")

@@ -15,15 +15,15 @@ MADE_BY = {"HAProxy": "real HAProxy", "stand-in": "stand-in, not HAProxy"}
 BELIEFS = {"": "", "up": "marked up", "down": "marked down", "drain": "draining"}
 TRUTHS = {"": "", "slow": "slow", "frozen": "paused", "crashed": "crashed"}
 _FAULTS = {
-    "": ("{} works normally again", ""),
-    "slow": ("{} slows down", "It still answers, but each request takes longer."),
-    "frozen": ("{} is paused", "It takes requests, but answers none."),
-    "crashed": ("{} crashes", "It takes no requests, and those that it had are lost."),
+    "": ("{} is back to normal", ""),
+    "slow": ("{} slows down", "It still replies, but each request takes longer."),
+    "frozen": ("{} is paused", "It accepts requests but does not reply to them."),
+    "crashed": ("{} crashes", "It stops accepting requests and loses those it already had."),
 }
 _STATUSES = {
-    "up": ("The balancer marks {} as up", "It can get requests again."),
-    "down": ("The balancer marks {} as down", "It gets no new requests."),
-    "drain": ("The balancer drains {}", "It may finish its requests, but gets no new ones."),
+    "up": ("The balancer marks {} as up", "It can receive requests again."),
+    "down": ("The balancer marks {} as down", "It receives no new requests."),
+    "drain": ("The balancer drains {}", "It may finish its current requests but receives no new ones."),
 }
 
 
@@ -38,7 +38,7 @@ def _named(runs: Sequence[Served]) -> list[tuple[str, Served]]:
 
 def load_of(server: ServerState, briefly: bool = False) -> str:
     """What a server has to do. A balancer can't tell whether the requests inside a server wait or are in work."""
-    waiting, working = f"{len(server.waiting):,} waiting", f"{server.working:,} inside"
+    waiting, working = f"{len(server.waiting):,} waiting", f"{server.working:,} active"
     if server.waiting:
         return f"{waiting}, {working}" if server.working > 1 and not briefly else waiting
     return working if server.working > 1 else "none waiting"
@@ -82,14 +82,14 @@ def _result(runs: Sequence[Served]) -> tuple[str, str]:
         if _failed(a) or _failed(b):
             return f"{count(_failed(a), 'request')} failed in A, {_failed(b):,} in B", f"For the others, {times}."
         in_a, in_b = (max(most_held(run).values(), default=0) for run in runs)
-        return times, f"The longest queue had {count(in_a, 'request')} in A, and {in_b:,} in B."
+        return times, f"The longest queue held {count(in_a, 'request')} in A and {in_b:,} in B."
     run, most = runs[0], most_held(runs[0])
     if failed := _failed(run):
         others = f"Of the others, 99% took at most {_within(run, 99)}." if failed < len(run.answers) else ""
         return f"{failed:,} of {count(len(run.answers), 'request')} failed", others
     fullest = max(most, key=most.__getitem__, default="")
-    crowd = f" {fullest} had a queue of up to {most[fullest]:,} requests." if most.get(fullest, 0) > 1 else ""
-    return f"99% of the answers took at most {_within(run, 99)}", f"No request failed.{crowd}"
+    crowd = f" {fullest}'s queue peaked at {most[fullest]:,} requests." if most.get(fullest, 0) > 1 else ""
+    return f"99% of the replies took at most {_within(run, 99)}", f"No request failed.{crowd}"
 
 
 def captions_of(runs: Sequence[Served], until: float) -> list[Caption]:
@@ -123,7 +123,7 @@ def in_words(runs: Sequence[Served]) -> str:
             said.append(f"{one.name}: {_state(one)}")
         if run.answers:
             again = sum(one.tries > 1 for one in run.answers)
-            said += [f"{count(len(run.answers), 'request')}: {_failed(run):,} failed, {again:,} sent again",
+            said += [f"{count(len(run.answers), 'request')}: {_failed(run):,} failed, {again:,} retried",
                      ", ".join(f"p{percent} is {_within(run, percent)}" for percent in (50, 95, 99)), run.note]
     return ". ".join(filter(None, said)) + "."
 

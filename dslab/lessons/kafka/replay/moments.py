@@ -169,12 +169,12 @@ def read_recording(trace: Trace) -> Recording:
     try:
         if len(trace) > MOST_EVENTS or len(trace.servers) + len(trace.clients) > MOST_PARTIES:
             raise TraceError(
-                f"this trace is too large for a lab, which shows {MOST_EVENTS:,} events of "
-                f"{MOST_PARTIES} brokers, partitions and clients; record a shorter run"
+                f"this trace is too large for a lab, which can show up to {MOST_EVENTS:,} events and {MOST_PARTIES} "
+                "brokers, partitions and clients; record a shorter run"
             )
         return _read(trace)
     except (AttributeError, KeyError, TypeError, ValueError, IndexError, OverflowError):
-        raise TraceError("this is no recording of a Kafka lab; open a file that `save` has written") from None
+        raise TraceError("this is not a recording of a Kafka lab; open a file written by `save`") from None
 
 
 def _read(trace: Trace) -> Recording:

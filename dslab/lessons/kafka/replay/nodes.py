@@ -54,27 +54,27 @@ def no_acknowledged_message_lost(world: World) -> Violation | None:
     for broker in world.servers:
         for partition, lost in getattr(broker, "lost", {}).items():
             if lost:
-                text = f"The leader of {partition} lacks {count(len(lost), 'acknowledged message')}."
+                text = f"The leader of {partition} is missing {count(len(lost), 'acknowledged message')}."
                 return violation(text, nodes=[broker.newest_leaders[partition] or broker.id])
     return None
 
 
 @title("Acknowledged orders are kept")
 def acknowledged_are_kept(world: World) -> Violation | None:
-    """A partition's newest leader has every acknowledged order, at the offset that the producer was told."""
+    """A partition's newest leader has every acknowledged order, at the offset reported to the producer."""
     return no_acknowledged_message_lost(world)
 
 
 def each_order_once(world: World) -> str | None:
     """No order is shipped twice."""
     done = getattr(world.nodes[SHOP], "done", [])
-    return "A customer gets the same order twice." if done and done[-1] in done[:-1] else None
+    return "A customer receives the same order twice." if done and done[-1] in done[:-1] else None
 
 
 def no_order_lost(world: World) -> str | None:
     """No consumer leaves an order unshipped behind its committed offset."""
     for partition, offset in getattr(world.nodes[SHOP], "skipped", []):
-        return f"The group has committed past offset {offset} of {partition}, which is not shipped."
+        return f"The group has committed past offset {offset} of {partition}, but that order has not been shipped."
     return None
 
 

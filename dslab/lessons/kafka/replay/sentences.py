@@ -12,18 +12,18 @@ from dslab.view.words import Said
 
 from .moments import MARKS, MOST_ENTRIES, Moment, Partition, Place, label_of
 
-NO_MAJORITY = "The brokers are also the controllers, and lack a majority. So leaders and in-sync sets cannot change."
+NO_MAJORITY = "The brokers are also the controllers. Without a majority, leaders and in-sync sets cannot change."
 _OF_CLIENTS = {
     "join": ("starts", ""),
-    "restart": ("starts again", "It remembers nothing of its last run."),
+    "restart": ("restarts", "It remembers nothing from its previous run."),
     "return": ("is done", ""),
     "close": ("leaves its group", ""),
     "revoke": ("gives up its partitions", "Its group begins a rebalance."),
-    "begin": ("begins a transaction", "What it sends now counts only if it commits the transaction."),
+    "begin": ("begins a transaction", "What it sends now takes effect only if it commits the transaction."),
     "offer": ("adds its offsets to the transaction", "They are committed only together with the messages."),
     "delay": ("has a slow network", "Its messages and commits reach the brokers late."),
     "no delay": ("has a fast network", ""),
-    "commit": ("commits the transaction", "All of it counts now."),
+    "commit": ("commits the transaction", "Everything in the transaction now takes effect."),
 }
 
 
@@ -32,12 +32,12 @@ def tell_moment(before: Moment, now: Moment, run: Sequence[Moment]) -> Said | No
     if now.kind == "end":
         return major("end", *_ending(now, run))
     if now.kind in ("partition", "heal"):
-        return tell_cut(now.groups, f"{listed(now.majority)} are a majority." if now.groups and now.majority else "")
+        return tell_cut(now.groups, f"{listed(now.majority)} form a majority." if now.groups and now.majority else "")
     if now.kind == "ship":
         headline = f"Order {_code(now.label(now.shipped[-1]))} is shipped"
         if now.shipped[-1] in before.shipped:
             return major("twice", f"{headline} again", _why_twice(now.shipped[-1], run))
-        return minor("ship", headline, "Kafka knows nothing of this work.")
+        return minor("ship", headline, "Kafka knows nothing about this work.")
     if now.node in now.brokers:
         return _of_broker(before, now)
     if now.node in now.partitions:
@@ -55,12 +55,12 @@ def tell_situation(now: Moment) -> str:
         return NO_MAJORITY
     for name, partition in now.partitions.items():
         if not partition.leader:
-            return f"Nobody can read or write {name}."
+            return f"No client can read from or write to {name}."
         if partition.leader not in now.majority:
             return f"{_condition(now, partition.leader)}, but still counts as the leader of {name}."
         for broker in now.brokers:
             if broker != partition.leader and now.brokers[broker] == "up" and now.belief(broker, name).leader == broker:
-                return f"{broker} still believes that it leads {name}." if now.groups else ""
+                return f"{broker} still believes that it is the leader of {name}." if now.groups else ""
     return ""
 
 
@@ -92,14 +92,18 @@ def _of_broker(before: Moment, now: Moment) -> Said | None:
     name = now.node
     match now.kind:
         case "crash":
-            return major("fault", f"{name} crashes", "What is on its disk stays there.")
+            return major("fault", f"{name} crashes", "The data on its disk survives.")
         case "pause":
-            reason = "" if "paused" in before.brokers.values() else "It copies nothing and answers nobody."
+            reason = (
+                "" if "paused" in before.brokers.values() else "It stops replicating and does not reply to requests."
+            )
             return major("fault", f"{name} is paused", reason)
         case "boot":
             return minor("boot", f"{name} is starting")
         case "resume" | "restart":
-            return major("fault", f"{name} {'goes on' if now.kind == 'resume' else 'runs again'}", _on_return(now))
+            return major(
+                "fault", f"{name} {'resumes' if now.kind == 'resume' else 'is running again'}", _on_return(now)
+            )
     for (owner, partition), old in before.logs.items():
         new = now.logs[owner, partition]
         kept = [entry.epoch for entry in new]
@@ -117,7 +121,7 @@ def _on_return(now: Moment) -> str:
         if now.brokers.get(partition.leader) != "up":
             return f"It cannot fetch {partition.name}, because {_condition(now, partition.leader)}."
         if not reaches(now.groups, now.node, partition.leader):
-            return f"It cannot reach {partition.leader}, which leads {partition.name}."
+            return f"It cannot reach {partition.leader}, the leader of {partition.name}."
     leaders = sorted({partition.leader for partition in own} - {now.node})
     return f"It can fetch from {listed(leaders)}." if leaders else ""
 
@@ -125,18 +129,22 @@ def _on_return(now: Moment) -> str:
 def _of_partition(now: Moment, old: Partition | None, new: Partition) -> Said | None:
     topic, _, number = new.name.rpartition(" ")
     if old is None:
-        reason = "Old messages stay, but a key may now get another partition." if now.kind == "grow" else ""
-        return minor(now.kind, f"The topic {topic} gets partition {number}", reason)
+        reason = (
+            "Old messages do not move, but a key may now map to a different partition." if now.kind == "grow" else ""
+        )
+        return minor(now.kind, f"Partition {number} is added to {topic}", reason)
     if now.kind == "save":
         headline = f"{now.detail['client']} commits offset {now.detail['offset']}"
-        return minor("save", headline, f"The group's next consumer of {new.name} begins there.")
+        return minor("save", headline, f"The group's next consumer of {new.name} starts there.")
     if lost := [label_of(*row[1:]) for row in new.lost if row not in old.lost]:
-        reason = f"{new.leader} leads now, and does not have {_verb(lost, 'it', 'them')}." if new.leader else ""
+        reason = f"The new leader, {new.leader}, does not have {_verb(lost, 'it', 'them')}." if new.leader else ""
         if new.leader and old.in_sync and new.leader not in old.in_sync:
             reason += f" {new.leader} was not in sync."
         return major("lost", f"{_some(lost)} {_verb(lost, 'is', 'are')} gone", reason)
     if new.leader and new.leader != old.leader:
-        return major("leader", f"{new.leader} leads {new.name} now", f"Its log has {_many(len(new.messages()))}.")
+        return major(
+            "leader", f"{new.leader} becomes leader of {new.name}", f"Its log contains {_many(len(new.messages()))}."
+        )
     if new.leader != old.leader:
         reason = ""
         if old.in_sync and set(old.in_sync).isdisjoint(now.majority) and now.majority:
@@ -144,15 +152,15 @@ def _of_partition(now: Moment, old: Partition | None, new: Partition) -> Said | 
         return major("leader", f"{new.name} has no leader", reason)
     if left := [broker for broker in old.in_sync if broker not in new.in_sync]:
         headline = f"{listed(left)} {_verb(left, 'is', 'are')} no longer in sync"
-        return major("in sync", headline, f"The leader of {new.name} waits for {_verb(left, 'it', 'them')} no more.")
+        return major("in sync", headline, f"The leader of {new.name} no longer waits for {_verb(left, 'it', 'them')}.")
     if back := [broker for broker in new.in_sync if broker not in old.in_sync]:
         headline = f"{listed(back)} {_verb(back, 'is', 'are')} in sync again"
-        return major("in sync", headline, f"{_verb(back, 'It has', 'They have')} caught up with {new.name}.")
+        return major("in sync", headline, f"{_verb(back, 'It has', 'They have')} caught up on {new.name}.")
     if len(new.entries) <= len(old.entries) or new.entries[-1].state in MARKS or not new.leader:
         return None
     added = [entry.label for entry in new.entries[len(old.entries) :] if entry.state not in MARKS]
     headline = f"{new.leader} stores {_some(added)}"
-    reason = f"{_verb(added, 'It', 'The last')} has offset {len(new.entries) - 1} in {new.name}."
+    reason = f"{_verb(added, 'It', 'The last one')} has offset {len(new.entries) - 1} in {new.name}."
     if set(added) <= {entry.label for entry in old.entries} and len(now.majority) < len(now.brokers):
         return major("again", f"{headline} again", reason)
     return minor("store", headline, reason)
@@ -165,12 +173,12 @@ def _of_reader(before: Moment, now: Moment) -> Said | None:
             own = [now.partitions[partition] for partition in client.partitions if partition in now.partitions]
             if again := [partition for partition in own if now.again(client, partition)]:
                 messages = count(sum(now.again(client, partition) for partition in again), "message")
-                reason = f"The group has read further, but {name} begins at offset {client.place_in(again[0])}."
-                return major("assign", f"{name} will get {messages} again", reason)
+                reason = f"The group has read further, but {name} starts at offset {client.place_in(again[0])}."
+                return major("assign", f"{name} will receive {messages} again", reason)
             return major("assign", f"{name} is assigned {listed(client.partitions) or 'nothing'}")
         case "fetch":
             got = [now.label(place) for place in now.read[len(before.read) :]]
-            reason = f"The client keeps {_verb(got, 'it', 'them')} until its program polls."
+            reason = f"The client buffers {_verb(got, 'it', 'them')} until its program polls."
             return minor("fetch", f"{name} fetches {_some(got)}", reason)
         case "read":
             partition, offset = detail["partition"], detail["offset"]
@@ -179,13 +187,13 @@ def _of_reader(before: Moment, now: Moment) -> Said | None:
                 headline += " again"
             return minor("read", headline, f"That is offset {offset} of {partition}.")
         case "read_all":
-            reason = f"It gets {count(detail['count'], 'message')}."
+            reason = f"It receives {count(detail['count'], 'message')}."
             return minor("read all", f"{name} reads all of {detail['topic']}", reason)
         case "put":
             values = [f"{_code(entry)} is {value}" for entry, value in detail["entries"].items()]
             return minor("put", f"{name} writes to the database", f"{listed(values[:3])}." if values else "")
         case "crash":
-            reason = "Kafka knows only the offsets that it has committed." if client.group else ""
+            reason = "Kafka knows only the offsets that this client has committed." if client.group else ""
             return major("fault", f"{name} crashes", reason)
     return None
 
@@ -197,17 +205,19 @@ def _of_writer(now: Moment) -> Said | None:
         case "send":
             return f"{name} sends {label}", f"It goes to {detail['partition']}."
         case "confirm":
-            headline, holders = f"{name} gets the acknowledgement of {label}", _holders(now)
+            headline, holders = f"{name} gets the acknowledgement for {label}", _holders(now)
             if len(holders) == 1 < len(now.partitions[detail["partition"]].copies):
                 kind = "alone" if len(now.majority) < len(now.brokers) else "confirm"
                 return minor(kind, headline, f"Only {holders[0]} has it.")
             reason = f"{listed(holders)} {_verb(holders, 'has', 'have')} it." if holders else ""
             return minor("confirm", headline, reason)
         case "refuse":
-            return minor("refuse", f"{name} gets an error for {label}", "The broker does not acknowledge it.", times=3)
+            return minor(
+                "refuse", f"{name} receives an error for {label}", "The broker does not acknowledge it.", times=3
+            )
         case "abort":
             headline = f"{name} aborts the {'unfinished ' if detail['earlier'] else ''}transaction"
-            return major("abort", headline, "The messages stay in the log, but don't count.")
+            return major("abort", headline, "The messages stay in the log but are marked as aborted.")
     return None
 
 
@@ -231,18 +241,18 @@ def _why_twice(place: Place, run: Sequence[Moment]) -> str:
     if len({now.clients[now.node].group for now in reads}) > 1:
         return "Several groups have read it, and each group has its own offsets."
     if len(reads) < 2:
-        return "Kafka has delivered it only once." if reads else ""
+        return "Kafka delivered it only once." if reads else ""
     earlier, again = reads[-2].node, reads[-1]
     if again.partitions[partition].saved.get(again.clients[again.node].group, 0) > offset:
-        return f"{again.node} went back behind the committed offset."
+        return f"{again.node} rewound to before the committed offset."
     if any(now.kind == "crash" and now.node == earlier and first < now.at < again.at for now in run):
-        return f"{earlier} crashed after the work, and before it committed the offset."
-    return f"{again.node} got it while its offset was not committed."
+        return f"{earlier} crashed after doing the work but before committing the offset."
+    return f"{again.node} received it while its offset was still uncommitted."
 
 
 def _ending(now: Moment, run: Sequence[Moment]) -> Said:
     if lost := [label_of(*row[1:]) for partition in now.partitions.values() for row in partition.lost]:
-        return f"{_some(lost)} {_verb(lost, 'was', 'were')} acknowledged, and {_verb(lost, 'is', 'are')} lost", ""
+        return f"{_some(lost)} {_verb(lost, 'was', 'were')} acknowledged but {_verb(lost, 'is', 'are')} lost", ""
     if twice := [place for place, times in Counter(now.shipped).items() if times > 1]:
         reasons = {_why_twice(place, run) for place in twice}
         headline = f"{_some([now.label(place) for place in twice])} {_verb(twice, 'was', 'were')} shipped twice"
@@ -250,9 +260,9 @@ def _ending(now: Moment, run: Sequence[Moment]) -> Said:
     if now.shipped and (skipped := [now.label(place) for place in now.skipped]):
         fate = "crashed without doing" if now.skipped == now.skipped_by_crash else "did not do"
         headline = f"{_some(skipped)} {_verb(skipped, 'was', 'were')} never shipped"
-        return headline, f"A consumer committed a later offset, and {fate} the work."
+        return headline, f"A consumer committed a later offset but {fate} the work."
     readers = [client.name for client in now.clients.values() if client.places]
     if len(readers) == 1 and 1 < len(now.read) <= 8 and len(set(now.read)) == len(now.read):
-        return "The run is over", f"{readers[0]} has got {', '.join(_code(now.label(place)) for place in now.read)}."
+        return "The run is over", f"{readers[0]} received {', '.join(_code(now.label(place)) for place in now.read)}."
     held = sum(len(partition.messages()) for partition in now.partitions.values())
     return "The run is over", f"The partitions hold {_many(held)}." if held else ""

@@ -41,14 +41,14 @@ class ObservedFile(Node):
 def one_client_at_work(world: World) -> Violation | None:
     """No two clients believe at the same time that they hold the lock."""
     holders = [name for name, node in world.nodes.items() if getattr(node, "holding", False)]
-    return violation(f"{listed(holders)} each believe that the lock is theirs.", nodes=holders) if holders[1:] else None
+    return violation(f"{listed(holders)} each believe that they hold the lock.", nodes=holders) if holders[1:] else None
 
 
 @title("Jobs are not mixed")
 def jobs_do_not_mix(world: World) -> Violation | None:
-    """No job goes on in the file after another client has written."""
+    """No job continues in the file after another client has written to it."""
     if line := first_mixed([Line(*row) for row in getattr(world.nodes.get(FILE), "lines", ())]):
-        return violation(f"{line.client}'s job goes on in the file after another client's line.", nodes=[line.client])
+        return violation(f"{line.client}'s job continues in the file after another client's line.", nodes=[line.client])
     return None
 
 

@@ -19,11 +19,11 @@ from dslab.sim import Trace
 from ..monitor import MOST_NODES
 from ..observations import Observation
 
-HOLDERS = "Who got the lock?"
+HOLDERS = "Who acquired the lock?"
 TWO_HOLDERS = "Did two running clients hold it at once?"
-REFUSED = "Did the file refuse a line?"
+REFUSED = "Did the file reject a line?"
 EXPIRED = "Whose sessions expired?"
-ELECTED = "Was a leader elected anew?"
+ELECTED = "Was a leader elected again?"
 AGREEING = "How many servers serve the same tree at the end?"
 RESULTS = "What did reads and writes return?"
 

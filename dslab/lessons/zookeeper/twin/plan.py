@@ -85,5 +85,5 @@ def describe(action: Mapping[str, Any], moment: Moment) -> str:
     if action["do"] == "partition":
         smallest = min(action["groups"], key=lambda group: len(set(group) - set(moment.clients)))
         return "a partition cuts off " + " and ".join(map(role, smallest))
-    verbs = {"crash": "crashes", "restart": "restarts", "pause": "is paused", "resume": "goes on"}
+    verbs = {"crash": "crashes", "restart": "restarts", "pause": "is paused", "resume": "resumes"}
     return f"{role(action['node'])} {verbs[action['do']]}"

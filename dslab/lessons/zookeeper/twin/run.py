@@ -38,31 +38,34 @@ class ZooKeeperTwin(Twin):
     """Each of the model's servers is played by the real one with its role. Clients keep their names."""
 
     title, view = "ZooKeeper", ZOOKEEPER
-    caveat = "Real timing varies, and the repeat may cut a wait to half or less. So a close call can end otherwise."
+    caveat = (
+        "Real timing varies, and the real run may shorten a wait to half its length or less, so a close race can end "
+        "differently."
+    )
 
     def why_not_system(self) -> str:
         options = self.system.options
         if list(self.system.servers) != [*_SERVERS, FILE] or len(self.system.clients) > MOST_CLIENTS:
-            return f"it has three servers, and room for {MOST_CLIENTS} clients"
+            return f"it has three servers and supports at most {MOST_CLIENTS} clients"
         if options["sync_limit"] != SILENCE_SECONDS * MS_PER_SECOND:
             return f"its servers need sync_limit={SILENCE_SECONDS * MS_PER_SECOND}"
         if self._session > LONGEST_SESSION:
-            return f"its session_timeout is at most {LONGEST_SESSION * MS_PER_SECOND}"
+            return f"its session_timeout must be at most {LONGEST_SESSION * MS_PER_SECOND}"
         return ""
 
     def why_not(self, action: Mapping[str, Any]) -> str:
         if why := super().why_not(action):
             return why
         if action.get("node") == FILE or any(FILE in group for group in action.get("groups", [])):
-            return "the real file never fails, and all clients reach it"
+            return "the real file never fails, and all clients can reach it"
         if action["do"] != "request":
             first_us = next((world.time_us for world in self.model.states() if serves(world.changed)), math.inf)
             return "the real run begins after the first election" if action["at"] * 1000 <= first_us else ""
         if not _COMMAND.fullmatch(str(action["command"])):
-            return 'a real client takes "lock", "unlock", and short commands such as "x=1" and "x"'
+            return 'a real client accepts "lock", "unlock", and short commands such as "x=1" and "x"'
         client = moment_before(self.model, action["at"]).clients[action.get("client", "c1")]
         if action["command"] == "unlock" and client.job == "waiting":
-            return "a real client can't stop waiting for the lock"
+            return "a real client cannot stop waiting for the lock"
         return ""
 
     def why_missing(self) -> str:
@@ -143,7 +146,7 @@ class ZooKeeperTwin(Twin):
             client.jobs, client.results = crashed.jobs, crashed.results
         self._clients[name] = client
         if not self._wait_until(lambda: client.is_started, ANSWER_SECONDS):
-            raise LabError(f"{name} does not start; close some programs and try again")
+            raise LabError(f"{name} failed to start; close some programs and try again")
 
     def _act(self, action: Mapping[str, Any], before: Moment, after: Moment) -> None:
         self._bind_leader(before)
@@ -260,7 +263,7 @@ class ZooKeeperTwin(Twin):
             yield "the majority had one leader", len(self._leaders()) == 1
         for name, real in self.roles.real.items():
             if has_leader and name in moment.roles and real in majority:
-                yield "a further server served clients", roles[real] != "looking"
+                yield "another server was serving clients", roles[real] != "looking"
             elif name not in moment.roles and real not in majority:
                 yield "a server without a majority stopped serving", roles[real] not in ("leader", "follower")
         ended = {detail["session"]: node for _, kind, node, detail in self._stage.seen.in_order() if kind == "expire"}
@@ -269,8 +272,8 @@ class ZooKeeperTwin(Twin):
             yield f"{name}'s session expired", list(ended.values()).count(name) >= moment.expired[name]
             if client.fault or not client.has_commands:
                 continue
-            yield f"{name} got the lock", client.jobs >= model.jobs
-            yield f"{name} got its answer", len(client.results) >= model.results
+            yield f"{name} acquired the lock", client.jobs >= model.jobs
+            yield f"{name} received its reply", len(client.results) >= model.results
             if model.job != "working":
                 yield f"{name} stopped writing", not client.working or client.jobs > model.jobs
             elif client.working and client.state == model.state == "CONNECTED":
