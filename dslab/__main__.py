@@ -4,8 +4,8 @@ import sys
 
 if sys.version_info < (3, 11):  # said in words that an old Python can still read
     sys.exit(
-        "dslab needs Python 3.11 or newer and this is Python %d.%d: "
-        "install one from python.org, or call it with one that you have, for example `python3.12 -m dslab lab`"
+        "dslab needs Python 3.11 or newer, but this is Python %d.%d: install a newer version from python.org, or use "
+        "one that you already have, for example `python3.12 -m dslab lab`"
         % sys.version_info[:2]
     )
 

@@ -16,7 +16,7 @@ class Parser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         if message.startswith("unrecognized arguments"):
-            message += f"; `{self.prog} --help` lists what is accepted"
+            message += f"; `{self.prog} --help` lists the valid arguments"
         self.exit(2, f"{self.prog}: {message}\n")
 
 

@@ -12,8 +12,8 @@ from dslab.limits import MB, SCRATCH_BYTES
 
 _CAUSES = {
     errno.ENOSPC: "the disk is full: free some space there",
-    errno.EDQUOT: "your disk quota is used up: delete some files or ask for more",
-    errno.EFBIG: "the size of files is limited: raise the limit (`ulimit -f`) or use another disk",
+    errno.EDQUOT: "your disk quota is used up: delete some files or ask for a larger quota",
+    errno.EFBIG: "the file size limit is too low: raise the limit (`ulimit -f`) or use another disk",
 }
 
 

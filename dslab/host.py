@@ -54,7 +54,7 @@ def colab_notebook() -> bytes:
     """Returns the notebook that Colab shows, which is on no disk. Raises TimeoutError if its page does not answer."""
     reply = import_module("google.colab._message").blocking_request("get_ipynb", timeout_sec=60)
     if not reply:
-        raise TimeoutError("Colab did not send the notebook. Try again, or use File, Download, Download .ipynb")
+        raise TimeoutError("Colab did not send the notebook. Try again, or use File > Download > Download .ipynb")
     return json.dumps(reply["ipynb"], indent=1).encode()
 
 

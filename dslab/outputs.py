@@ -95,23 +95,24 @@ def check_file(path: Place, *, inputs: Iterable[Place | None] = (), others: Iter
     with _explained(path):
         target = Path(os.path.realpath(path))
         if any(is_same(path, one) for one in inputs if one is not None):
-            raise OutputError(f"{path}: the command reads this file, and would replace it; give another name")
+            raise OutputError(f"{path}: the command would overwrite its own input; choose another name")
         if any(is_same(path, one) for one in others if one is not None):
-            raise OutputError(f"{path}: the command writes something else there; give another name")
+            raise OutputError(f"{path}: the command already writes another output to this file; choose another name")
         if target.is_dir() or not target.parent.is_dir():
             why = "it is a folder" if target.is_dir() else "there is no such directory"
-            raise OutputError(f"{path} cannot be written ({why}); give the name of a file in a folder that exists")
+            raise OutputError(f"{path} cannot be written ({why}); specify a file in an existing folder")
         if not target.is_file() or not target.stat().st_size:
             return
         for folder in target.parents[:3]:
             if (record := record_of(folder)) and target.relative_to(folder).as_posix() in record.files:
-                raise OutputError(f"{path}: it is part of the {record.kind} in {folder}; give another name")
+                raise OutputError(f"{path}: it is part of the {record.kind} in {folder}; choose another name")
         if receipt and _receipt(target).is_file():
             if _digest(target).encode() not in _receipt(target).read_bytes().split():
-                raise OutputError(f"{path}: it was changed after dslab wrote it; move it away, or give another name")
+                raise OutputError(f"{path}: it was changed after dslab wrote it; move it elsewhere, or choose another "
+                                  "name")
         elif not (ours and ours(target)):
-            raise OutputError(f"{path}: a file is there that this command did not write; move it away, "
-                              "or give another name")
+            raise OutputError(f"{path}: this file already exists and was not written by this command; move it "
+                              "elsewhere, or choose another name")
 
 
 def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None] = (),
@@ -153,8 +154,8 @@ def _keep_unless_receipted(path: Path, new_digest: str) -> None:
 
 
 def _keep_and_say(path: Path, has_record: bool) -> None:
-    why = "was changed after dslab wrote it" if has_record else "has no record"
-    print(f"{path} {why}; that version is now {keep(path).name}", file=sys.stderr)
+    why = "was changed after dslab wrote it" if has_record else "is not recorded as written by dslab"
+    print(f"{path} {why}; that version has been kept as {keep(path).name}", file=sys.stderr)
 
 
 def replace_file(path: Path, data: str | bytes) -> None:
@@ -218,7 +219,8 @@ class Output:
         self.path, self._descriptor = Path(path), -1
         self._inputs = {identity for one in inputs if one is not None and (identity := _identity(Path(one)))}
         if _identity(self.path) in self._inputs:
-            raise OutputError(f"{path}: the command reads from there; give the {kind} a folder of their own")
+            raise OutputError(f"{path}: this folder is one of the command's inputs; choose a separate folder for the "
+                              f"{kind}")
         with _explained(path):
             self._made = [folder for folder in (self.path, *self.path.parents) if not folder.exists()]
             self._descriptor = _locked(self.path, wait)
@@ -244,10 +246,11 @@ class Output:
                 if _is_inside(name) and (self.path / name).is_file():  # somebody may have typed into a table
                     found.files[name] = {"" if name.endswith(".csv") else _digest(self.path / name)}
         if found and (found.kind != wanted.kind or not any_of and found.of != wanted.of):
-            held = f"{found.kind} of {found.of}" if found.of else found.kind
-            raise OutputError(f"{self.path}: it holds the {held}; give another folder")
+            held = f"{found.kind} for {found.of}" if found.of else found.kind
+            raise OutputError(f"{self.path}: this folder already contains the {held}; choose another folder")
         if found and found.key and wanted.key and found.key != wanted.key:
-            raise OutputError(f"{self.path}: it holds the {found.kind} of another {found.of}; give another folder")
+            raise OutputError(f"{self.path}: this folder already contains the {found.kind} for a different {found.of}; "
+                              "choose another folder")
         self.record = found._replace(key=found.key or wanted.key) if found else wanted
         if not recorded:
             os.ftruncate(self._descriptor, 0)
@@ -264,13 +267,13 @@ class Output:
         for name in names:
             path = self.path / name
             if not _is_inside(name):
-                raise OutputError(f"{path}: this name leads out of {self.path}; give another name")
+                raise OutputError(f"{path}: this path is outside {self.path}; choose another name")
             if _identity(path) in self._inputs:
-                raise OutputError(f"{path}: the command reads this file, and would replace it; move it away, "
-                                  "or give another folder")
+                raise OutputError(f"{path}: the command would overwrite its own input; move the file elsewhere, or "
+                                  "choose another folder")
             if name not in self.record.files and os.path.lexists(path):
-                raise OutputError(f"{path}: dslab did not write this file, and would replace it; move it away, "
-                                  "or give another folder")
+                raise OutputError(f"{path}: dslab did not write this file, but would overwrite it; move it elsewhere, "
+                                  "or choose another folder")
 
     def renew(self, files: Mapping[str, bytes], *, known: bool = False) -> list[str]:
         """Writes those of the files that differ from what is there, or refuses before the first; returns their names.
@@ -375,9 +378,10 @@ def _locked(folder: Path, wait: bool) -> int:
         os.close(descriptor)  # if it was free, its last holder has removed it
         if not free:
             if not wait:
-                raise OutputError(f"{folder}: another run writes there; wait for it, or give another folder")
+                raise OutputError(f"{folder}: another run is writing to this folder; wait for it to finish, or choose "
+                                  "another folder")
             if not said:
-                print(f"{folder}: another run writes there; waiting for it", file=sys.stderr)
+                print(f"{folder}: another run is writing to this folder; waiting for it to finish", file=sys.stderr)
             said = True
             time.sleep(0.1)
 
@@ -425,7 +429,7 @@ def _explained(path: Place) -> Iterator[None]:
         yield
     except OSError as error:
         raise OutputError(why_no_room(error, path)
-                          or f"{path} cannot be written ({error.strerror or error}); give another place") from None
+                          or f"{path} cannot be written ({error.strerror or error}); choose another location") from None
 
 
 def _bytes(data: str | bytes) -> bytes:

@@ -74,4 +74,4 @@ def _is_odd(character: str) -> bool:
 
 def _hint(character: str, line: int, column: int) -> str:
     called = unicodedata.name(character, "a control character").lower()
-    return f"; line {line}, column {column} has U+{ord(character):04X} ({called}), so type that place again"
+    return f"; line {line}, column {column} contains U+{ord(character):04X} ({called}), so retype the text there"

@@ -51,7 +51,7 @@ def grading_warnings(source: Source) -> list[str]:
     try:
         return list(trial_warnings(notebook, files_beside(source)))
     except BuildError as error:
-        return [f"the model answers were not tried in the grader: {error}"]
+        return [f"the model answers could not be tested in the grader: {error}"]
 
 
 def may_be_ungradable(source: Source) -> bool:

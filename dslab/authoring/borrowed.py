@@ -64,7 +64,7 @@ def problems_of(assignment: Assignment, exercises: Sequence[str], ran: Ran) -> l
     for exercise in exercises:
         notes = [ran.feedback.get(cell.id, {}) for cell in assignment.cells if cell.exercise == exercise]
         seen = {place for note in notes for place in note.get("solutions", ())}
-        problems += [f'an answer to "{exercise}" calls {place} unnoticed: correct it in '
+        problems += [f'an answer to "{exercise}" calls {place} without being detected: fix this in '
                      "dslab/grading/scoring/shipped_solutions.py"
                      for place in solutions_of(assignment)[exercise] if place not in seen]
         if points_of(assignment, exercise, ran):

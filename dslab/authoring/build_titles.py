@@ -44,7 +44,7 @@ def with_build_title(source: Source, course: Course) -> Source:
         text = re.sub(r"(?m)^# ", f"# {label}: ", text, count=1)
         notice = f"**{label} is graded.** {_describe_points(source, build)}"
         if share := _unscaled_share(course, "builds"):
-            notice += f" All build work together gives {share:g}% of your final mark."
+            notice += f" In total, build work is worth {share:g}% of your final mark."
         if source.name in quizzed_notebooks(course):
             share = _unscaled_share(course, "quiz")
             worth = f", which is worth another {share:g}%," if share else ""
@@ -66,7 +66,7 @@ def _describe_points(source: Source, build: Settings) -> str:
         task = "\n".join(cell.text for cell in counted.cells if cell.exercise == exercise)
         heading = re.search(r"(?m)^### Exercise: (.+) \(\d+ minutes\)", task)
         titles.append(f'"{heading[1] if heading else exercise}"')
-    return f"Only the {counted.points:g} points of {listed(titles)} count towards {mark}."
+    return f"Only the {counted.points:g} points for {listed(titles)} count towards {mark}."
 
 
 def _unscaled_share(course: Course, work: str) -> float:

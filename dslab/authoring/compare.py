@@ -47,12 +47,12 @@ def first_difference(committed: NotebookNode, fresh: NotebookNode) -> str | None
     """The first cell that differs and what of it, as words; None if the two are the same."""
     for number, (old, new) in enumerate(zip(committed.cells, fresh.cells, strict=False), start=1):
         if old.get("id") != new.get("id"):
-            return f'cell {number} is "{old.get("id")}" and its source has "{new.get("id")}" there'
+            return f'cell {number} is "{old.get("id")}", but its source has "{new.get("id")}" there'
         what = _cell_difference(old, new)
         if what is not None:
             return f'cell "{new.id}" differs in its {what}'
     if len(committed.cells) != len(fresh.cells):
-        return f"it has {len(committed.cells)} cells and its source makes {len(fresh.cells)}"
+        return f"it has {len(committed.cells)} cells, but its source produces {len(fresh.cells)}"
     if committed.metadata != fresh.metadata:
         return "the notebook's own metadata differs"
     return None

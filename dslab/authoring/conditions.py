@@ -60,7 +60,7 @@ def _slips(tree: ast.AST, nodes: list[str], has_fields: bool = False) -> Iterato
     """Yield what is unknown in an expression. With `has_fields`, as after `where`, any name may be a field."""
     children = list(ast.iter_child_nodes(tree))
     if isinstance(tree, _NOT_IN_BROWSER) or (isinstance(tree, ast.Compare) and len(tree.ops) > 1):
-        yield "a lab knows only ==, !=, <, <=, >, >= and in, joined by and, or and not"
+        yield "a lab supports only ==, !=, <, <=, >, >= and `in`, combined with `and`, `or` and `not`"
     elif isinstance(tree, ast.Name) and nodes and not has_fields and tree.id[1:] not in (*nodes, *_WORDS):
         yield f'there is no node "{tree.id[1:]}": {suggestion(tree.id[1:], nodes)}'
     elif isinstance(tree, ast.Call):
@@ -80,7 +80,7 @@ def slips_in(condition: str, nodes: list[str]) -> Iterator[str]:
         try:
             yield from _slips(_parse(stage), nodes)
         except (SyntaxError, ValueError):
-            yield f"`{stage}` cannot be read: close each bracket and quote, and join stages by `then`"
+            yield f"`{stage}` cannot be parsed: close each bracket and quote, and join stages with `then`"
 
 
 def condition_mistakes(source: Source, labs: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
@@ -90,4 +90,4 @@ def condition_mistakes(source: Source, labs: Mapping[str, Mapping[str, Any]]) ->
         nodes = [*spec.get("servers", ()), *spec.get("clients", ())]
         for step, condition in enumerate(cell.keys.get("done", ()), start=1):
             for slip in slips_in(condition, nodes):
-                yield str(source.error(cell, f'step {step} of "{cell.name}" is never ticked, because {slip}'))
+                yield str(source.error(cell, f'step {step} of "{cell.name}" can never be ticked, because {slip}'))

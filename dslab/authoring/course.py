@@ -142,7 +142,7 @@ def _choose(settings: Settings, sources: list[Path],
         table.allow(*_SECTION_KEYS)
         name = table.get("name", str, "")
         if name not in sections:
-            raise table.error(name or "section", f'"{name}" is the name of no section: {suggestion(name, sections)}')
+            raise table.error(name or "section", f'there is no section "{name}": {suggestion(name, sections)}')
         if sections[name] in listed:
             raise table.error(name, f'the section "{name}" is listed twice: remove one')
         chosen = _choose_parts(table, sections[name], all_parts)
@@ -161,10 +161,11 @@ def _choose_parts(table: Settings, source: Path, all_parts: dict[str, PartFolder
         raise table.error(section, f'the section "{section}" has no `parts`: list some of {", ".join(own)}')
     for name in table.names("parts"):
         if not source.with_suffix("").is_dir():
-            raise table.error("parts", f"{source.name} is a source in one file, which is taken whole: remove `parts`")
+            raise table.error("parts", f"{source.name} is a single-file source, which is always included in full: "
+                                       "remove `parts`")
         if name in all_parts and name not in own:
-            raise table.error(name, f'the part "{name}" lies in {all_parts[name].section}: list it there, and give it '
-                              "another week if you teach it at another time", "parts")
+            raise table.error(name, f'the part "{name}" belongs to {all_parts[name].section}: list it there, and give '
+                                    "it another week if you teach it at another time", "parts")
         if name not in own and PART_NAME.fullmatch(name) and (source / name).is_dir():
             raise table.error(name, f"the folder {source.name}/{name} has no {LESSON}: give its lesson that name",
                               "parts")
@@ -172,8 +173,8 @@ def _choose_parts(table: Settings, source: Path, all_parts: dict[str, PartFolder
     elective = table.names("elective", own, f"part of {section}")
     for name in names:
         if not PART_NAME.fullmatch(name.replace("_", "-")):
-            raise table.error(name, f'"{name}" cannot stand in a link: name the folder with lower case, digits and '
-                              "hyphens, and begin with a letter", "parts")
+            raise table.error(name, f'"{name}" cannot be used in a link: the folder name must begin with a letter and '
+                                    "contain only lower-case letters, digits and hyphens", "parts")
     return [replace(all_parts[name], elective=name in elective) for name in names]
 
 
@@ -186,13 +187,16 @@ def _part_folders(folder: Path) -> dict[str, PartFolder]:
         part = PartFolder(lesson.parent, settings, settings.get("number", str, ""))
         section = int(part.section[:2])
         if part.name in parts:
-            raise BuildError(lesson, 1, f'{parts[part.name].section} has a part "{part.name}" too: rename your folder')
+            raise BuildError(lesson, 1, f'{parts[part.name].section} already has a part called "{part.name}": rename '
+                                        "your folder")
         if "number" in settings.keys and not re.fullmatch(rf"{section}\.(0|[1-9][0-9]?)", part.number):
-            raise settings.error("number", f'"{part.number}" is no number of section {section}: write one such as '
-                                 f'"{section}.9", or remove the line and the build finds a free one')
+            raise settings.error("number", f'"{part.number}" is not a valid part number for section {section}: use one '
+                                           f'such as "{section}.9", or remove the line to let the build assign a free '
+                                           "one")
         if part.number and numbered.setdefault(part.number, part.name) != part.name:
             raise settings.error("number", f'"{part.name}" and "{numbered[part.number]}" both have the number '
-                                 f"{part.number}: remove the line from your own part, and the build finds a free one")
+                                           f"{part.number}: remove the line from your own part to let the build assign "
+                                           "a free one")
         parts[part.name] = part
     return parts
 

@@ -21,7 +21,7 @@ BUILT = Path("source/built.txt")
 KEPT = Path("source/kept")  # students get nothing below source/
 
 _HEAD = "# `python -m dslab build` writes these digests, by which it notices edits to built files.\n"
-_MERGED = "was merged by Git, so an edit in it cannot be ruled out"
+_MERGED = "was merged by Git, so it may contain edits"
 _RECORD_LINE = re.compile(r"(?m)^(\S+):((?: [0-9a-f]{8})*)$")
 _TABLE = re.compile(r"(?ms)^[^\S\n]*<!-- generated: \S+ -->(.*?)^[^\S\n]*<!-- end -->[^\S\n]*$")
 
@@ -132,7 +132,7 @@ def keep_copy(folder: Path, path: Path, edit: Edit) -> None:
     if not copy.parent.exists():
         write_built(copy.with_name(".gitignore"), b"*\n")
     write_built(copy, data)
-    print(f"{path} {edit.what}; that version is kept as {copy}. To make a change last, edit {edit.sources}")
+    print(f"{path} {edit.what}; that version is kept as {copy}. To make a permanent change, edit {edit.sources}")
 
 
 def write_built(path: Path, data: bytes) -> None:
@@ -143,6 +143,6 @@ def write_built(path: Path, data: bytes) -> None:
     except OSError as error:
         raise OutputError(
             why_no_room(error, path)
-            or f"{path} cannot be written ({error.strerror or error}), and is left as it was: "
-            "put that right, and run the same command again"
+            or f"{path} cannot be written ({error.strerror or error}), and was left unchanged: fix the problem and "
+            "run the same command again"
         ) from None

@@ -131,7 +131,7 @@ def execute(notebook: NotebookNode, folder: Path, timeout: int = 600, labs: Labs
         except CellTimeoutError:
             raise ExecutionError(_last_cell(notebook), f"takes more than {timeout} seconds") from None
         except DeadKernelError:
-            raise ExecutionError(_last_cell(notebook), "ends the kernel") from None
+            raise ExecutionError(_last_cell(notebook), "kills the kernel") from None
         finally:
             if hasattr(client, "_async_cleanup_kernel_future"):  # nbclient has caught Ctrl-C, and ended the kernel
                 raise KeyboardInterrupt

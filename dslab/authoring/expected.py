@@ -17,7 +17,7 @@ def expected_problems(settings: Settings) -> list[int] | None:
     """Return the numbers of the expected problems; None if the part makes no choice."""
     numbers: list[int] | None = settings.get("expected_problems", list)
     if any(type(number) is not int for number in numbers or ()):
-        raise settings.error("expected_problems", "`expected_problems` is no list of numbers: write it as [1, 3]")
+        raise settings.error("expected_problems", "`expected_problems` is not a list of numbers: write it as [1, 3]")
     return numbers
 
 

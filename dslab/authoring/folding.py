@@ -25,9 +25,9 @@ def fold_mistake(cell: SourceCell) -> str | None:
     if cell.kind != "code" or not cell.tags or _NEVER_FOLDED & set(cell.tags):
         return f'the cell "{cell.name}" cannot be folded: `fold` is for code with a tag such as "play", so remove it'
     if cell.text.lstrip().startswith("%%"):
-        return f'the cell "{cell.name}" cannot be folded, because its line with %% must come first: remove `fold`'
+        return f'the cell "{cell.name}" cannot be folded, because its %% line must come first: remove `fold`'
     if not fold_label(cell):
-        return f'the cell "{cell.name}" has no words in `fold`: write fold=true, or fold="Chart: Two stores"'
+        return f'the cell "{cell.name}" has no label in `fold`: write fold=true, or fold="Chart: Two stores"'
     return None
 
 

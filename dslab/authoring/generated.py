@@ -22,7 +22,7 @@ FILES: dict[Path, Callable[[Path], str | None]] = {
     OUTLINE: outline_of, GLOSSARY: glossary_of, COURSE_DATA: course_data_of, Path("README.md"): teaching_page_of,
     CELLS: originals_of, NOTES: notes_of}
 _MADE_FROM = {GLOSSARY: "the definition in its part's lesson.py",
-              Path("README.md"): "course.toml or a part.toml, from which the tables are made,"}
+              Path("README.md"): "course.toml or a part.toml, from which the tables are generated,"}
 _SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\((?!.whole-)")
 
 
@@ -31,7 +31,7 @@ def record_numbers(course: Course) -> list[str]:
     new = [part for part in course.parts.values() if "number" not in part.settings.keys]
     for part in new:
         write_built(part.settings.path, f'number = "{part.number}"\n{part.settings.text}'.encode())
-    return [f'{part.settings.path}: "{part.name}" has the number {part.number} from now on' for part in new]
+    return [f'{part.settings.path}: "{part.name}" has been assigned the number {part.number}' for part in new]
 
 
 def renew_files(folder: Path, *, write: bool = True) -> list[Path]:

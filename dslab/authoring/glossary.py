@@ -14,7 +14,7 @@ from dslab.authoring.source import read_source
 GLOSSARY = Path("glossary.md")
 _HEAD = """# Glossary
 
-These are the definitions from the notes. The number after a term leads to the part whose notes define it.
+These are the definitions from the notes. The number after a term links to the part whose notes define it.
 
 <!-- `python -m dslab build` writes this page. Change a definition in its source. -->"""
 

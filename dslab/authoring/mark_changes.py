@@ -27,7 +27,7 @@ def _changes(before: Contents, schedule: Schedule) -> Iterator[str]:
         yield f"the weights have changed since the last build: {figures}"
     earlier = [Work(**work) for work in before.schedule["work"]]
     if figures := _differences(_shares(earlier, before.schedule["weights"]), _shares(schedule.work, schedule.weights)):
-        yield f"the marked work has other weights than at the last build: {figures}"
+        yield f"the weights of the marked work have changed since the last build: {figures}"
     marked = {work.name: work for work in schedule.work if work.kind in schedule.weights}
     dropped = [
         name
@@ -45,7 +45,10 @@ def _changes(before: Contents, schedule: Schedule) -> Iterator[str]:
         if part.number and part.exercises and not part.elective and (notebook.name, part.number) not in required
     ]
     if dropped:
-        yield f"the exercises of {listed(dropped)} are no longer marked, so the others in the same mark count more"
+        yield (
+            f"the exercises of {listed(dropped)} are no longer marked, so the remaining exercises in that mark carry "
+            "more weight"
+        )
 
 
 def _shares(pieces: list[Work], weights: dict[str, float]) -> dict[str, float]:
@@ -72,13 +75,13 @@ def _omitted_work(schedule: Schedule) -> Iterator[BuildError]:
         if not build.notebooks:
             yield build.settings.error(
                 "notebooks",
-                f'the build "{build.name}" gets no mark, because `workshops` omits '
-                f"{listed(build.omitted)}: add to `workshops`, or remove this [[build]]",
+                f'the build "{build.name}" is not marked, because `workshops` omits {listed(build.omitted)}: add what '
+                "is missing to `workshops`, or remove this [[build]]",
             )
     table, stated = schedule.course.settings.table("weights"), read_weights(schedule.course)
     if lacking := [kind for kind in table.keys if stated[kind] and kind not in schedule.weights]:
         yield table.error(
             lacking[0],
             f"the course has no {' or '.join(lacking)}, so the weights are scaled "
-            f"({_differences(stated, schedule.weights)}): write those that you want",
+            f"({_differences(stated, schedule.weights)}): set the weights you want explicitly",
         )

@@ -15,8 +15,8 @@ from dslab.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')
-_SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs/adapting.md has all keys.
-# summary = "Its sentence in the list of parts."
+_SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs/adapting.md lists all keys.
+# summary = "One sentence for the list of parts."
 # topics = "its entry in the table of topics"
 # outcome = 1
 # needs = ["lost-requests"]
@@ -31,16 +31,17 @@ def write_new_part(folder: Path, place: str, template_file: Path | None = None) 
     """
     section_name, _, name = place.replace("\\", "/").partition("/")
     if not PART_NAME.fullmatch(name) or len(name) > LONGEST_NAME:
-        raise ValueError(f'"{place}" names no new part: write its section and its name, as in 03-storage/caches, with '
-                         f"at most {LONGEST_NAME} small letters, digits and hyphens in the name")
+        raise ValueError(f'"{place}" is not a valid name for a new part: use SECTION/NAME, as in 03-storage/caches, '
+                         f"where NAME consists of at most {LONGEST_NAME} lower-case letters, digits and hyphens")
     section = _section_folder(folder, section_name.replace("_", "-"))
     if taken := next(folder.glob(f"source/*/{name}/{LESSON}"), None):
-        raise ValueError(f"{taken} is there already: edit it, or choose another name")
+        raise ValueError(f"{taken} already exists: edit it, or choose another name")
     if template_file and not template_file.is_file():
         raise ValueError(f"the template {template_file} is not a file")
     template = Template((template_file or Path(__file__).with_suffix(".txt")).read_text("utf-8"))
     if template.template.count(f"==== {LESSON} ====\n") != 1:
-        raise ValueError(f'{template_file} needs exactly one line "==== {LESSON} ====", between module and lesson')
+        raise ValueError(f'{template_file} needs exactly one line "==== {LESSON} ====", between the module and the '
+                         "lesson")
     module = _module_path(folder, name)
     given, lesson = template.safe_substitute(name=_cell_prefix(folder, name), title=name.replace("-", " ").capitalize(),
                                              module=module.stem).split(f"==== {LESSON} ====\n")
@@ -62,7 +63,8 @@ def _section_folder(folder: Path, name: str) -> Path:
     """Return the folder of a section that exists, or of a new one with a free number."""
     sections = {notebook_name(path): path for path in all_sources_in(folder) if not is_workshop(path)}
     if name in sections and sections[name].is_file():
-        raise ValueError(f"{sections[name].name} is a source in one file: write the part into it, or choose another")
+        raise ValueError(f"{sections[name].name} is a single-file source: add the part to that file, or choose another "
+                         "section")
     is_new = re.fullmatch(r"\d\d(-[a-z0-9]+)+", name) and not any(other[:2] == name[:2] for other in sections)
     if name not in sections and not is_new:
         raise ValueError(f'there is no section "{name}": {suggestion(name, sections)}, or begin a new one with a free '

@@ -84,7 +84,7 @@ def without_unneeded_cells(source: Source, course: Course) -> Source:
         needs, needs_any = cell.keys.get("needs", []), cell.keys.get("needs_any", [])
         for name in needs + needs_any:
             if name not in known and source.name not in course.catalogue.keys:  # ours may name a deleted folder
-                raise source.error(cell, f'"{name}" is the name of no part or notebook: correct it', 0)
+                raise source.error(cell, f'there is no part or notebook "{name}": correct the name', 0)
         if required.issuperset(needs) and (not needs_any or required.intersection(needs_any)):
             cells.append(cell)
     return source if len(cells) == len(source.cells) else replace(source, cells=tuple(cells))
@@ -138,7 +138,7 @@ def _unmet_needs(course: Course) -> Iterator[BuildError]:
     for name, needs in needs_of(course).items():
         for need in needs:
             if need not in tables:
-                advice = "which course.toml omits: list it, or teach what is needed in another way"
+                advice = "which course.toml omits: list it, or cover the prerequisite in another way"
             elif name not in course.parts or need not in course.parts:
                 continue
             elif order.index(need) > order.index(name):
@@ -165,29 +165,31 @@ def _dead_references(course: Course) -> Iterator[BuildError]:
             for link in _LINK.finditer(text):
                 if name := _omitted_name(link[2], source, targets):
                     reported.add(name)
-                    yield BuildError(file, text.count("\n", 0, link.end()) + 1, f'a link leads to "{name}", which '
-                                     'course.toml omits, so students read "not in your course" there')
+                    yield BuildError(file, text.count("\n", 0, link.end()) + 1,
+                                     f'a link points to "{name}", which course.toml omits, so students see "not in '
+                                     'your course" there')
             for mention in _MENTION.finditer(text):
                 for number in re.findall(r"\d+\.\d+", mention[0]):
                     if number in numbers and numbers[number] not in reported:
                         reported.add(numbers[number])
-                        yield BuildError(file, text.count("\n", 0, mention.start()) + 1, f"the text names part "
-                                         f"{number}, which course.toml omits: reword it if students would miss it")
+                        yield BuildError(file, text.count("\n", 0, mention.start()) + 1,
+                                         f"the text mentions part {number}, which course.toml omits: reword it if "
+                                         "students would miss it")
 
 
 def _sources_outside_the_list(course: Course) -> Iterator[BuildError]:
     for path in course.sources:
         if path in course.unlisted:
             where = "`workshops`" if is_workshop(path) else "a [[section]]"
-            yield BuildError(path, 1, f"course.toml does not list this source, and students get it all the same: add "
-                             f'"{notebook_name(path)}" to {where}, or put "_" before the file\'s name and delete '
-                             "its notebook")
+            yield BuildError(path, 1, "course.toml does not list this source, but students still get it: add "
+                                      f'"{notebook_name(path)}" to {where}, or prefix the file name with "_" and '
+                                      "delete its notebook")
         elif path.is_file() and course.all_parts_of(path):
-            yield BuildError(path, 1, f"this file is built in place of the folder {path.stem}, whatever `parts` says: "
-                             "move your changes to the folder, and then delete the file")
+            yield BuildError(path, 1, f"this file is built in place of the folder {path.stem}, regardless of `parts`: "
+                                      "move your changes to the folder, and then delete the file")
         if notebook_name(path) not in course.catalogue.keys and (other := course.section_in_the_way(path)):
-            yield BuildError(path, 1, f"{other} has this number too, so no week and no exam has this file's parts: "
-                             "begin its name with a free number, such as 11")
+            yield BuildError(path, 1, f"{other} has the same number, so this file's parts do not appear in any week or "
+                                      "exam: begin its name with an unused number, such as 11")
 
 
 def _omitted_electives(course: Course) -> Iterator[BuildError]:

@@ -219,7 +219,8 @@ def parts_in(folder: Path = NOTEBOOKS, *, whole: bool = False) -> list[Part]:
             if not (part.folder or part.notes or part.slides.exists()):
                 continue
             if part.number in parts:
-                raise BuildError(part.file, part.cells[0].line, f"{parts[part.number].path.name} has a part "
-                                 f"{part.number} too: begin the name of your own section with a free number")
+                raise BuildError(part.file, part.cells[0].line, f"{parts[part.number].path.name} already has a part "
+                                                                f"{part.number}: begin the name of your own section "
+                                                                "with a free number")
             parts[part.number] = part
     return list(parts.values())

@@ -153,7 +153,7 @@ def unkind_checks(source: Source, student: NotebookNode) -> list[str]:
     """Checks that say nothing kind about the untouched stub; `student` is executed."""
     texts = {cell.id: " ".join(str(one) for one in cell.get("outputs", ())) for cell in student.cells}
     return [
-        f'the check "{check.name}" on the untouched stub does not print "{KIND}"'
+        f'the check "{check.name}" does not print "{KIND}" for the untouched stub'
         for check in source.tagged("check")
         if KIND not in texts[check.name].lower()
     ]
@@ -188,7 +188,7 @@ def _mutant_problem(source: Source, mutant: SourceCell, outcomes: dict[str, Outc
             return None
         words = f'the mutant "{mutant.name}" must fail at "{wanted}"'
         place = error_place(source, check.name, outcome.traceback)
-        return f'{words} and fails at "{check.name}": {_said(outcome)}{place}'
+        return f'{words}, but fails at "{check.name}": {_said(outcome)}{place}'
     return f'the mutant "{mutant.name}" passes every check: it must fail at "{wanted}"'
 
 
@@ -268,7 +268,7 @@ def prove(
     try:
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
-        return [*problems, f"the proofs could not be run: {error or 'their process ended'}"]
+        return [*problems, f"the exercises could not be verified: {error or 'the process exited'}"]
     if reasons := always_true(assignment, beside) | _ungradable(assignment, done):
         return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
     problems += empty_tests(assignment, done[0].feedback)
@@ -278,7 +278,7 @@ def prove(
     for name, outcome in right.items():
         if outcome.what != "passed":
             place = error_place(source, name, outcome.traceback)
-            problems.append(f'with the reference answers the cell "{name}" fails: {_said(outcome)}{place}')
+            problems.append(f'the cell "{name}" fails with the reference answers: {_said(outcome)}{place}')
     for check in assignment.checks:
         if check.exercise not in left_out and not check.by_hand and blank[check.id].what == "passed":
             problems.append(f'the check "{check.id}" passes with the untouched stub')

@@ -27,7 +27,7 @@ def choices(part: Part) -> Settings:
         table = read_settings(part.slides.with_name("book.toml")).table(part.number)
     for key, texts in table.keys.items():
         if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
-            raise table.error(key, f'"{key}" is no list of texts: write it as "{key}" = ["First words"]')
+            raise table.error(key, f'"{key}" is not a list of strings: write it as "{key}" = ["First words"]')
     return table
 
 
@@ -94,10 +94,10 @@ def stale_quotations(part: Part) -> Iterator[str]:
     quoted = [words for listed in chosen_passages(part).values() for words in listed]
     quoted = [words for words in quoted if not words.startswith((QUESTION, DRAWING, OUTPUT))]
     for text, listed, outcome in [
-        (lesson, quoted, "go without it"),
-        (notes, book.keys.get("omit", ()), "omit nothing"),
+        (lesson, quoted, "cannot include it"),
+        (notes, book.keys.get("omit", ()), "cannot omit it"),
     ]:
         for words in listed:
             if not passage(text, words):
                 problem = f'part {part.number} has no passage "{words}", so the notes {outcome}'
-                yield str(book.error(words, f"{problem}: quote the words that the lesson has now"))
+                yield str(book.error(words, f"{problem}: quote the lesson's current wording"))

@@ -37,9 +37,9 @@ def record_replies(source: Source) -> list[str]:
     for check in reversed(checks):  # from the end, so that the lines above keep their numbers
         _add_line(source, check)
     return [
-        f'{short_name(check.path or source.path)}: the check "{check.name}" now has the line "{REQUIRED}", because '
-        f'your model answer replies to requests. If a right answer need not, change it to "{OPTIONAL}". '
-        "Reload the file if it is open."
+        f'{short_name(check.path or source.path)}: the check "{check.name}" now contains the line "{REQUIRED}", '
+        "because your model answer replies to requests. If a correct answer does not have to reply, change the line to "
+        f'"{OPTIONAL}". Reload the file if it is open.'
         for check in checks
     ]
 

@@ -122,7 +122,7 @@ class Schedule:
         last = len(self.weeks)
         week = table.get("week", int, min(self.quizzed_due() + 1, last))
         if "week" in table.keys and not 1 <= week <= last:
-            raise table.error("week", f"the course has no week {week}: choose one that it has, or remove `week`")
+            raise table.error("week", f"the course has no week {week}: choose an existing week, or remove `week`")
         self.work.append(Work("Quiz", "quiz", [], week or None))
 
     def _known_notebooks(self) -> list[str]:
@@ -133,10 +133,10 @@ class Schedule:
         numbers = {part.name: part.number for part in self.course.all_parts.values()}
         numbers |= {part.name: part.number for part in self.parts.values() if part.name}
         numbers |= {number: number for number in (*numbers.values(), *self.parts) if number}
-        for name in table.names("parts", numbers, "name or number of a part"):
+        for name in table.names("parts", numbers, "part name or number"):
             if numbers[name] in self.week_of:
-                raise table.error(name, f'the part "{name}" is in week {self.week_of[numbers[name]]} already: '
-                                  "remove one", "parts")
+                raise table.error(name, f'the part "{name}" is already in week {self.week_of[numbers[name]]}: remove '
+                                        "one of the entries", "parts")
             if numbers[name] in self.parts:
                 self.week_of[numbers[name]] = week
         names = table.names("notebooks", self._known_notebooks(), "notebook")
@@ -145,7 +145,8 @@ class Schedule:
             if own := [part.number for part in self.parts.values() if notebook_name(part.path) == name]:
                 raise table.error(name, f'"{name}" has parts: list those, as in parts = ["{own[0]}"]', "notebooks")
             if name in (MIDTERM, FINAL) and name in self.week_of:
-                raise table.error(name, f"the {KINDS[name]} is in week {self.week_of[name]} already: remove one")
+                raise table.error(name, f"the {KINDS[name]} is already in week {self.week_of[name]}: remove one of the "
+                                        "entries")
             self.week_of.setdefault(name, week)
         return Week([], notebooks, table.get("note", str, ""))
 
@@ -200,7 +201,8 @@ class Schedule:
                 if (work := by_name.get(name)) is None:
                     continue
                 if name in moved:
-                    raise table.error(name, f'"{name}" is due in week {work.week} already: remove one', "due")
+                    raise table.error(name, f'"{name}" is already due in week {work.week}: remove one of the '
+                                            "entries", "due")
                 has_week = any(notebook in self.week_of for notebook in work.notebooks)
                 has_parts = any(notebook_name(part.path) == name for part in self.required)
                 if (has_week or has_parts) and work.week and work.week > week:
@@ -239,10 +241,11 @@ def _unmarked_expectations(schedule: Schedule) -> Iterator[BuildError]:
         settings = read_settings(part.file.with_name("part.toml"))
         for number in expected_problems(settings) or ():
             if number not in map(problem_number, part.cells):
-                yield settings.error("expected_problems", f"students get no Problem {number} in {part.number}: "
-                                     "expect another one")
+                yield settings.error("expected_problems", f"the student version of {part.number} has no Problem "
+                                                          f"{number}: list a different problem")
         if expected_reading(settings) and not part.texts("reading"):
-            yield settings.error("expected_reading", 'students are not told of this: add a cell tagged "reading"')
+            yield settings.error("expected_reading", "students are not told about this reading: add a cell tagged "
+                                                     '"reading"')
 
 
 def _early_exams(schedule: Schedule) -> Iterator[BuildError]:
@@ -283,14 +286,14 @@ def _unfitting_outcomes(schedule: Schedule) -> Iterator[BuildError]:
     served, dropped = schedule.served_outcomes(), dropped_subjects(schedule)
     for number in outcomes:
         if number not in served:
-            yield table.error(str(number), f"no required work serves the outcome {number}: remove it, or write "
-                              f"`outcome = {number}` in the part.toml of a part that does")
+            yield table.error(str(number), f"no required work covers outcome {number}: remove it, or write `outcome = "
+                                           f"{number}` in the part.toml of a part that does")
         elif dropped[number]:
-            yield table.error(str(number), f"the outcome {number} names {listed(dropped[number])}, which no required "
-                              "part has as its topic: reword it")
+            yield table.error(str(number), f"outcome {number} mentions {listed(dropped[number])}, which no required "
+                                           "part lists as a topic: reword it")
     for number, names in served.items():
         if outcomes and number not in outcomes:
-            yield table.error("outcomes", f"the outcome {number} of {listed(names)} is not listed: add it here")
+            yield table.error("outcomes", f"outcome {number}, used by {listed(names)}, is not listed: add it here")
 
 
 def dropped_subjects(schedule: Schedule) -> dict[int, list[str]]:
@@ -322,5 +325,5 @@ def _incomplete_work(schedule: Schedule) -> Iterator[BuildError]:
     stated, table = read_weights(schedule.course), schedule.course.settings.table("weights")
     for kind in dict.fromkeys(work.kind for work in schedule.work):
         if kind not in stated:
-            yield table.error("weights", f"`{kind}` has no weight, and so counts in no mark: give it one, or write "
-                              f"{kind} = 0")
+            yield table.error("weights", f"`{kind}` has no weight, so it does not count towards the mark: give it a "
+                                         f"weight, or write {kind} = 0")

@@ -12,7 +12,7 @@ from dslab.authoring.expected import mark_expected
 
 PARTS = "<!-- parts -->"
 ANCHOR = re.compile(r'<a id="(.+?)"')
-ELECTIVE = "This part is elective. Its checks work as usual, but it counts in no mark and no exam."
+ELECTIVE = "This part is elective. Its checks work as usual, but it is neither marked nor examined."
 _HEADING = re.compile(r"^## +(.*)", re.MULTILINE)
 
 

@@ -14,7 +14,7 @@ from typing import Any
 from dslab.authoring.cells import BuildError
 from dslab.pasted import name_hint, parse_toml, pasted_hint, with_plain_spaces
 
-_KINDS = {str: "a text in quotes", int: "a whole number", float: "a number", bool: "true or false", dict: "a table",
+_KINDS = {str: "a quoted string", int: "a whole number", float: "a number", bool: "true or false", dict: "a table",
           list: "a list"}
 
 
@@ -25,15 +25,16 @@ def read_text(path: Path) -> str:
     except UnicodeDecodeError as error:
         raise BuildError(path, 1, f"the file is not UTF-8 text (byte {error.start}): save it as UTF-8") from None
     if conflict := re.search(r"(?m)^<{7} ", text):
-        raise BuildError(path, text.count("\n", 0, conflict.start()) + 1, "Git has left two versions of these lines: "
-                         'keep the right one, and delete the marks from "<<<<<<<" to ">>>>>>>"')
+        raise BuildError(path, text.count("\n", 0, conflict.start()) + 1,
+                         "there is a Git merge conflict here: keep the correct version and delete the markers, from "
+                         '"<<<<<<<" to ">>>>>>>"')
     return text
 
 
 def suggestion(name: str, known: Collection[str]) -> str:
     """Say what to write in place of an unknown name."""
     if close := difflib.get_close_matches(name.lower(), list(known), n=1):
-        return f'write "{close[0]}" if you mean that'
+        return f'perhaps you meant "{close[0]}"'
     return f"choose from {', '.join(known)}" if known else "remove it"
 
 
@@ -61,7 +62,7 @@ class Settings:
         """Refuse every other key."""
         for key in self.keys:
             if key not in keys:
-                raise self.error(key, f'there is no key "{key}" here: {suggestion(key, keys)}')
+                raise self.error(key, f'unknown key "{key}": {suggestion(key, keys)}')
 
     def get(self, key: str, kind: type, default: Any = None) -> Any:
         """Return a value of a type, or the default if the key is missing. A whole number will do for a float."""
@@ -69,20 +70,20 @@ class Settings:
             return default
         value = self.keys[key]
         if type(value) is not kind and (kind, type(value)) != (float, int):
-            raise self.error(key, f"`{key}` cannot be {value!r}: write {_KINDS[kind]}")
+            raise self.error(key, f"`{key}` cannot be {value!r}: expected {_KINDS[kind]}")
         return value
 
     def names(self, key: str, known: Collection[str] | None = None, what: str = "") -> list[str]:
         """Return a list of different texts. Each must be among the `known`, which are called `what`."""
         names = self.keys.get(key, [])
         if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
-            raise self.error(key, f'`{key}` is no list of names: write them in quotes, as in {key} = ["a", "b"]')
+            raise self.error(key, f'`{key}` is not a list of names: write them in quotes, as in {key} = ["a", "b"]')
         for at, name in enumerate(names):
             if known is not None and name not in known:
                 hint = "".join(name_hint(self.text, close) for close in difflib.get_close_matches(name, known, n=1))
-                raise self.error(name, f'"{name}" is no {what}: {suggestion(name, known)}{hint}', key)
+                raise self.error(name, f'"{name}" is not a known {what}: {suggestion(name, known)}{hint}', key)
             if name in names[:at]:
-                raise self.error(name, f'`{key}` has "{name}" twice: remove one', key)
+                raise self.error(name, f'`{key}` lists "{name}" twice: remove one', key)
         return list(names)
 
     def table(self, key: str) -> Settings:
@@ -94,7 +95,7 @@ class Settings:
         """Return the tables `[[key]]`."""
         tables = self.keys.get(key, [])
         if not isinstance(tables, list) or not all(isinstance(table, dict) for table in tables):
-            raise self.error(key, f"`{key}` is no list of tables: begin each with [[{key}]]")
+            raise self.error(key, f"`{key}` is not a list of tables: begin each with [[{key}]]")
         starts = self._headers(key)
         if len(starts) != len(tables):  # they are written in braces
             starts = [self.line_of(key)] * len(tables)
@@ -124,5 +125,5 @@ def _parse(path: Path, text: str) -> Settings:
         reason, _, place = str(error).partition(" (at ")
         found = re.match(r"line (\d+)", place)
         line = int(found[1]) if found else len(text.splitlines())
-        raise BuildError(path, line, f"this is no TOML ({reason}): check its quotes, commas and brackets"
+        raise BuildError(path, line, f"the file is not valid TOML ({reason}): check its quotes, commas and brackets"
                          + pasted_hint(text, error)) from None

@@ -33,7 +33,7 @@ def resolve_signposts(source: Source, course: Course, read_lesson: Callable[[Pat
         if name not in course.all_parts:
             if source.name in course.catalogue.keys:  # ours may name a folder that a lecturer has deleted
                 continue
-            raise source.error(cell, f'"{name}" is the name of no part: {suggestion(name, course.all_parts)}')
+            raise source.error(cell, f'there is no part "{name}": {suggestion(name, course.all_parts)}')
         part = course.all_parts[name]
         is_taught = name in course.parts and part.path.parent in course.sources  # an older section in one file lacks it
         if with_lessons or (with_lessons is None and (is_marked or not is_taught)):

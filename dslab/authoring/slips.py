@@ -62,15 +62,15 @@ def refuse_near_headers(path: Path, text: str) -> None:
                 raise BuildError(
                     path,
                     at,
-                    f"this header has an invisible {unicodedata.name(sign).lower()}: "
-                    "type the line again, with ordinary spaces",
+                    f"this header contains an invisible {unicodedata.name(sign).lower()}: retype the line with "
+                    "ordinary spaces",
                 )
         if not is_header:
             raise BuildError(
                 path,
                 at,
-                "this line is nearly a cell's header, so students might get what follows it: "
-                f'write a header on one line that begins with exactly "# %% ". {_SWITCH_OFF}',
+                "this line looks like a malformed cell header, so students might get what follows it: write a header "
+                f'on one line that begins with exactly "# %% ". {_SWITCH_OFF}',
             )
 
 
@@ -86,8 +86,8 @@ def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -
                 raise BuildError(
                     path,
                     at,
-                    "this header begins no cell, so students might get what follows it: "
-                    f"close or remove the triple quotes or the ``` above it. {_SWITCH_OFF}",
+                    "this header does not start a cell, so students might get what follows it: close or remove the "
+                    f"triple quotes or the ``` above it. {_SWITCH_OFF}",
                 )
             if lost:
                 raise BuildError(
@@ -160,8 +160,8 @@ def exposed_secrets(source: Source) -> Iterator[Mistake]:
                 yield (
                     cell,
                     (
-                        f'{words} with what follows {line.strip()!r}: write "{regions.BEGIN}" in an exercise, '
-                        'or move the secret to a cell tagged "hidden" or "solution"'
+                        f'{words}, including what follows {line.strip()!r}: write "{regions.BEGIN}" in an exercise, or '
+                        'move the confidential text to a cell tagged "hidden" or "solution"'
                     ),
                     at,
                 )
@@ -170,7 +170,7 @@ def exposed_secrets(source: Source) -> Iterator[Mistake]:
             yield (
                 cell,
                 (
-                    f"{words} with this further problem: give it a header of its own, with "
+                    f"{words}, including this additional problem: give the problem its own header, with "
                     'tags=["problem", "solution"] if it is reserved for exams'
                 ),
                 before.count("\n") + 1,

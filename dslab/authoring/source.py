@@ -48,7 +48,7 @@ def _with_program(path: Path, cell: SourceCell, lines: list[str], end: int) -> S
     if not re.match(rf"{_PROGRAM} +\S+\.py\b", first):
         for at, line in enumerate(body, start=cell.line + 2):
             if line not in ("", "#") and not line.startswith("# "):
-                raise BuildError(path, at, f'this line of the program "{cell.name}" is no Python: begin it with "# "')
+                raise BuildError(path, at, f'this line of the program "{cell.name}" is not Python: begin it with "# "')
         body = [line[2:] for line in body]
     return replace(cell, text="\n".join([first[2:], *body]))
 
@@ -125,7 +125,8 @@ def _lesson_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
     """Parse a file of a section's folder. A lesson is exactly one part, and the opening has none."""
     cells = _parse_cells(path, text.rstrip("\n") + "\n") if text.strip() else ()
     if path.name == LESSON and not (cells and cells[0].begins_part):
-        raise BuildError(path, 1, 'the lesson has no title: begin it with a Markdown cell that has "# ## Its title"')
+        raise BuildError(path, 1, 'the lesson has no title: begin it with a Markdown cell that contains "# ## Its '
+                                  'title"')
     for cell in cells[1:] if path.name == LESSON else cells:
         if cell.begins_part:
             raise BuildError(path, cell.line, 'a heading with "## " begins a part: write "### ", or give the part a '
@@ -150,16 +151,17 @@ def parse_source(path: Path, text: str) -> Source:
     """
     if is_workshop(path):
         if not _WORKSHOP.fullmatch(path.name):
-            raise BuildError(path, 1, "a workshop is named slug.py, with no number, as in build_raft.py: rename it")
+            raise BuildError(path, 1, "a workshop must be named slug.py, with no number, as in build_raft.py: rename "
+                                      "it")
     elif not _SECTION.fullmatch(path.name):
-        raise BuildError(path, 1, "a source is named NN_slug.py, as in 02_consensus.py: rename it")
+        raise BuildError(path, 1, "a source must be named NN_slug.py, as in 02_consensus.py: rename it")
     return _checked(path, list(_parse_cells(path, text)))
 
 
 @lru_cache(maxsize=128)
 def _join(section: Path, files: tuple[tuple[Path, str], ...]) -> Source:
     if not _SECTION.fullmatch(f"{section.name}.py"):
-        raise BuildError(section, 1, "a section's folder is named NN_slug, as in 02_consensus: rename it")
+        raise BuildError(section, 1, "a section folder must be named NN_slug, as in 02_consensus: rename it")
     return _checked(section, [cell for path, text in files for cell in _lesson_cells(path, text)])
 
 

@@ -98,7 +98,7 @@ def lesson_faults(source: Source, number: int) -> list[str]:
     if not cells or "why" not in cells[0].tags:
         faults.append('begin with an incident in a cell tagged "why"')
     if len(re.findall(r"\bPrediction\(", code)) != 1:
-        faults.append("ask one `Prediction`")
+        faults.append("include exactly one `Prediction`")
     faults += _exercise_faults(source, cells)
     if not cells or "reading" not in cells[-1].tags:
         faults.append('end with a cell tagged "reading"')
@@ -111,7 +111,7 @@ def _exercise_faults(source: Source, cells: list[SourceCell]) -> Iterator[str]:
     minutes = [int(time) for name, time in zip(exercises, times) if name not in _WARM_UPS]
     longest = _LONGER_EXERCISES.get(source.name, 25)
     if len(times) != len(exercises):
-        yield 'head each exercise as in "### Exercise: count the votes (10 minutes)"'
+        yield 'give each exercise a heading such as "### Exercise: count the votes (10 minutes)"'
     elif len(minutes) != 1 or not 8 <= minutes[0] <= longest:
         yield f"set one exercise of 8 to {longest} minutes"
 
@@ -120,7 +120,7 @@ def sentence_faults(markdown: str) -> Iterator[str]:
     """Say which sentences to rewrite, and how."""
     for sentence in sentences(markdown):
         if count_words(sentence) > LONGEST_SENTENCE:
-            yield f"split this sentence of {count_words(sentence)} words: {sentence}"
+            yield f"split this {count_words(sentence)}-word sentence: {sentence}"
 
 
 def step_faults(markdown: str) -> Iterator[str]:

@@ -20,10 +20,12 @@ from dslab.sim.wording import count, listed
 
 _BEGIN = re.compile(r"<!-- generated: (.*?) -->")
 _END = "<!-- end -->"
-_RATES = ("A lecture is estimated at {slide:g} minutes for each heading of its deck, however many slides that heading "
-          "fills.\nThe other rates, in minutes: {hundred_words:g} for 100 words, {lab:g} for a lab or "
-          "prediction, and {exercise:g} for each minute that an exercise states.\nA proof adds {proof:g}, and each "
-          "mark of a problem {mark:g}. A page of a paper takes {paper_page:g}, and a page to write {written_page:g}.")
+_RATES = ("A lecture is estimated at {slide:g} minutes per heading in its deck, however many slides that heading "
+          "fills.\n"
+          "The other rates, in minutes, are {hundred_words:g} per 100 words, {lab:g} per lab or prediction, and "
+          "{exercise:g} per minute of an exercise's stated time.\n"
+          "A proof adds {proof:g}, and a problem adds {mark:g} per mark. Reading a page of a paper takes "
+          "{paper_page:g}, and writing a page takes {written_page:g}.")
 
 
 def teaching_page_of(folder: Path) -> str | None:
@@ -57,11 +59,12 @@ def teaching_page_of(folder: Path) -> str | None:
             opened = at
         elif line.strip() == _END or not opened:
             if line.startswith(("<<<<<<< ", ">>>>>>> ")):
-                raise BuildError(path, at, "Git has left a conflict here: keep one version, and remove its marks")
+                raise BuildError(path, at, "there is a Git merge conflict here: keep one version and remove the "
+                                           "markers")
             lines.append(line)
             opened = 0
     if opened:
-        raise BuildError(path, opened, f"this table has no end: put a line {_END} below it")
+        raise BuildError(path, opened, f"this table is not closed: add the line {_END} below it")
     return with_rule_on_models("\n".join(lines), bool(page.schedule.quizzed))
 
 
@@ -124,11 +127,11 @@ class _Page:
         rows = []
         for number, text in self.course.outcomes.items():
             if number in served:
-                remark = f" (here without {listed(dropped[number])})" if dropped[number] else ""
+                remark = f" (this course leaves out {listed(dropped[number])})" if dropped[number] else ""
                 rows.append([str(number), text + remark, _ranges(served[number])])
         if not rows:
-            return "This course states no outcomes for its required work."
-        return _table(["", "afterwards, a student can", "mainly taught in"], rows)
+            return "This course does not list any outcomes for its required work."
+        return _table(["", "after the course, a student can", "mainly taught in"], rows)
 
     def topics(self) -> str:
         rows = []
@@ -164,14 +167,14 @@ class _Page:
             due = [_called(work) for work in self.schedule.work if work.week == number]
             rows.append([str(number), _ranges(parts) or "no new part", ", ".join(links), ", ".join(due),
                          ", ".join(map(self._link, optional))])
-        lines = [f"The course takes {count(len(rows), 'week')}." if rows else "This course has no plan of weeks."]
+        lines = [f"The course takes {count(len(rows), 'week')}." if rows else "This course has no weekly schedule."]
         for exam in self._work("midterm", "final"):
             sections = dict.fromkeys(part.path.name[:2] for part in self.schedule.covered_by(exam.notebooks[0]))
             lines.append(f"The {self._link(exam.notebooks[0], exam.kind)} draws on the required parts of "
                          f"{listed(sections)}.")
         lines += map(self._quiz, self._work("quiz"))
         if rows:
-            lines += ["", _table(["week", "parts", "longer work", "due at its end", "optional"], rows)]
+            lines += ["", _table(["week", "parts", "longer work", "due at end of week", "optional"], rows)]
         return "\n".join(lines)
 
     def _quiz(self, quiz: Work) -> str:
@@ -196,7 +199,7 @@ class _Page:
             return "Nothing in this course is marked."
         table = _table(["work", "share of the final mark"], rows)
         if self.schedule.rescaled:
-            table += "\n\nThe weights that `course.toml` gives this work were scaled to a sum of 100, and rounded."
+            table += "\n\nThe weights in `course.toml` were scaled to add up to 100, then rounded."
         for exam, least in self.schedule.minimum.items():
             table += f"\n\n**To pass the course, you need at least {least:g} % in the {exam} exam.**"
         return table
@@ -212,24 +215,24 @@ class _Page:
         blocks = [self._total_hours(list(required.values()), lectures)]
         if longer := [deck for deck in decks if slot < _rounded(deck)]:
             blocks.append(f"In {count(len(longer), 'week')}, the slides need more than {hours['lectures']:g} h. The "
-                          f"fullest week has {_rounded(max(longer))} minutes of lectures.")
+                          f"busiest week has {_rounded(max(longer))} minutes of lectures.")
         blocks.append(_RATES.format_map(self.schedule.minutes))
         if rows := [[parts[number].heading, *(str(_rounded(time) or "") for time in times), f"{sum(times) / 60:.1f}"]
                     for number, times in minutes.items()]:
-            blocks.append(_table(["minutes for each part", *PartMinutes._fields, "hours in all"], rows))
+            blocks.append(_table(["minutes per part", *PartMinutes._fields, "total hours"], rows))
         return "\n\n".join(blocks)
 
     def _total_hours(self, parts: list[PartMinutes], lectures: float) -> str:
         rates = self.schedule.hours
-        fixed = {key: f"{rates[key]:g} h for each part" for key in ("lesson", "notes") if key in rates}
+        fixed = {key: f"{rates[key]:g} h per part" for key in ("lesson", "notes") if key in rates}
         items = [
-            ("lectures", f"the slides, but at least {rates['lectures']:g} h in each week", lectures / 60),
-            ("lessons", fixed.get("lesson", f"the words, labs and exercises of {count(len(parts), 'part')}"),
+            ("lectures", f"the slides, but at least {rates['lectures']:g} h per week", lectures / 60),
+            ("lessons", fixed.get("lesson", f"the text, labs and exercises of {count(len(parts), 'part')}"),
              sum(part.lesson for part in parts) / 60),
-            ("notes and problems" if "notes" in fixed else "notes", fixed.get("notes", "their words and proofs"),
+            ("notes and problems" if "notes" in fixed else "notes", fixed.get("notes", "their text and proofs"),
              sum(part.notes for part in parts) / 60),
-            ("expected problems", "their marks and words", sum(part.problems for part in parts) / 60),
-            ("expected reading", "its pages", sum(part.papers for part in parts) / 60),
+            ("expected problems", "their marks and length", sum(part.problems for part in parts) / 60),
+            ("expected reading", "the page count", sum(part.papers for part in parts) / 60),
         ]
         for build in self._work("builds"):
             exercises = self._minutes(build) * self.schedule.minutes["exercise"] / 60
@@ -237,12 +240,12 @@ class _Page:
             items.append((build.name, f"{exercises:.1f} h of exercises, and {rest:.1f} h for text, labs and writing",
                           exercises + rest))
         if self._work("project"):
-            items.append(("project", "for each member of a team", rates["project"]))
+            items.append(("project", "per team member", rates["project"]))
         exams = [exam.kind for exam in self._work("midterm") + self._work("quiz") + self._work("final")]
-        items.append(("exams", f"{listed(exams)}, with revision", sum(rates[exam] for exam in exams)))
+        items.append(("exams", f"{listed(exams)}, including revision", sum(rates[exam] for exam in exams)))
         rows = [[name, text, str(max(1, round(hours)))] for name, text, hours in items if hours]
         total = sum(int(row[2]) for row in rows)
-        return _table(["work", "how it is reckoned", "hours"], [*rows, ["**total**", "", f"**{total}**"]])
+        return _table(["work", "basis of the estimate", "hours"], [*rows, ["**total**", "", f"**{total}**"]])
 
     def builds(self) -> str:
         paths = {notebook_name(path): path for path in self.course.sources}
@@ -260,5 +263,5 @@ class _Page:
                     written = f"{source.points - points:g}"
                 rows.append([build.name if name == build.notebooks[0] else "", link, f"{points:g}", written])
         if not rows:
-            return "This course has no build."
+            return "This course has no builds."
         return _table(["build", "notebook", "points from checks", "from written pages"], rows)

@@ -46,13 +46,15 @@ def read_builds(course: Course) -> list[Build]:
         table.allow("name", "notebooks", "only")
         name, notebooks = table.get("name", str, ""), table.names("notebooks", workshops, "workshop")
         if not key(name) or not notebooks:
-            raise table.error("build", "this build is incomplete: give it a `name`, and its workshops as `notebooks`")
+            raise table.error("build", "this build is incomplete: give it a `name`, and list its workshops in "
+                                       "`notebooks`")
         if name in workshops or key(name) in map(key, [*kinds, *(paths.keys() - workshops),
                                                        *(build.name for build in builds)]):
-            raise table.error("name", f'other work is called "{name}" too: give the build another name')
+            raise table.error("name", f'the name "{name}" is already used for other work: rename the build')
         for build in builds:
             if shared := [notebook for notebook in notebooks if notebook in build.notebooks]:
-                raise table.error(shared[0], f'"{shared[0]}" counts in "{build.name}" already: remove one')
+                raise table.error(shared[0], f'"{shared[0]}" already counts towards "{build.name}": remove one of the '
+                                             "entries")
         chosen = [notebook for notebook in notebooks if paths[notebook] in course.sources]
         limits = Settings(table.path, table.text, table.get("only", dict, {}), table.line_of("only"))
         limits.allow(*workshops)
@@ -62,7 +64,7 @@ def read_builds(course: Course) -> list[Build]:
                 exercises = read_source(paths[notebook], course).exercises
                 only[notebook] = limits.names(notebook, exercises, f"exercise of {notebook}")
                 if not only[notebook]:
-                    raise limits.error(notebook, f'nothing of "{notebook}" counts: remove it from `notebooks`')
+                    raise limits.error(notebook, f'no exercise in "{notebook}" counts: remove it from `notebooks`')
         builds.append(Build(name, chosen, [notebook for notebook in notebooks if notebook not in chosen], only, table))
     return builds
 

@@ -28,11 +28,11 @@ SUFFIX = "-solutions"
 
 _INTRODUCTION = """# Model answers: {title}
 
-This notebook has a model answer to each exercise of [{title}]({name}.ipynb), with its explanation. Other answers can be
-just as right. Where a task speaks of a lab or of code that is not here, follow the link above that task.
+This notebook gives and explains a model answer to each exercise in [{title}]({name}.ipynb). Other answers can be
+equally correct. If a task refers to a lab or to code that is not included here, follow the link above that task.
 
-Run all cells to check the model answers. Then change a line, and see what the check says.
-Nothing that you do here changes your own answers or your progress. Don't hand in this notebook."""
+Run all cells to check the model answers. Then change a line and see what the check says.
+Nothing that you do here changes your own answers or your progress. Do not hand in this notebook."""
 
 
 @cache
@@ -54,7 +54,7 @@ def _mistakes(source: Source, answer: SourceCell) -> Iterator[str]:
     mutants = source.tagged("mutant", answer.exercise)
     codes = dict.fromkeys(str(cell.keys.get("catalogue")) for cell in mutants)
     if rows := [_misconceptions()[code] for code in codes if code in _misconceptions()]:
-        yield "\n".join(["| a wrong belief | what is true |", "|:--|:--|", *(f"| {' | '.join(row)} |" for row in rows)])
+        yield "\n".join(["| misconception | what is true |", "|:--|:--|", *(f"| {' | '.join(row)} |" for row in rows)])
     given = _docstrings(answer.text)
     if told := dict.fromkeys(text for cell in mutants for text in _docstrings(cell.text) if text not in given):
         yield "Each of these lines describes a wrong answer:\n\n" + "\n".join(f"- {text}" for text in told)
@@ -82,7 +82,7 @@ def _read_explanations(path: Path, exercises: list[str]) -> dict[str, str]:
     found: dict[str, str] = {}
     for section in re.finditer(r"(?ms)^## +([^\n]*?) *$(.*?)(?=^## |\Z)", text):
         if section[1] not in exercises or section[1] in found:
-            words = f'"{section[1]}" is no exercise, or is there twice: choose from {", ".join(exercises)}'
+            words = f'"{section[1]}" is not an exercise, or appears twice: choose from {", ".join(exercises)}'
             raise BuildError(path, text.count("\n", 0, section.start()) + 1, words)
         found[section[1]] = section[2].strip()
     is_code = False
@@ -90,8 +90,8 @@ def _read_explanations(path: Path, exercises: list[str]) -> dict[str, str]:
         is_code ^= line.startswith("```")
         name = "".join(line.split()).strip("#<!->").lower()
         if "#" in line and not is_code and name in exercises and name not in found:
-            raise BuildError(path, at, f'this line is nearly a heading: write exactly "## {name}", or delete it '
-                             "with its text")
+            raise BuildError(path, at, f'this line looks like a malformed heading: write exactly "## {name}", or '
+                                       "delete it with its text")
     return found
 
 
@@ -148,7 +148,8 @@ def _cells(source: Source, handout: NotebookNode) -> Iterator[NotebookNode]:
                 folding = {"jupyter": {"source_hidden": True}} if cell.keys.get("fold") else {}
                 yield made(cell.kind, cell.name, text, **folding)
     if source.pages:
-        yield made("markdown", "pages", "## Written pages\n\nThey are about your own code, so they have no model.")
+        yield made("markdown", "pages", "## Written pages\n\n"
+                                        "These are about your own code, so there are no model answers.")
 
 
 def worked_place(source: Path) -> Path:

@@ -51,15 +51,15 @@ def simulated(system: Any, seed: int, schedule: list[Any], until: int) -> Any:
             if run.events_done <= run.budget:
                 raise
         if passed := size.passed or (f"{run.budget:,} events" if run.events_done > run.budget else ""):
-            raise TooLargeError(f"the run is too large: it passes the limit of {passed} at {run.now_us // 1000:,} of "
-                                f"{until:,} ms; give fewer --nodes or a smaller --until")
+            raise TooLargeError(f"the run is too large: it exceeds the limit of {passed} at {run.now_us // 1000:,} of "
+                                f"{until:,} ms; reduce --nodes or --until")
         return run.events_done
 
     with run:
         before = go_on(settled)
         rate = (go_on(settled + SETTLED_MS) - before) / SETTLED_MS
         if rate * (until - settled) > 2 * run.budget:
-            raise TooLargeError(f"the run is too long: it passes the limit of {run.budget:,} events at about "
-                                f"{round(settled + (run.budget - before) / rate, -3):,.0f} ms; give a smaller --until")
+            raise TooLargeError(f"the run is too long: it would exceed the limit of {run.budget:,} events at about "
+                                f"{round(settled + (run.budget - before) / rate, -3):,.0f} ms; reduce --until")
         go_on(until)
     return run.trace()

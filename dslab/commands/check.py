@@ -25,19 +25,21 @@ def build_parser() -> Parser:
     from dslab.check.consistency.formats import FORMATS, USUAL
     from dslab.check.consistency.objects import MODELS
 
-    parser = Parser(prog="python -m dslab check", description="Judge a recorded history: ok, violation or unknown.")
-    parser.add_argument("model", metavar="MODEL", help=f"the kind of object: {', '.join([*MODELS, *USUAL])}; "
-                        "of transactions the level, for example serializable")
-    parser.add_argument("file", metavar="FILE", help="the history, or a folder of Jepsen's such as `store`")
-    parser.add_argument("--format", metavar="FORMAT", help=f"what its events mean: {', '.join(FORMATS)} (default: seen "
-                        "from the file)")
-    parser.add_argument("--consistency", metavar="NAME", help="what it should keep (default: linearizable, or what is "
-                        "usual for the model)")
-    parser.add_argument("--independent", action=argparse.BooleanOptionalAction, help="whether values are pairs [key "
-                        "value] of many objects (default: if every value is one)")
-    parser.add_argument("--steps", type=whole_number(1), metavar="N", help="most steps of each search for an order")
+    parser = Parser(prog="python -m dslab check", description="Check a recorded history for consistency. The verdict "
+                                                              "is ok, violation or unknown.")
+    parser.add_argument("model", metavar="MODEL", help=f"the kind of object: {', '.join([*MODELS, *USUAL])}; for "
+                                                       "transactions, the isolation level, such as serializable")
+    parser.add_argument("file", metavar="FILE", help="the history file, or a Jepsen folder such as `store`")
+    parser.add_argument("--format", metavar="FORMAT", help=f"how to interpret the events: {', '.join(FORMATS)} "
+                                                           "(default: detected from the file)")
+    parser.add_argument("--consistency", metavar="NAME", help="the consistency model to check (default: linearizable, "
+                                                              "or the usual one for MODEL)")
+    parser.add_argument("--independent", action=argparse.BooleanOptionalAction, help="treat values as [key value] "
+        "pairs for independent objects (default: only if every value is a pair)")
+    parser.add_argument("--steps", type=whole_number(1), metavar="N",
+                        help="maximum number of steps in each search for a valid order")
     parser.add_argument("--picture", metavar="FILE.svg", help="draw the operations that contradict each other")
-    parser.add_argument("--json", action="store_true", help="print one JSON object")
+    parser.add_argument("--json", action="store_true", help="print the result as a JSON object")
     return parser
 
 
@@ -61,18 +63,18 @@ def read(chosen: argparse.Namespace) -> Read:
     from dslab.check.consistency.recording import recording
 
     if chosen.format is not None and chosen.format not in FORMATS:
-        raise WrongArgumentError(f"no format is called {chosen.format!r}: choose from {', '.join(FORMATS)}")
+        raise WrongArgumentError(f"unknown format {chosen.format!r}: choose from {', '.join(FORMATS)}")
     path, runs = Path(chosen.file), 0
     try:
         if path.is_dir():
             path, runs = history_in(path)
         text = text_of(path)
     except OSError as error:
-        raise WrongArgumentError(f"{chosen.file} cannot be read ({error.strerror or error}): FILE is a text file with "
-                                 f"a history") from None
+        raise WrongArgumentError(f"{chosen.file} cannot be read ({error.strerror or error}): FILE must be a text file "
+                                 "containing a history") from None
     found = recording(text, chosen.independent)
     if runs:
-        found.notes.insert(0, f"{path} is judged" + (f", the newest of {runs} runs" if runs > 1 else ""))
+        found.notes.insert(0, f"checked {path}" + (f", the newest of {runs} runs" if runs > 1 else ""))
     form = chosen.format or format_of(found, chosen.model)
     return Read(read_history(found, form), form, found)
 
@@ -136,13 +138,13 @@ def report(verdict: Any, history: Read, file: str) -> str:
     if verdict.stuck is not None:
         lines.append(f"{'stuck':10}{placed(operations[verdict.stuck])}")
     if verdict.smallest:
-        lines.append(f"{'smallest':10}these cannot all have happened as they were told, whatever else did:")
+        lines.append(f"{'smallest':10}these operations cannot all have happened as recorded, regardless of the others:")
         lines += chart(contradiction(verdict, history))
     if verdict.witness:
-        lines.append(f"{'order':10}{len(verdict.witness):,} of them, one after another:")
+        lines.append(f"{'order':10}{len(verdict.witness):,} of the operations, in sequence:")
         lines += [f"{'':10}{operations[i]}" for i in verdict.witness[:SHOWN]]
         if len(verdict.witness) > SHOWN:
-            lines.append(f"{'':10}and {len(verdict.witness) - SHOWN:,} more; --json gives them all")
+            lines.append(f"{'':10}and {len(verdict.witness) - SHOWN:,} more; --json lists them all")
     if verdict.tried:
         lines.append(f"{'tried':10}" + ", ".join(f"{name} {number:,}" for name, number in verdict.tried.items()))
     return "\n".join(lines)
@@ -163,7 +165,7 @@ def chart(part: list[Any]) -> list[str]:
         bar = " " * at[o.invoked] + "|" + "-" * (end - at[o.invoked] - 1) + (">" if o.completed is None else "|")
         rows.append(f"{'':10}{placed(o)[:LABEL]:{LABEL}}  {bar}")
     if len(part) > SHOWN:
-        rows.append(f"{'':10}and {len(part) - SHOWN:,} more; --json gives them all")
+        rows.append(f"{'':10}and {len(part) - SHOWN:,} more; --json lists them all")
     return rows
 
 
@@ -193,7 +195,7 @@ def main(argv: Sequence[str]) -> int:
         say(f"python -m dslab check: {error}")
         return 2
     except MemoryError:
-        say(f"python -m dslab check: {chosen.file}: this machine has too little memory for it; check a shorter history")
+        say(f"python -m dslab check: {chosen.file}: not enough memory to check this file; try a shorter history")
         return 2
     except HistoryError as error:
         say(f"python -m dslab check: {chosen.file}: {str(error)[:LONGEST]}")

@@ -58,8 +58,8 @@ class Found:
 
 
 PARTS = {
-    "python": Part(("python3", "python"), "everything", "python.org, or your system's packages"),
-    "uv": Part(("uv",), "tests; the set-up fetches its own", "`pip install uv`, or docs.astral.sh/uv"),
+    "python": Part(("python3", "python"), "everything", "python.org, or your package manager"),
+    "uv": Part(("uv",), "tests (the set-up downloads its own copy)", "`pip install uv`, or docs.astral.sh/uv"),
     "git": Part(("git",), "tests of a fresh clone", "git-scm.com; Debian: git"),
     "node": Part(("node", "nodejs"), "tests of the widgets' JavaScript", "nodejs.org; Debian: nodejs"),
     "npm": Part(("npm",), "tests of the widgets' JavaScript", "comes with Node.js; Debian: npm"),
@@ -79,18 +79,18 @@ PARTS = {
     ),
     "nbgrader": Part(
         ("nbgrader",),
-        "tests that it and our grader agree",
-        "`pipx install nbgrader`: its pins are not ours, so it needs an environment of its own",
+        "tests that compare it with our grader",
+        "`pipx install nbgrader` (it pins different versions, so it needs its own environment)",
     ),
     "sslyze": Part(
         ("sslyze",),
         "the test that scans our TLS server",
-        "`pipx install sslyze`: its licence and pins are not ours, so it needs an environment of its own",
+        "`pipx install sslyze` (its licence and pinned versions differ from ours, so it needs its own environment)",
         ask="",
     ),
     "openssl": Part(("openssl",), "tests of our TLS server", "openssl.org; Debian: openssl", ask="version"),
-    "bash": Part(("bash",), "the tests of binder/", "your system's packages; Windows: Git Bash"),
-    "nc": Part(("nc.openbsd", "nc"), "talking to your own server", "macOS has it; Debian: netcat-openbsd", ask=""),
+    "bash": Part(("bash",), "the tests of binder/", "your package manager; Windows: Git Bash"),
+    "nc": Part(("nc.openbsd", "nc"), "talking to your own server", "included in macOS; Debian: netcat-openbsd", ask=""),
     "java": Part((), "ZooKeeper and Kafka", how_to_fetch("java")),
     "haproxy": Part(
         ("haproxy",),
@@ -99,12 +99,12 @@ PARTS = {
         ask="-v",
         places=tuple(f"{folder}/haproxy" for folder in OFTEN_NOT_ON_PATH),
     ),
-    "zookeeper": Part((), "the lab on coordination, and grading its exercises", how_to_fetch("zookeeper")),
-    "kafka": Part((), "the lab on streams, and grading its exercises", how_to_fetch("kafka")),
+    "zookeeper": Part((), "the ZooKeeper lab, and grading its exercises", how_to_fetch("zookeeper")),
+    "kafka": Part((), "the Kafka lab, and grading its exercises", how_to_fetch("kafka")),
     "etcd": Part(
         ("etcd",),
         "a real Raft cluster in the consensus notebook",
-        "etcd.io; from Debian 12 and Ubuntu 24.04 on: etcd-server",
+        "etcd.io; Debian 12, Ubuntu 24.04 and later: etcd-server",
         oldest=(3, 4),
     ),
 }
@@ -178,7 +178,7 @@ def find(name: str) -> Found:
         KeyError: no part has that name.
     """
     if name == "shared-data":
-        why_not = f"there is no folder {SHARED_DATA}, and DSLAB_PUBLIC_DATA can name another"
+        why_not = f"{SHARED_DATA} is not a folder (set DSLAB_PUBLIC_DATA to use another location)"
         return Found(SHARED_DATA) if SHARED_DATA.is_dir() else Found(None, why_not=why_not)
     if name == "python":
         return Found(Path(sys.executable), ".".join(map(str, sys.version_info[:3])))
@@ -188,7 +188,7 @@ def find(name: str) -> Found:
         )
     if name == "java":
         java = find_java()
-        return Found(java.path, java.version) if java else Found(None, why_not="no java that starts")
+        return Found(java.path, java.version) if java else Found(None, why_not="no working java")
     if name in PRODUCTS:
         try:
             installed = find_installed(name)
@@ -200,7 +200,7 @@ def find(name: str) -> Found:
     variable = f"DSLAB_{name.upper()}"
     if name in ("haproxy", "browser") and (told := os.environ.get(variable)):  # as the labs and the grader do
         if not (named := shutil.which(told)):
-            return Found(None, why_not=f"{variable} names no program")
+            return Found(None, why_not=f"{variable} does not point to a program")
         places = [named]
     for place in places:
         if place and Path(place).is_file():
@@ -209,7 +209,7 @@ def find(name: str) -> Found:
             version = ask_version(Path(place), part.ask)
             if version and tuple(map(int, version.split("."))) < part.oldest:
                 oldest = ".".join(map(str, part.oldest))
-                return Found(None, why_not=f"{name} {version} is too old, {oldest} or newer is needed")
+                return Found(None, why_not=f"{name} {version} is too old (requires {oldest} or newer)")
             return Found(Path(place), version) if version else Found(None, why_not=f"{place} does not start")
     return Found(None, why_not=f"no {' or '.join(part.programs) if len(part.programs) < 5 else name} on PATH")
 
@@ -219,5 +219,5 @@ def why_missing(name: str) -> str | None:
     found = find(name)
     if found.path is not None:
         return None
-    get = f"; get it: {PARTS[name].get}" if name in PARTS else ""
+    get = f"; to install: {PARTS[name].get}" if name in PARTS else ""
     return f"needs {name}: {found.why_not}{get}"

@@ -141,8 +141,8 @@ class Environment:
         """
         if not self.can_be_made():
             raise SetupError(
-                f"{self.root} has no requirements.txt: run this command from the course's folder,"
-                " or, in an environment of your own, `jupyter lab` and `pytest`"
+                f"{self.root} has no requirements.txt: run this command from the course folder, or use `jupyter lab` "
+                "and `pytest` in your own environment"
             )
         try:
             if not self.is_installed():
@@ -178,7 +178,7 @@ class Environment:
             try:
                 take_lock(lock.fileno(), wait=False)
             except OSError:
-                self.tell("Another set-up is at work in this folder: waiting for it")
+                self.tell("Another set-up is running in this folder: waiting for it to finish")
                 take_lock(lock.fileno(), wait=True)
             self.lock = lock.fileno()
             try:
@@ -195,12 +195,12 @@ class Environment:
         whole = record.get("state") == "ready" and version == record.get("python") and not moved
         refresh = owner == "user" or whole
         if owner == "user" and (version is None or tuple(map(int, version.split("."))) < (3, 11)):
-            what = f"has Python {version}" if version else "does not start"
+            what = f"uses Python {version}" if version else "does not start"
             raise SetupError(f"{self.venv} {what}: delete that folder and run the command again")
         if record.get("state") == "unfinished":
-            self.tell("The last set-up did not come to its end: doing it again")
+            self.tell("The last set-up did not finish: running it again")
         if moved and not refresh:
-            self.tell("The course's folder has moved: making .venv anew")
+            self.tell("The course folder has moved: recreating .venv")
         extras = [name for name in EXTRAS if self.has_extra(name) or unfinished_mark(self.venv, name).exists()]
         only_grows = whole and record.get("fingerprint") == self.fingerprint()
         if not whole:
@@ -234,11 +234,11 @@ class Environment:
         """Fetch uv and return its path, or say why the set-up goes on without it."""
         reason = self.fetched_uv.obstacle()
         if reason is None:
-            self.tell("Fetching the installer uv")
+            self.tell("Downloading the uv installer")
             reason = self.fetched_uv.fetch(self.call)
         if reason is None:
             return str(self.fetched_uv.program)
-        self.tell(f"Using pip and not uv, because {reason}")
+        self.tell(f"Using pip instead of uv, because {reason}")
         return None
 
     def switch_off_news(self) -> None:
@@ -248,7 +248,7 @@ class Environment:
             settings = json.loads(file.read_bytes()) if file.exists() else {}
             settings.setdefault("disabledExtensions", {})[ANNOUNCEMENTS] = True
         except (ValueError, TypeError, AttributeError):
-            self.tell(f"JupyterLab will ask whether to show news, because {file} has an unknown form")
+            self.tell(f"JupyterLab will ask whether to show news, because {file} is in an unrecognised format")
             return
         file.parent.mkdir(parents=True, exist_ok=True)
         draft = file.with_suffix(".new")
@@ -265,24 +265,24 @@ class Environment:
         """Make the bare environment from the Python that runs this."""
         base = base_python()
         version = ".".join(map(str, sys.version_info[:3]))
-        self.tell(f"Making .venv with Python {version} ({'uv' if uv else 'venv and pip'})")
+        self.tell(f"Creating .venv with Python {version} ({'uv' if uv else 'venv and pip'})")
         if uv:
             # the interpreter is named in full: uv takes a version manager's stubs for something else
             result = self.call_uv(uv, ["venv", "--quiet", "--allow-existing", "--python", base, str(self.venv)])
             if result is None:
                 return
-            self.tell(f"uv could not make it ({result}): using venv")
+            self.tell(f"uv could not create .venv ({result}): using venv instead")
         ensurepip = importlib.util.find_spec("ensurepip")
         if not importlib.util.find_spec("venv") or not (ensurepip or self.create_with_system_pip(base)):
             name = f"python{sys.version_info[0]}.{sys.version_info[1]}-venv"
             raise SetupError(
-                f"This Python has no venv module: install the package python3-venv"
-                f" (Debian, Ubuntu: `sudo apt install {name}`), or uv, and run the command again"
+                "This Python has no venv module: install the python3-venv package (Debian, Ubuntu: `sudo apt install "
+                f"{name}`), or uv, and run the command again"
             )
         result = self.call([base, "-m", "venv", str(self.venv)]) if ensurepip else None
         if result is not None:
             raise SetupError(
-                f"Cannot make {self.venv} ({result}); the output is in {self.venv / 'dslab.log'}"
+                f"Cannot create {self.venv} ({result}); the output is in {self.venv / 'dslab.log'}"
             )
 
     def create_with_system_pip(self, base: str) -> bool:
@@ -337,14 +337,14 @@ class Environment:
         if uv and failed is None:
             return
         if failed:
-            self.tell(f"uv could not, because {failed}. Trying pip")
-        self.tell("Installing with pip: one to three minutes")
+            self.tell(f"uv failed because {failed}. Trying pip")
+        self.tell("Installing with pip, which takes one to three minutes")
         overwrite = ["--ignore-installed"] if is_new and _may_have_copied(failed) else []
         for what, arguments in self.packages(with_dslab).items():
             result = self.pip_install([*overwrite, *arguments])
             if result is not None:
                 if result == NO_WHEEL:
-                    result += ": use another Python from 3.11 on, or another index"
+                    result += ": use a different Python (3.11 or later) or a different index"
                 untouched = all(reason.startswith(NO_INDEX) for reason in (result, failed or result))
                 raise (OutOfReach if untouched else SetupError)(
                     f"Cannot install {what}, because {result}; then run the same command again."
@@ -383,14 +383,14 @@ class Environment:
         if not self.has_module("pip"):
             wheel = bundled_pip()
             if reason := self.uv_install(uv, [wheel.as_uri() if wheel else f"pip=={PIP_VERSION}"]):
-                self.tell(f"`%pip install` won't work in notebooks, because {reason}")
+                self.tell(f"`%pip install` will not work in notebooks, because {reason}")
         if self.is_fetched(uv):
             return None
         # a setting of uv's own, such as `target`, may have sent them elsewhere without a word
         into = ["--python", str(self.python)]
         name = self.metadata()["project"]["name"]
         asked = [self.call([uv, "--no-config", "pip", *ask, *into]) for ask in (["show", name], ["check"])]
-        return None if asked == [None, None] else "its settings keep packages out of .venv"
+        return None if asked == [None, None] else "its settings prevent packages from being installed in .venv"
 
     def has_extra(self, name: str) -> bool:
         """True if the packages of one of EXTRAS are there, in any version."""
@@ -417,7 +417,7 @@ class Environment:
             if unfinished_mark(self.venv, name).exists():
                 self.tell(f"Finishing the installation of {extra.title}")
                 if reason := self.add_extra(name):
-                    self.tell(f"Going on without {extra.title}, because {reason}")
+                    self.tell(f"Continuing without {extra.title}, because {reason}")
 
     def renew_extras(self, names: Sequence[str], uv: str | None) -> None:
         """Bring extras to their pinned versions, and go on without those that fail. The lock is held."""
@@ -425,7 +425,7 @@ class Environment:
             if pins.for_extra(self.metadata(), name):
                 self.tell(f"Installing {EXTRAS[name].title}")
                 if reason := self.install_extra(name, uv):
-                    self.tell(f"Going on without the pinned version of {EXTRAS[name].title}, because {reason}")
+                    self.tell(f"Continuing without the pinned version of {EXTRAS[name].title}, because {reason}")
 
     def install_extra(self, name: str, uv: str | None) -> str | None:
         """As `add_extra`, with the lock held. Nothing is compiled, so a system without wheels learns that at once."""
@@ -493,7 +493,8 @@ def enter(arguments: Sequence[str]) -> int | None:
     in_place_of_link = {"PYTHONPATH": own_path} if environment.link_fault else {}
     if inside(environment) and all(os.environ.get(name, "") in ("", own_path) for name in FOREIGN_MODULES):
         if environment.link_fault:
-            say(f"This command works, but VS Code and pytest won't find the course in .venv. {environment.link_fault}")
+            say("This command works, but VS Code and pytest will not find the course in .venv. "
+                f"{environment.link_fault}")
             os.environ.update(in_place_of_link)
         if arguments[0] in ("lab", "test"):
             environment.finish_extras()

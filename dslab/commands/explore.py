@@ -33,40 +33,42 @@ def timeouts(text: str) -> int | dict[str, int] | None:
         return {name: whole_number(0)(number) for name, number in pairs}
     except (ValueError, argparse.ArgumentTypeError):
         raise argparse.ArgumentTypeError(
-            f"{text!r} is not a number, nor `any`, nor numbers for timers such as election=2,heartbeat=1") from None
+            f"expected a number, `any`, or per-timer limits such as election=2,heartbeat=1, got {text!r}") from None
 
 
 def build_parser() -> Parser:
     """The parser of this command."""
-    parser = Parser(prog="python -m dslab explore", description="Search every order of events within bounds: "
-                    "exhausted, violated or budget spent.", epilog="The exit status is 0 if the search was exhausted, "
-                    "every property held and every goal was reached; 1 if not; 2 for a wrong argument; 130 after "
-                    "Ctrl-C. What three servers do is often exhausted, what five do hardly ever.")
+    parser = Parser(
+        prog="python -m dslab explore",
+        description="Search every ordering of events within bounds. The result is exhausted, violated or budget spent.",
+        epilog="The exit status is 0 if the search was exhausted, every property held and every goal was reached; "
+        "1 otherwise; 2 for an invalid argument; 130 after Ctrl-C. An exhaustive search is often feasible with three "
+        "servers, but hardly ever with five.")
     parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     for name in SIZES:
         parser.add_argument(f"--{name}", type=whole_number(0, 1000, separator=""), metavar="N",
-                            help="as the protocol's cluster takes it")
+                            help=f"number of {name}, if the protocol has this parameter")
     parser.add_argument("--request", action="append", metavar="COMMAND[@NODE]",
-                        help="what client c1 asks for, of this server; may be repeated (default: x=1, or what the "
-                             "protocol says)")
+                        help="a command that client c1 sends, optionally to the given server; may be repeated "
+                             "(default: x=1, unless the protocol sets its own)")
     parser.add_argument("--timeouts", type=timeouts, metavar="N", default=argparse.SUPPRESS,
-                        help=f"how many timers may run out: N, `any`, or election=2,heartbeat=1 (default: {TIMEOUTS}, "
-                             "or what the protocol says)")
+                        help=f"how many timers may expire: N, `any`, or election=2,heartbeat=1 (default: {TIMEOUTS}, "
+                             "unless the protocol sets its own)")
     for name in COUNTS:
         parser.add_argument(f"--{name}", type=whole_number(0), metavar="N", default=0,
-                            help=f"how many {name} (default: 0)")
+                            help=f"maximum number of {name} (default: 0)")
     parser.add_argument("--network", choices=("once", "any"), help="whether a message can arrive once or any number of "
-                        "times (default: once, or what the protocol says)")
+                        "times (default: once, unless the protocol sets its own)")
     parser.add_argument("--search", choices=("breadth-first", "depth-first", "random-walk"), default="breadth-first",
-                        help="(default: breadth-first, which finds the shortest schedule)")
+                        help="search strategy (default: breadth-first, which finds the shortest schedule)")
     parser.add_argument("--states", type=whole_number(1), metavar="N", default=1_000_000,
-                        help="most states (default: 1000000)")
-    parser.add_argument("--depth", type=whole_number(1), metavar="N", help="most steps from the start")
+                        help="maximum number of states (default: 1000000)")
+    parser.add_argument("--depth", type=whole_number(1), metavar="N", help="maximum number of steps from the start")
     parser.add_argument("--memory", type=whole_number(1), metavar="MB",
-                        help="most memory (default: 2000, if that is free)")
-    parser.add_argument("--seed", type=whole_number(0), metavar="S", default=1, help="of a random walk (default: 1)")
-    parser.add_argument("--symmetry", action="store_true", help="one state for all that differ in names only")
-    parser.add_argument("--json", action="store_true", help="print one JSON object")
+                        help="memory limit (default: 2000, if available)")
+    parser.add_argument("--seed", type=whole_number(0), metavar="S", default=1, help="random walk seed (default: 1)")
+    parser.add_argument("--symmetry", action="store_true", help="merge states that differ only in node names")
+    parser.add_argument("--json", action="store_true", help="print the result as a JSON object")
     parser.add_argument("--counterexample", metavar="FILE.json", help="write the schedule of a violation to this file")
     return parser
 
@@ -85,8 +87,8 @@ def made(module: Any, chosen: argparse.Namespace) -> Any:
     for name in given:
         if name not in accepted and not anything:
             known = ", ".join(f"--{size}" for size in SIZES if size in accepted)
-            advice = f"it takes {known}" if known else "leave it out"
-            raise WrongArgumentError(f"{chosen.system} takes no --{name}; {advice}")
+            advice = f"it accepts {known}" if known else "leave it out"
+            raise WrongArgumentError(f"{chosen.system} does not accept --{name}; {advice}")
     try:
         return module.cluster(**given)
     except DslabError as error:
@@ -97,12 +99,12 @@ def requests(chosen: argparse.Namespace, system: Any, usual: Sequence[str]) -> l
     """What client c1 asks for; the usual, if the command does not say."""
     asked = chosen.request if chosen.request is not None else usual if system.clients else []
     if asked and not system.clients:
-        raise WrongArgumentError(f"{system.code} has no clients to make a --request")
+        raise WrongArgumentError(f"{system.code} has no clients, so it does not accept --request")
     found = []
     for text in asked:
         command, _, node = text.partition("@")
         if not command:
-            raise WrongArgumentError(f"--request {text}: there is no command before the @; write x=1@n1")
+            raise WrongArgumentError(f"--request {text}: there is no command before the @; use the form x=1@n1")
         if node and node not in system.servers:
             raise WrongArgumentError(f"--request {text}: there is no server {node!r}; "
                                      f"choose from {', '.join(system.servers)}")
@@ -120,11 +122,12 @@ def report(found: Any) -> str:
     asks = [f"`{request['command']}`" for request in bounds["requests"]]
     lines = [
         f"{system.code}, {found.search}",
-        f"allowed     {runs} timers running out, {', '.join(faults) or 'no faults'}"
-        + (f"; c1 asks for {', '.join(asks)}" if asks else "")
+        f"allowed     {runs} timeout(s), {', '.join(faults) or 'no faults'}"
+        + (f"; c1 requests {', '.join(asks)}" if asks else "")
         + ("; a message can arrive any number of times" if bounds["network"] == "any number" else ""),
-        f"seen        {found.states:,} states, {found.transitions:,} steps, up to {found.depth} from the start"
-        + (f" ({found.histories:,} with what properties noted on the way)" if found.histories > found.states else ""),
+        f"seen        {found.states:,} states, {found.transitions:,} steps, maximum depth {found.depth}"
+        + (f" ({found.histories:,} states if the history recorded by properties is "
+           "included)" if found.histories > found.states else ""),
         f"took        {found.cpu_seconds:.1f} s, about {found.memory_bytes / 1e6:,.0f} MB; "
         f"{found.handler_runs:,} handler runs",
     ]
@@ -132,22 +135,24 @@ def report(found: Any) -> str:
     lines += [f"not judged  {name}: {why}" for name, why in found.not_evaluable.items()]
     if found.result == "violated":
         lines += [f'violated    "{found.verdict.title}": {found.verdict.violation.text}',
-                  f"            {len(found.case.schedule)} actions on {found.system.code}; they play in a Lab:"]
+                  f"            {len(found.case.schedule)} actions on {found.system.code}; you can replay them in a "
+                  "Lab:"]
         from dslab.sim.schedule import call
 
         lines += [f"            {call(action)}" for action in found.case.schedule]
         lines += ["in words", *found.steps()]
         if any(action["do"] == "timeout" for action in found.case.schedule):
-            lines.append("There is no clock in a search: timers run out at any time, and what relies on time breaks.")
+            lines.append("A search has no clock: timers can expire at any moment, so anything that relies on timing "
+                         "breaks.")
     elif found.result == "budget spent":
-        lines.append(f"budget spent: {found.why}. Nothing was found so far, which proves nothing about the rest; "
-                     f"with smaller bounds or fewer nodes there is less to see.")
+        lines.append(f"budget spent: {found.why}. No violation has been found so far, but that proves nothing about "
+                     "the unexplored states. Lower the bounds or use fewer nodes to shrink the search.")
     else:
         holds = found.space.judge.properties and not found.not_evaluable and not found.space.judge.left_out
-        lines.append("exhausted: there is no other state within these bounds"
+        lines.append("exhausted: all states within these bounds were explored"
                      + (", and every property holds in all of them." if holds else "."))
         if not all(found.goals.values()):
-            lines.append("This is no pass: what was to be reached was not, so raise the bounds.")
+            lines.append("This is not a pass: a goal was not reached, so raise the bounds.")
     return "\n".join([*lines, *found.caveats()])
 
 

@@ -14,7 +14,7 @@ from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 def main(argv: Sequence[str]) -> int:
     """Returns the exit status: 0 if all that was named can run now."""
     choices = ["all", *PRODUCTS, *extras.EXTRAS]
-    parser = Parser(prog="python -m dslab fetch", description="Bring now what comes at first use.")
+    parser = Parser(prog="python -m dslab fetch", description="Download components now instead of on first use.")
     parser.add_argument("names", nargs="+", choices=choices, metavar="NAME", help=", ".join(choices))
     status = 0
     named = parser.parse_args(argv).names
@@ -43,13 +43,13 @@ def _fetch_system(name: str) -> str:
         found = provide(name)
     except NotInstalledError as error:
         return str(error)
-    print(f"{PRODUCTS[name].title} {found.version} is in {found.class_path[0].parent}, "
-          f"and runs on Java {found.java.version}.")
+    print(f"{PRODUCTS[name].title} {found.version} is in {found.class_path[0].parent} and runs on Java "
+          f"{found.java.version}.")
     return ""
 
 
 def _fetch_extra(name: str) -> str:
     reason = extras.provide(name)
     if not reason:
-        print(f"This Python has {extras.EXTRAS[name].title}.")
+        print(f"{extras.EXTRAS[name].title} is installed for this Python.")
     return reason

@@ -49,13 +49,13 @@ class FetchedUv:
     def obstacle(self) -> str | None:
         """Return why it can't work in pip's place here, or None."""
         if self._pip is None:
-            return "this Python has no pip to fetch it with"
+            return "this Python has no pip to download uv with"
         if self._has_own_settings() and not any((site / "pip").is_dir() for site in site_packages(self.venv)):
             return ".venv has settings for pip, but no pip yet to read them"
         try:
             self.variables()
         except UntranslatableError as setting:
-            return f"it can't follow pip's setting {setting}"
+            return f"uv does not support pip's {setting} setting"
         return None
 
     def fetch(self, call: Call) -> str | None:
@@ -68,16 +68,16 @@ class FetchedUv:
         download = [*self._pip, "download", *options, "--no-deps", "--dest", str(draft), f"uv=={UV_VERSION}"]
         try:
             if call(download, self._pip_variables) is not None:
-                return "pip could not fetch it"
+                return "pip could not download uv"
             _unpack_program(draft, self.program.name)
             draft.rename(self.program.parent)
         except (OSError, KeyError, ValueError, zipfile.BadZipFile):
-            return "it could not be unpacked"
+            return "uv could not be unpacked"
         finally:
             shutil.rmtree(draft, ignore_errors=True)
         if not is_uv(str(self.program)):
             shutil.rmtree(self.folder, ignore_errors=True)
-            return "it does not start on this machine"
+            return "uv does not start on this machine"
         return None
 
     def variables(self) -> dict[str, str]:

@@ -17,34 +17,35 @@ def build_parser() -> Parser:
     """The parser of this command."""
     parser = Parser(
         prog="python -m dslab find-failure",
-        description="Search random runs for one that breaks a "
-        "property, and shorten it. A protocol of the playground has the playground's defaults. "
-        "For a program in any language, see dslab/docs/testing-programs.md.",
-        epilog="The exit status is 0 if the search has passed; 1 if not; 2 for a wrong argument; 130 after Ctrl-C.",
+        description="Search random runs for one that violates a property, and shorten it. Playground protocols use the "
+        "playground's defaults. For a program in any language, see dslab/docs/testing-programs.md.",
+        epilog="The exit status is 0 if the search passed; 1 otherwise; 2 for an invalid argument; 130 after Ctrl-C.",
     )
-    add_system_arguments(parser, nodes="as in the playground, or else 5")
-    parser.add_argument("--runs", type=whole_number(1), metavar="N", default=500, help="most runs (default: 500)")
-    parser.add_argument("--seed", type=whole_number(0), metavar="S", default=1, help="the seed (default: 1)")
+    add_system_arguments(parser, nodes="as in the playground, otherwise 5")
+    parser.add_argument(
+        "--runs", type=whole_number(1), metavar="N", default=500, help="maximum number of runs (default: 500)"
+    )
+    parser.add_argument("--seed", type=whole_number(0), metavar="S", default=1, help="random seed (default: 1)")
     parser.add_argument(
         "--until",
         type=whole_number(1, RUN_MS, separator=""),
         metavar="MS",
         default=3000,
-        help="simulated ms with faults in each run (default: 3000)",
+        help="how long faults are injected in each run, in simulated ms (default: 3000)",
     )
     parser.add_argument(
         "--kinds",
         type=lambda text: text.replace(",", " ").split(),
         metavar="KIND,KIND",
-        help="what may happen, such as request,reboot,slow (default: as in find_failure)",
+        help="the kinds of action to inject, such as request,reboot,slow (default: as in find_failure)",
     )
     parser.add_argument(
         "--request",
         action="append",
         metavar="COMMAND[@NODE]",
-        help="what clients may ask for, with {n} for the request's number; may be repeated",
+        help="a command that clients may send, where {n} is the request number; may be repeated",
     )
-    parser.add_argument("--json", action="store_true", help="print one JSON object")
+    parser.add_argument("--json", action="store_true", help="print the result as a JSON object")
     parser.add_argument("--case", metavar="FILE.json", help="save the failing run, which `run --case` replays")
     return parser
 
@@ -82,7 +83,7 @@ def main(argv: Sequence[str]) -> int:
         print(json.dumps(record) if chosen.json else found.text, flush=True)
         if chosen.case and case:
             write_file(chosen.case, json.dumps(record, indent=1) + "\n", ours=ours)
-            say(f"The run is saved in {chosen.case}. To replay it, give `run` the same system and --case.")
+            say(f"Saved the run to {chosen.case}. To replay it, use `run` with the same system and --case.")
     except (WrongArgumentError, OutputError, DslabError) as error:
         say(f"python -m dslab find-failure: {error}")
         return 2 if isinstance(error, WrongArgumentError | OutputError | OfferError | ScheduleError) else 1

@@ -52,24 +52,26 @@ NO_INDEX = "the package index could not be reached"
 # What went wrong and what to do about it, and what installers and systems print then. The first that fits counts.
 REASONS = (
     (
-        "a disk is full: free 1 GB for the course's folder, your home folder and temporary files",
+        "a disk is full: free 1 GB for the course folder, your home folder and temporary files",
         ("no space left on device", "os error 28", "disk quota exceeded", "not enough space on the disk"),
     ),
     (
-        "the path of the course's folder is too long for this system: move the folder up, for example to C:\\dslab",
+        "the path to the course folder is too long for this system: move the folder to a shorter path, such as "
+        "C:\\dslab",
         ("long path support", "name too long", "extension is too long", "winerror 206", "os error 206"),
     ),
     (
-        "another program uses the files of .venv: close JupyterLab and whatever else runs in the course's folder",
+        "another program is using files in .venv: close JupyterLab and anything else that is running in the course "
+        "folder",
         ("access is denied", "winerror 5]", "used by another process", "winerror 32", "os error 32"),
     ),
     (
-        "the folder is read-only or belongs to somebody else: put the course's folder where you may write",
+        "the folder is read-only or belongs to another user: move the course folder to a writable location",
         ("read-only file system", "permission denied", "os error 13", "os error 30"),
     ),
     (
-        f"{NO_INDEX} safely, as its certificate is not trusted here: check this machine's clock, and if your network"
-        " inspects connections, name the file with its certificate in SSL_CERT_FILE",
+        f"{NO_INDEX} securely, as its certificate is not trusted here: check this machine's clock, and if your network "
+        "inspects connections, set SSL_CERT_FILE to its certificate file",
         ("certificate verify failed", "invalid peer certificate"),
     ),
     (
@@ -94,13 +96,13 @@ REASONS = (
         ),
     ),
     (
-        "a package has no ready-made version for this system, and compiling it needs header files that are missing:"
-        " use an older Python, from 3.11 on, or install those files (Python's are in Debian's python3-dev)",
+        "a package has no prebuilt version for this system, and the header files needed to compile it are missing: use "
+        "an older Python (at least 3.11), or install the headers (on Debian, Python's are in python3-dev)",
         (".h: no such file", ".h' file not found", "cannot open include file"),
     ),
     (
-        "a package has no ready-made version for this system and could not be compiled: install a C compiler"
-        " (macOS: `xcode-select --install`; Debian, Ubuntu: `sudo apt install build-essential python3-dev`)",
+        "a package has no prebuilt version for this system and could not be compiled: install a C compiler (macOS: "
+        "`xcode-select --install`; Debian, Ubuntu: `sudo apt install build-essential python3-dev`)",
         ("failed building wheel", "could not build wheels", "failed to build"),
     ),
     # The pins fit together, so the last two mean that the index lacks one of them.
@@ -166,7 +168,8 @@ def reason_of(output: str) -> str:
             return reason + (proxies() if reason.startswith(NO_INDEX) else "")
     lines = [line.strip() for line in output.splitlines() if line.strip()]
     told = next((line for line in lines if "error" in line.lower()), lines[-1] if lines else "")
-    return f"the installer ended with “{told}”: see what that asks for" if told else "the installer said nothing"
+    return f"the installer failed with “{told}”: fix that problem" if told else ("the installer failed without "
+        "any output")
 
 
 def proxies() -> str:
@@ -177,8 +180,8 @@ def proxies() -> str:
     names = [name for name in os.environ if name.lower() in ("http_proxy", "https_proxy", "all_proxy")]
     where = " and ".join(sorted(name for name in names if os.environ[name]))
     if not where and getproxies():
-        where = "the system's settings"
-    return f", and the proxy in {where}" if where else ""
+        where = "the system settings"
+    return f", and the proxy configured in {where}" if where else ""
 
 
 def version_of(python: Path) -> str | None:

@@ -44,7 +44,8 @@ def listening(port: int, ip: str = HOST) -> socket.socket | None:
         taken = socket.create_server((ip, port), family=socket.AF_INET6 if ":" in ip else socket.AF_INET)
     except OSError as error:
         if error.errno in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT):
-            raise SetupError(f"This machine has no address {ip}: give --ip 0.0.0.0 for all that it has") from None
+            raise SetupError(f"{ip} is not an address of this machine: pass --ip 0.0.0.0 to listen on all of its "
+                             "addresses") from None
         return None
     taken.setblocking(False)  # as the server's event loop wants it
     return taken
@@ -58,15 +59,15 @@ def take_port(wanted: int | None, ip: str = HOST) -> socket.socket | None:
     if wanted is not None:
         taken = listening(wanted, ip)
         if taken is None:
-            say(f"Port {wanted} is in use or not allowed: give another, or leave out --port to get a free one")
+            say(f"Port {wanted} is in use or not allowed: choose another, or leave out --port to get a free one")
         return taken
     for port in range(FIRST_PORT, FIRST_PORT + PORTS_TRIED):
         taken = listening(port, ip)
         if taken is not None:
             if port != FIRST_PORT:
-                say(f"Port {FIRST_PORT} is in use: taking {port}")
+                say(f"Port {FIRST_PORT} is in use: using {port} instead")
             return taken
-    say(f"No port from {FIRST_PORT} to {FIRST_PORT + PORTS_TRIED - 1} is free: name one with --port N")
+    say(f"No port from {FIRST_PORT} to {FIRST_PORT + PORTS_TRIED - 1} is free: specify one with --port N")
     return None
 
 
@@ -110,7 +111,7 @@ def first_notebook(notebooks: Path) -> str:
 def lab_on_hub() -> int:
     """Prepare the notebooks for the JupyterLab that a hub runs already. Returns the exit status."""
     notebooks = prepare_notebooks()
-    print(f"On this hub JupyterLab is running already: open {notebooks / first_notebook(notebooks)} in it.")
+    print(f"JupyterLab is already running on this hub: open {notebooks / first_notebook(notebooks)} there.")
     return 0
 
 
@@ -130,14 +131,14 @@ def lab(wanted_port: int | None, browser: bool, ip: str = HOST) -> int:
             return serve(taken, browser)
     except OSError as error:
         where = f" {error.filename}" if error.filename else ""
-        say(f"JupyterLab cannot start ({error.strerror or error}{where}): put that right and run the command again")
+        say(f"JupyterLab cannot start ({error.strerror or error}{where}): fix that and run the command again")
         return 1
 
 
 def serve(taken: socket.socket, browser: bool) -> int:
     """Serve JupyterLab on a socket that listens already. Returns the exit status."""
     if browser and not browser_at_hand():
-        say("No browser can be opened here: open the address below yourself")
+        say("Cannot open a browser here: open the URL below yourself")
         browser = False
     spare_proxies()
     if Environment().can_be_made():
@@ -146,7 +147,7 @@ def serve(taken: socket.socket, browser: bool) -> int:
     root = notebooks if notebooks.is_dir() else notebooks.parent
     reason = cannot_write(root)
     if reason:
-        say(f"{root} cannot be written ({reason}): what you change there is lost when you stop")
+        say(f"{root} is not writable ({reason}): your changes will be lost when you stop JupyterLab")
     from dslab.commands.server import app_on
 
     page = f"lab/tree/{first}" if (first := first_notebook(notebooks)) else "lab"
@@ -154,7 +155,8 @@ def serve(taken: socket.socket, browser: bool) -> int:
     os.environ["JUPYTER_TOKEN"] = token  # not an argument: every user can read those
     ip, port = taken.getsockname()[:2]
     if not ipaddress.ip_address(ip).is_loopback:
-        say("Other machines may reach this server, and nothing is encrypted: whoever has the token can run code here")
+        say("Other machines may be able to reach this server, and nothing is encrypted: anyone with the token can run "
+            "code here")
     host = {"0.0.0.0": HOST, "::": "[::1]"}.get(ip, f"[{ip}]" if ":" in ip else ip)
     address = f"http://{host}:{port}/{page}?token={token}"
     settings = [
@@ -169,7 +171,7 @@ def serve(taken: socket.socket, browser: bool) -> int:
         # in containers everybody is root; the server asks for the token
         f"--ServerApp.allow_root={getattr(os, 'geteuid', lambda: 1)() == 0}",
     ]
-    said = f"JupyterLab is at {address}\nCtrl-C here stops it."
+    said = f"JupyterLab is at {address}\nPress Ctrl-C here to stop it."
     opening = page_for_browser(port) if browser else None
     try:
         app_on(taken, said, lead_to_this_python(), opening).launch_instance(argv=settings)

@@ -110,7 +110,7 @@ class Link:
             )
             path, origin, error = json.loads(answer.stdout.strip().rpartition(b"\n")[2])
         except (OSError, subprocess.TimeoutExpired, ValueError):
-            return Trial(finds_course=False, reads_link=False, error="Python gave no answer")
+            return Trial(finds_course=False, reads_link=False, error="Python did not respond")
         reads_link = all(any(_same_file(entry, folder) for entry in path) for folder in linked_folders(self.root))
         return Trial(_same_file(origin, self.root / "dslab" / "__init__.py"), reads_link, origin, error)
 
@@ -135,7 +135,7 @@ class Link:
         if trial.finds_course and trial.reads_link:
             return ""
         lab = f"`{command_line('lab')}`"
-        anew = f"Delete the folder .venv, and run {lab}."
+        anew = f"Delete the .venv folder and run {lab}."
         sites = site_packages(self.venv)
         if trial.origin and not trial.finds_course:
             return f"Its Python imports another package named dslab, from {Path(trial.origin).parent}. {anew}"
@@ -152,8 +152,10 @@ class Link:
             return f"Python skips the link to the course, {file}. {anew}"
         damaged = f"The link to the course, {file}, is missing or damaged."
         if not os.access(file.parent, os.W_OK):
-            return f"{damaged} Its folder is read-only, so copy the course to a folder of yours, and run {lab} there."
-        return f"{damaged} Run {lab}, which repairs it. If this message stays, delete the folder .venv first."
+            return (
+                f"{damaged} Its folder is read-only, so copy the course to one of your own folders and run {lab} there."
+            )
+        return f"{damaged} Run {lab} to repair it. If the problem persists, delete the .venv folder first."
 
     def _is_intact(self, site: Path) -> bool:
         try:

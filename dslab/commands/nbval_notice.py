@@ -61,14 +61,15 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
     failed = [report for report in terminalreporter.getreports("failed") if hasattr(report, "dslab_notebook")]
     if not (unanswered or failed):
         return
-    terminalreporter.section("this run does not grade", yellow=True)
+    terminalreporter.section("this run does not grade your answers", yellow=True)
     if exercises := list(dict.fromkeys(report.dslab_unanswered for report in unanswered)):
         more = f" and {len(exercises) - MOST_NAMED} more" if len(exercises) > MOST_NAMED else ""
         terminalreporter.line(f"Counted as passed, but not answered yet: {', '.join(exercises[:MOST_NAMED])}{more}.")
     if failed and config.getoption("nbval"):
-        terminalreporter.line("--nbval also fails a cell whose output differs from the saved one, right or not.")
+        terminalreporter.line("--nbval also fails a cell whose output differs from the saved one, even if it is "
+                              "correct.")
     notebooks = sorted({report.dslab_notebook for report in [*unanswered, *failed]})
-    terminalreporter.line("This line grades. It fails each exercise that is unanswered or wrong:")
+    terminalreporter.line("To grade, run this command, which fails every exercise that is unanswered or wrong:")
     command = [_from_here(Path(sys.executable)), "-m", "pytest", "--nbval-lax", "-p", GRADER, *notebooks]
     terminalreporter.line(f"    {subprocess.list2cmdline(command) if sys.platform == 'win32' else shlex.join(command)}")
 

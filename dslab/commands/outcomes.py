@@ -64,7 +64,7 @@ def print_slowest(outcomes: Sequence[Outcome], reports: Path) -> None:
     for outcome in outcomes:
         seconds.update(outcome.durations)
     if seconds:
-        print(f"\nThe slowest files; the time of each test is in {reports}")
+        print(f"\nSlowest files (per-test timings are in {reports})")
     for module, took in seconds.most_common(SLOWEST):
         print(f"  {took:6.1f} s  {module.replace('.', '/')}.py")
 
@@ -77,7 +77,7 @@ def summary(outcomes: Sequence[Outcome], strict: bool) -> int:
             outcome.status = "failed"
         print(f"  {outcome.name:11} {outcome.status:9} {outcome.seconds:6.1f} s  {outcome.note}".rstrip())
     for heading, lines in (
-        ("Skipped without the public data", [(one.name, line) for one in outcomes for line in one.excused]),
+        ("Skipped because the public data is missing", [(one.name, line) for one in outcomes for line in one.excused]),
         ("Skipped on this machine" + ", which --all counts as failed" * strict,
          [(one.name, line) for one in outcomes for line in one.left_out]),
     ):

@@ -37,7 +37,7 @@ class Overview(Parser):
         for reader, commands in READERS.items():
             rows = [self._format_command(command) for command in commands if command in self.summaries]
             blocks.append("\n".join([f"{reader}:", *rows]))
-        blocks.append(f"`{self.prog} COMMAND --help` explains a command, and `--version` names the edition.\n")
+        blocks.append(f"Run `{self.prog} COMMAND --help` for help on a command; `--version` shows the edition.\n")
         return "\n\n".join(blocks)
 
     def _format_command(self, command: str) -> str:

@@ -17,20 +17,21 @@ NEEDED = ("anywidget", "ipywidgets", "matplotlib", "networkx", "numpy")
 VERSION = "notebooks/.version"  # the package's version, where notebooks travel without pyproject.toml
 _OUR_VERSION = re.compile(rb'^name = "dslab-courseware".*?^version = "([\w.+-]+)"', re.MULTILINE | re.DOTALL)
 _WITH_BUTTONS = 'Use "Check my answer" and "Restore this cell" below a cell, and "Hand in" in the toolbar.'
-_WITHOUT_BUTTONS = """Run:     Shift+Enter runs a cell. Begin each part with its first code cell, also after a restart.
-Check:   Run your answer's cell after every change, and then the check below it.
+_WITHOUT_BUTTONS = """Run:     Shift+Enter runs a cell. Begin each part with its first code cell, even after a restart.
+Check:   Run your answer cell after every change, and then the check below it.
 Restore: Run `import dslab; dslab.restore("start-echo")` in a new cell,
          with the name of an exercise or a notebook.
 Hand in: Run the progress card's cell, press "Hand in" below the card, and upload the file."""
 _WHERE = {
-    "jupyter": "You are in Jupyter or another editor, without the course's extension.",
-    "vscode": "You are in VS Code. Choose this kernel in each notebook, and allow the download of the widgets' script.",
-    "colab": 'You are in Colab, which forgets your ticks and files. To keep answers, choose "Save a copy in Drive".',
+    "jupyter": "You are in Jupyter or another editor, without the course extension.",
+    "vscode": "You are in VS Code. Select this kernel in each notebook, and allow the widget script to be downloaded.",
+    "colab": 'You are in Colab, which does not keep your progress or files. To keep your answers, choose "Save a copy '
+             'in Drive".',
 }
-_INSTALL = "Close this and run `{lab}` in the course's folder; it installs everything."
+_INSTALL = "Close this notebook and run `{lab}` in the course folder to install everything."
 _INSTALL_IN = {
-    "vscode": "Run `{lab}` once in the course's folder, and then choose its .venv as the kernel.",
-    "colab": "Open your lecturer's link for Colab, and run the notebook's first cell.",
+    "vscode": "Run `{lab}` once in the course folder, then select its .venv as the kernel.",
+    "colab": "Open your lecturer's Colab link and run the notebook's first cell.",
 }
 
 
@@ -96,9 +97,9 @@ def missing() -> list[str]:
 def _host_advice() -> str:
     """Names the host, and says how to work there."""
     if current_host() == "site":
-        return f"Python runs in your browser, and only this browser keeps your work.\n{_WITH_BUTTONS}"
+        return f"Python runs in your browser, and your work is stored only in this browser.\n{_WITH_BUTTONS}"
     if has_extension():
-        return f"You are in JupyterLab with the course's extension.\n{_WITH_BUTTONS}"
+        return f"You are in JupyterLab with the course extension.\n{_WITH_BUTTONS}"
     return f"{_WHERE[current_host()]}\n{_WITHOUT_BUTTONS}"
 
 
@@ -106,7 +107,7 @@ def ready() -> None:
     """Says whether everything is here, and how to run, check, restore and hand in with this editor."""
     if lacking := missing():
         advice = _INSTALL_IN.get(current_host(), _INSTALL).format(lab=command_line("lab"))
-        print(f"Not here: {', '.join(lacking)}. {advice}")
+        print(f"Missing: {', '.join(lacking)}. {advice}")
         return
     print(_upgrade_advice() or "Ready: this Python has everything that the notebooks need.")
     if current_request().get("content", {}).get("allow_stdin"):  # a person asks: a build's output names no host

@@ -47,7 +47,7 @@ def place_for_settings() -> Iterator[None]:
         yield
         return
     with tempfile.TemporaryDirectory(prefix="dslab-", ignore_cleanup_errors=True) as folder:
-        say(f"Your home folder cannot be written ({reason}): JupyterLab forgets its settings when you stop it")
+        say(f"Your home folder is not writable ({reason}): JupyterLab's settings will be lost when you stop it")
         for name, old in (("JUPYTER_CONFIG_PATH", config), ("JUPYTER_PATH", data)):
             os.environ[name] = os.pathsep.join(filter(None, [os.environ.get(name), old]))
         for name in ("JUPYTER_CONFIG_DIR", "JUPYTER_DATA_DIR", "JUPYTER_RUNTIME_DIR", "IPYTHONDIR", "MPLCONFIGDIR"):

@@ -11,7 +11,7 @@ from types import FunctionType, ModuleType, SimpleNamespace
 
 from dslab.arguments import number, whole_number
 
-SYSTEM_HELP = "a protocol of dslab.protocols, such as paxos; or your FILE.py, which defines `system`; or FILE.py:NAME"
+SYSTEM_HELP = "a protocol in dslab.protocols (such as paxos), a FILE.py that defines `system`, or FILE.py:NAME"
 
 
 class WrongArgumentError(Exception):
@@ -22,11 +22,15 @@ def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
     """Adds what `run` and `find-failure` share. `nodes` describes the default size."""
     parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     parser.add_argument(
-        "--nodes", type=whole_number(1, 1000, separator=""), metavar="N", help=f"how many servers (default: {nodes})"
+        "--nodes", type=whole_number(1, 1000, separator=""), metavar="N", help=f"number of servers (default: {nodes})"
     )
     parser.add_argument("--variant", metavar="NAME", help="a broken variant, such as half-is-enough")
-    parser.add_argument("--set", action="append", metavar="NAME=VALUE", help="as in the playground: heartbeat=50")
-    parser.add_argument("--loss", type=number(0, 1), metavar="P", default=0, help="on all links, such as 0.05")
+    parser.add_argument(
+        "--set", action="append", metavar="NAME=VALUE", help="a playground setting, such as heartbeat=50"
+    )
+    parser.add_argument(
+        "--loss", type=number(0, 1), metavar="P", default=0, help="message loss probability on all links, such as 0.05"
+    )
     parser.add_argument("--delay", type=number(1, 10_000), metavar="MS", help="the mean latency of all links")
 
 
@@ -58,8 +62,8 @@ def load_system(argument: str) -> SimpleNamespace:
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
         place = f"{file}, line {lines[-1]}" if lines else argument
         raise WrongArgumentError(
-            f"{place}: {type(error).__name__}: {error}. SYSTEM takes a Python file that makes a "
-            "System when it is imported, or in a function without arguments"
+            f"{place}: {type(error).__name__}: {error}. SYSTEM must be a Python file that creates a System, either on "
+            "import or in a function without arguments"
         ) from None
     if not isinstance(system, System):
         others = [f"{file}:{key}" for key, value in vars(module).items() if isinstance(value, System)]

@@ -34,11 +34,11 @@ BY_FILE = ("--dist", "loadscope", "--no-loadscope-reorder", "--max-worker-restar
 IN_BROWSER = (".js", ".ts", ".css")
 _RUN_ALL = command_line("test --all")
 LAST_WORDS = {
-    "quick": "This was a selection. Left out: the other fast tests, the slow tests, mypy, JavaScript's tests,"
-    " browsers, real services, and all notebooks but the first.\n"
-    f"`{_RUN_ALL}` runs them.",
-    "changed": f"Left out: the slow tests that these changes can't affect.\n`{_RUN_ALL}` runs them.",
-    LANDING: "Left out: the slow tests without the marker `landing`. `.ci/run full` runs them.",
+    "quick": "Only a selection of the tests was run. Left out: the other fast tests, the slow tests, mypy, the "
+             "JavaScript tests, browsers, real services, and all notebooks but the first.\n"
+             f"`{_RUN_ALL}` runs them.",
+    "changed": f"Left out: the slow tests that these changes cannot affect.\n`{_RUN_ALL}` runs them.",
+    LANDING: "Left out: the slow tests without the `landing` marker. `.ci/run full` runs them.",
 }
 
 Step = Callable[[], Outcome]
@@ -94,7 +94,7 @@ def why_too_old(version: str) -> str | None:
     numbers = tuple(map(int, re.findall(r"\d+", version)))
     if (20, 19) <= numbers < (21,) or numbers >= (22, 12):  # on any other, npm leaves out oxlint's binary
         return None
-    return f"needs Node.js 20.19, or 22.12 or newer, and found {version} (nodejs.org)"
+    return f"needs Node.js 20.19, or 22.12 or newer, but found {version} (nodejs.org)"
 
 
 def install_packages() -> str | None:
@@ -105,11 +105,11 @@ def install_packages() -> str | None:
     stamp = JS_TESTS / "node_modules" / ".dslab"
     if stamp.is_file() and stamp.read_text(encoding="utf-8") == wanted:
         return None
-    say("Installing the packages of tests/js")
+    say("Installing the packages for tests/js")
     npm = [str(find("npm").path), "ci" if (JS_TESTS / "package-lock.json").is_file() else "install"]
     quiet = ["--no-audit", "--no-fund", "--no-package-lock", "--loglevel=error"]
     if call([*npm, *(quiet if npm[1] == "install" else quiet[:2])], JS_TESTS):
-        return "needs the packages of tests/js: npm could not install them (its words stand above)"
+        return "needs the packages in tests/js, which npm could not install (see its output above)"
     stamp.parent.mkdir(exist_ok=True)
     stamp.write_text(wanted, encoding="utf-8")
     return None
@@ -149,7 +149,8 @@ def changed_files(since: str, root: Path = ROOT) -> list[str]:
         commit = next(filter(None, (git("merge-base", "HEAD", base) for base in ("@{upstream}", "main", "HEAD"))), None)
     edited = commit and git("diff", "--name-only", "--no-renames", "-z", commit, "--")
     if commit is None or edited is None:
-        raise SetupError(f"--changed takes a commit, such as main or HEAD~3, and Git knows no {since or 'HEAD'!r}")
+        raise SetupError("--changed expects a commit, such as main or HEAD~3, but Git does not recognise "
+                         f"{since or 'HEAD'!r}")
     new = git("ls-files", "--others", "--exclude-standard", "-z") or ""
     files = sorted({*edited.split("\0"), *new.split("\0")} - {""})
     say(f"Changed since {commit[:7]}: {first_and_count(files) if files else 'nothing'}")
@@ -178,7 +179,7 @@ def _side_by_side(checkers: Sequence[Step], tests: Sequence[Step]) -> list[Outco
 
 
 def _quick_tests(reports: Path) -> Outcome:
-    say("Loading the quick tests. Then each dot is a test that has passed.")
+    say("Loading the quick tests. Each dot below is a test that passed.")
     return pytest("pytest", ["-n", str(quick_workers()), *BY_FILE, "-m", QUICK], strict=False, reports=reports)
 
 
@@ -221,7 +222,7 @@ def test(extra: Sequence[str], strict: bool, thorough: bool = False, since: str 
         stage: as `strict`, but only this one of `stages.STAGES`.
     """
     if stage and (extra or since is not None):
-        raise SetupError("--stage chooses the tests itself: give it without --changed and without pytest's arguments")
+        raise SetupError("--stage selects its own tests: use it without --changed or pytest arguments")
     os.environ.setdefault("MPLBACKEND", "Agg")
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # the workers fill the cores, and its idle threads spin
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # containers set it; hundreds of processes would compile Jupyter

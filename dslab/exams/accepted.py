@@ -59,24 +59,26 @@ class AcceptedAnswers:
 
     def _read_rule(self, where: str, row: list[str]) -> tuple[Data, int, str]:
         if len(row) < len(_HEADINGS) or any(row[len(_HEADINGS) :]):
-            raise ExamError(f"{where}: write a paper, a part and an answer; put an answer with commas in quotes")
+            raise ExamError(
+                f"{where}: expected a paper, a part and an answer; put the answer in quotes if it contains commas"
+            )
         (paper, name, text, *_), folder = row, self._folder
         if paper.upper() in folder.versions:
             exam = folder.version(paper.upper())
         elif folder.versions:  # a student may have sat another version than the planned one
-            raise ExamError(f"{where}: name the paper by its version, one of {', '.join(folder.versions)}")
+            raise ExamError(f"{where}: identify the paper by its version, one of {', '.join(folder.versions)}")
         elif len(found := roster_of([entry["student"] for entry in folder.entries]).find([paper])) == 1:
             exam = folder.exam(folder.entries[found[0] - 1])
         else:
-            raise ExamError(f'{where}: "{visible(paper, 60)}" does not identify one student; write their login')
+            raise ExamError(f'{where}: "{visible(paper, 60)}" does not identify a unique student; use their login')
         if not (part := _parts(exam).get(key(name).removeprefix("q"))):
-            raise ExamError(f'{where}: that paper has no part "{visible(name, 20)}"; write one such as 3b')
+            raise ExamError(f'{where}: that paper has no part "{visible(name, 20)}"; use a label such as 3b')
         question, place = part
         if not (read_answer(question["parts"][place], text) or _answers_called(text, question, place)):
             raise ExamError(
-                f'{where}: "{visible(text, 60)}" does not identify an answer to that part; write the '
-                "student's number or letters, the part's misconception from parts.csv, or the whole text "
-                "of a single-choice option that contains no number"
+                f'{where}: "{visible(text, 60)}" does not identify an answer to that part; enter the number or letters '
+                "given, the part's misconception from parts.csv, or the whole text of a single-choice option that "
+                "contains no number"
             )
         return question, place, text
 

@@ -42,15 +42,16 @@ def audit(name: str, count: int) -> Audit:
     figures = [f"{what}: {statistics.median(one[what] for one in drawn):g}"
                for what in ("events", "words", "difficulty")]
     figures += [f"by chance: {chance:.0%}", f"by heart: {heart:.0%}", f"different: {different:.0%}",
-                f"draws for one variant: {1 + refused.total() / count:.1f}",
+                f"draws per variant: {1 + refused.total() / count:.1f}",
                 *(f"  {times} times: {why}" for why, times in refused.most_common(3))]
     faults = [fault for one in drawn for fault in faults_of(one)]
     if chance > MOST_BY_CHANCE:
-        faults.append(f"answers at random get more than {MOST_BY_CHANCE:.0%}; give more options, or ask for a number")
+        faults.append(f"random answers score more than {MOST_BY_CHANCE:.0%}; add more options, or ask for a number")
     if heart > MOST_BY_HEART:
-        faults.append(f"the same answers get more than {MOST_BY_HEART:.0%} in all variants; let the keys vary more")
+        faults.append(f"the same answers score more than {MOST_BY_HEART:.0%} across all variants; make the keys vary "
+                      "more")
     if different < LEAST_DIFFERENT:
-        faults.append("variants repeat; draw more parameters")
+        faults.append("variants repeat; randomise more parameters")
     return Audit(figures, list(dict.fromkeys(faults)))
 
 
@@ -65,11 +66,11 @@ def faults_of(question: Data) -> Iterator[str]:
     for part, explained in zip(question["parts"], solution["parts"]):
         options = part["options"]
         if len(set(options)) < len(options) or len(options) > MOST_OPTIONS or len(options) == 1:
-            yield f"a part needs 2 to {MOST_OPTIONS} options that all differ"
+            yield f"a part needs 2 to {MOST_OPTIONS} distinct options"
         if not all(explained["options"] or [explained["why"]]):
             yield "an explanation is missing"
     if not all(solution["ways"]):
-        yield "`solve` and `confirm` need docstrings, which an appeal shows as the proof of the key"
+        yield "`solve` and `confirm` need docstrings, which are shown as the proof of the key in an appeal"
     points = [point for point, _ in solution["replay"]["steps"]]
     if len(points) < 2 or points != sorted(points):
         yield "the replay needs at least two steps, in order"

@@ -34,7 +34,7 @@ def listing(syllabus: Syllabus | None = None) -> Iterator[str]:
         yield why_no_exam(kind, syllabus) or (f"{kind}: sections: {', '.join(map(str, plan.sections))}; "
                                               f"questions: {plan.questions}; minutes: {plan.minutes}")
     if syllabus.contents.outcomes:
-        yield "\nOutcomes. Afterwards, a student can:"
+        yield "\nOutcomes. After the course, a student can:"
         yield from (f"{number}. {text}" for number, text in sorted(syllabus.contents.outcomes.items()))
 
 
@@ -66,15 +66,16 @@ def topics_named(texts: Sequence[str], option: str, syllabus: Syllabus | None = 
             topic for topic in _in_order(topics()) if word in (part := topic_of(topic).part, part.partition(".")[0])]
         if not found:
             hint = "" if word[0].isdigit() or not allowed else f'the closest is "{_closest(name, allowed)}", and '
-            raise ValueError(f'{option}: there is no topic "{visible(word, 60)}"; {hint}'
-                             "`python -m dslab exam topics` lists all")
+            raise ValueError(f'{option}: there is no topic "{visible(word, 60)}"; {hint}`python -m dslab exam topics` '
+                             "lists them all")
         usable = [topic for topic in found if topic in allowed and (named or topic not in by_workshop)]
         if syllabus and not usable:
-            reason = syllabus.why_not_topic(found[0]) or f"it names {syllabus.why_not_part(topic_of(found[0]).part)}"
+            reason = syllabus.why_not_topic(found[0]) or ("it refers to "
+                                                          f"{syllabus.why_not_part(topic_of(found[0]).part)}")
             raise ValueError(f"{option}: {reason}; leave it out, or change course.toml")
         chosen += usable
     if texts and not chosen:
-        raise ValueError(f"{option}: it names no topic; `python -m dslab exam topics` lists them")
+        raise ValueError(f"{option}: no topic was given; `python -m dslab exam topics` lists them")
     return list(dict.fromkeys(chosen))
 
 

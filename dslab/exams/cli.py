@@ -40,59 +40,64 @@ _whole = whole_number(1, 100_000)
 
 def _percent(text: str) -> int:
     if not (digits := text.removesuffix("%")).isdecimal() or not 10 <= int(digits) <= 90:
-        raise argparse.ArgumentTypeError(f"{text!r} is no share from 10 to 90 per cent; name parts and files with "
+        raise argparse.ArgumentTypeError(f"{text!r} is not a percentage from 10 to 90; to select parts or files, use "
                                          "--problems")
     return int(digits)
 
 
 def _line(text: str) -> str:
     if len(text) > _LONGEST_LINE:
-        raise argparse.ArgumentTypeError(f"it has more than {_LONGEST_LINE} characters; shorten it")
+        raise argparse.ArgumentTypeError(f"the text is longer than {_LONGEST_LINE} characters; shorten it")
     return visible(" ".join(text.split()), _LONGEST_LINE, keep=SPELLING)
 
 
 def _add_wishes(exam: argparse.ArgumentParser) -> None:
-    for option, words in (("--topics", "ask these: names, parts such as 2.3, or sections (default: the seed draws)"),
-                          ("--without", "do not ask these topics, or templates such as retries/tickets")):
+    for option, words in (("--topics", "the topics to examine, by name, part (such as 2.3) or section (default: drawn "
+                                       "using the seed)"),
+                          ("--without", "exclude these topics, or templates such as retries/tickets")):
         exam.add_argument(option, nargs="+", action="extend", default=[], metavar="TOPIC", help=words)
     exam.add_argument("--versions", type=whole_number(1, 26), default=0, metavar="N",
-                      help="1 for a common paper, or a few (default: other questions for each student)")
+                      help="number of versions of a common paper (default: different questions for each student)")
     _add_cover(exam)
 
 
 def _add_cover(exam: argparse.ArgumentParser) -> None:
     for field, name in FIELDS.items():
-        exam.add_argument(f"--{field}", type=_line, metavar="TEXT", help=f"on the cover: {name.lower()}")
+        exam.add_argument(f"--{field}", type=_line, metavar="TEXT", help=f"the {name.lower()} to show on the cover")
 
 
 def _add_quiz(quiz: argparse.ArgumentParser) -> None:
     add = quiz.add_argument
-    add("--students", required=True, type=Path, metavar="CLASS.csv", help="from the platform")
+    add("--students", required=True, type=Path, metavar="CLASS.csv", help="the class list from your learning platform")
     add("--hand-ins", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
-        help="the downloads of the builds, as folders or zips; of two without times, the later one counts")
-    add("--out", required=True, type=Path, metavar="FOLDER", help="where the quizzes go")
-    add("--builds", nargs="+", choices=BUILDS, help="ask about these (default: those that the class handed in)")
+        help="the downloaded build hand-ins, as folders or zips; without timestamps, the one listed later counts")
+    add("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the quizzes")
+    add("--builds", nargs="+", choices=BUILDS, help="the builds to ask about (default: those that the class handed in)")
     add("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
-    add("--minutes", type=_whole, metavar="N", help="of the sitting (usually 30 for Raft, plus 20 for the store)")
-    add("--workers", type=_whole, metavar="N", help="hand-ins at the same time (default: by processors and memory)")
+    add("--minutes", type=_whole, metavar="N", help="duration of the quiz (usually 30 for Raft, plus 20 for the store)")
+    add("--workers", type=_whole, metavar="N", help="number of hand-ins to process in parallel (default: based on "
+                                                    "processors and memory)")
     add("--allow-reduced", action="store_true", help="run hand-ins even where they cannot be fully isolated")
     _add_cover(quiz)
     quiz.set_defaults(run=_write_quiz)
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab exam", description="Exams for each student, or a common paper.")
+    parser = Parser(prog="python -m dslab exam", description="Generate an individual exam for each student, or a "
+                                                             "common paper.")
     kinds = parser.add_subparsers(dest="kind", required=True, metavar="KIND")
     for kind, plan in PLANS.items():
-        exam = kinds.add_parser(kind, help=f"write the {kind}, on the sections that it covers")
-        exam.add_argument("--students", type=Path, metavar="CLASS.csv", help="from the platform; --versions needs none")
+        exam = kinds.add_parser(kind, help=f"generate the {kind} from the sections that it covers")
+        exam.add_argument("--students", type=Path, metavar="CLASS.csv", help="the class list from your learning "
+            "platform; optional with --versions")
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
-        exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the exams go")
-        exam.add_argument("--minutes", type=_whole, metavar="N", help=f"of the sitting (usually {plan.minutes})")
+        exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the exams")
+        exam.add_argument("--minutes", type=_whole, metavar="N", help=f"duration of the exam (usually {plan.minutes})")
         exam.add_argument("--written", type=_percent, nargs="?", const=50, metavar="PERCENT",
-                          help="let the seed draw written problems for this share of the points (default: 50)")
+                          help="draw written problems worth this percentage of the points, using the seed (default: "
+                               "50)")
         exam.add_argument("--problems", nargs="+", action="extend", default=[], metavar="PART_OR_FILE",
-                          help="ask these written problems: of parts such as 2.4, and of files of your own")
+                          help="include the written problems from these parts (such as 2.4) or from your own files")
         _add_wishes(exam)
         exam.add_argument("--avoid", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
                           help="earlier sittings, oldest first, whose problems and templates should not repeat")
@@ -100,21 +105,21 @@ def _parser() -> Parser:
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
                               help="like --avoid, but accepts only a midterm")
         exam.set_defaults(run=_write, midterm=[])
-    _add_quiz(kinds.add_parser("quiz", help="write a quiz on the code that each student handed in for the builds"))
+    _add_quiz(kinds.add_parser("quiz", help="generate a quiz on the code that each student handed in for the builds"))
     kinds.add_parser("topics", help="list the topics with their learning outcomes").set_defaults(run=_list_topics)
-    problems = kinds.add_parser("problems", help="list the written problems that the notes reserve, or show some")
+    problems = kinds.add_parser("problems", help="list the written problems reserved for exams, or show selected ones")
     problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
     problems.set_defaults(run=_list_problems)
-    practice = kinds.add_parser("practice", help="a page that explains each answer at once")
-    practice.add_argument("on", nargs="?", metavar="ON", help="midterm, final, workshops, a topic, or for the quiz on "
-                          "your own code, whole-raft or whole-quorum")
-    practice.add_argument("--seed", metavar="S", help="gives the same questions again (default: new ones)")
-    practice.add_argument("--out", type=Path, metavar="FILE.html", help="default: a new file here")
+    practice = kinds.add_parser("practice", help="generate a practice page that explains each answer immediately")
+    practice.add_argument("on", nargs="?", metavar="ON", help="midterm, final, workshops or a topic; for the quiz on "
+                                                              "your own code, whole-raft or whole-quorum")
+    practice.add_argument("--seed", metavar="S", help="reuse a seed to get the same questions (default: new questions)")
+    practice.add_argument("--out", type=Path, metavar="FILE.html", help="the output file (default: a new file here)")
     practice.set_defaults(run=_practise)
-    check = kinds.add_parser("check", help="for authors: measure templates, and say what to mend")
-    check.add_argument("topics", nargs="*", metavar="TOPIC", help="default: all that the course has")
-    check.add_argument("--variants", type=_whole, default=100, metavar="N", help="of each template (default: 100)")
-    check.add_argument("--show", metavar="SEED", help="only print one variant of each, with its solution")
+    check = kinds.add_parser("check", help="for authors: analyse templates and report what to fix")
+    check.add_argument("topics", nargs="*", metavar="TOPIC", help="the topics to check (default: all in the course)")
+    check.add_argument("--variants", type=_whole, default=100, metavar="N", help="variants per template (default: 100)")
+    check.add_argument("--show", metavar="SEED", help="only print one variant per template, with its solution")
     check.set_defaults(run=_check)
     parser.set_defaults(notebooks=None)
     for command in (parser, *kinds.choices.values()):
@@ -129,8 +134,8 @@ def _syllabus(folder: Path | None) -> Syllabus:
         raise ExamError(outdated)
     syllabus = read_syllabus(folder)
     if not syllabus.contents.notebooks or (folder and not _is_built(folder)):
-        raise ExamError(f"{folder or 'this installation'} has no built course; give --notebooks the folder that has "
-                        f"the notebooks and {COURSE_DATA.as_posix()}")
+        raise ExamError(f"{folder or 'this installation'} has no built course; pass --notebooks with the folder that "
+                        f"contains the notebooks and {COURSE_DATA.as_posix()}")
     return syllabus
 
 
@@ -142,7 +147,8 @@ def _earlier_sittings(options: argparse.Namespace) -> Iterator[Folder]:
     for path in options.midterm + options.avoid:
         kinds = ["midterm"] if path in options.midterm else list(PLANS)
         if (folder := Folder(path)).kind not in kinds or not folder.usual():
-            raise ExamError(f"{path}: it holds no {' or '.join(kinds)}; pass the --out folder of the earlier exam")
+            raise ExamError(f"{path}: this folder does not contain a {' or '.join(kinds)}; pass the --out folder of "
+                            "the earlier exam")
         yield folder
 
 
@@ -156,7 +162,7 @@ def _wishes(options: argparse.Namespace, syllabus: Syllabus) -> Wishes:
     if not has_topics and (reason := why_no_exam(options.kind, syllabus)):
         raise ExamError(reason)
     if set(chosen or syllabus.stored or plan_for(options.kind, syllabus).topics) <= set(without):
-        raise ExamError("--without: no topic is left; leave out fewer")
+        raise ExamError("--without: no topics are left; exclude fewer")
     cover = {field: text for field in FIELDS if (text := getattr(options, field)) is not None}
     return Wishes([one for one in chosen if one not in without], without, options.versions, cover, syllabus,
                   excluded=templates)
@@ -177,8 +183,8 @@ def _students(path: Path) -> list[Student]:
     students, how_read = read_class(path)
     if students[0].participant and is_group_worksheet(path):
         students = [student._replace(participant="") for student in students]
-        print(f"{path}: in an assignment for groups, Moodle would give exams to the wrong students; "
-              "upload no moodle-exams.zip until you have given the worksheet of an assignment without groups.",
+        print(f"{path}: in a group assignment, Moodle would give exams to the wrong students; do not upload "
+              "moodle-exams.zip until you have rerun this command with the worksheet of an individual assignment.",
               file=sys.stderr)
     print(*how_read, sep="\n")
     return students
@@ -210,7 +216,7 @@ def _write(options: argparse.Namespace) -> int:
         syllabus = folder.as_written(syllabus)
         wishes = _wishes(options, syllabus)
         if not (students or wishes.versions or folder.usual()):
-            raise ExamError("give the class with --students, or write a common paper first with --versions")
+            raise ExamError("pass the class list with --students, or generate a common paper first with --versions")
         if earlier := list(_earlier_sittings(options)):
             folder.midterms = [sitting.templates() for sitting in earlier]
             folder.avoided = [written.identity(problem) for sitting in earlier for problem in sitting.written]
@@ -218,13 +224,13 @@ def _write(options: argparse.Namespace) -> int:
         if options.written or options.problems:
             reworded = folder.ask(_problems(options, folder, seed, wishes, syllabus))
             if reworded:
-                print(f"The course has reworded the problems of {', '.join(reworded)}. These exams keep their text and "
-                      "marking schemes; for the new ones, give another folder.", file=sys.stderr)
+                print(f"The problems in {', '.join(reworded)} have been reworded. These exams keep their original text "
+                      "and marking schemes; to use the new ones, choose another folder.", file=sys.stderr)
         with tqdm(total=len(students), unit="exam", file=sys.stderr, disable=None) as bar:
             added = folder.write(out, options.kind, seed, students, options.minutes, bar.update, wishes)
         if added and paper.is_typed_into(out):
-            print(f"{options.out / paper.TABLE} has been typed into, and stays as it is; for paper, add a row for "
-                  f"{some(added)}.", file=sys.stderr)
+            print(f"{options.out / paper.TABLE} has been edited, so it was left unchanged; for a paper exam, add a row "
+                  f"for {some(added)}.", file=sys.stderr)
     _tell(options, folder, len(students), added, syllabus)
     for remark in _remarks_on_course(folder, syllabus, drawn=not (wishes.topics or syllabus.stored)):
         print(remark, file=sys.stderr)
@@ -236,27 +242,28 @@ def _remarks_on_course(folder: Folder, syllabus: Syllabus, drawn: bool) -> Itera
     reserved = [problem["id"] for problem in folder.written if ":" not in problem["id"]]
     dropped = [*filter(syllabus.why_not_topic, folder.topics()), *filter(syllabus.why_not_part, reserved)]
     if dropped:
-        yield (f"These exams keep their questions on {', '.join(dropped)}, which the course no longer examines; "
-               "for exams without them, give another folder.")
+        yield (f"These exams keep their questions on {', '.join(dropped)}, which the course no longer examines; for "
+               "exams without them, choose another folder.")
     if not drawn:
         return
     plan, usual = plan_for(folder.kind, syllabus), PLANS[folder.kind]
     if plan.questions < usual.questions and not folder.written:
-        yield (f"This course's parts give {plan.questions} of the usual {usual.questions} questions, so the exam is "
-               "shorter; --written or --topics can add more.")
+        yield (f"This course's parts provide only {plan.questions} of the usual {usual.questions} questions, so the "
+               "exam is shorter; --written or --topics can add more.")
     for section, (count, _) in plan.sections.items():
         if not count and all(problem["section"] != section for problem in folder.written):
-            yield f"Nothing is asked on section {section}, which has no short questions; --problems can add a problem."
+            yield f"Section {section} is not examined, because it has no short questions; --problems can add a problem."
 
 
 def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str]) -> None:
     if listed and len(added) < len(folder.entries):
-        print(f"{listed - len(added)} had an exam and keep its questions. New: {', '.join(added) or 'nobody'}.")
+        print(f"{listed - len(added)} already had an exam, and their questions are unchanged. New: "
+              f"{', '.join(added) or 'nobody'}.")
         if added and options.minutes:
-            print(f"The {options.minutes} minutes went to a new exam for {', '.join(added)}. If you meant a student "
-                  "who had one, correct the list and run this again.", file=sys.stderr)
+            print(f"The {options.minutes}-minute limit was applied to a new exam for {', '.join(added)}. If you meant "
+                  "a student who already had one, correct the list and run this again.", file=sys.stderr)
     if len(folder.seed) < SHORTEST_SEED:
-        print("A student could guess so short a seed, and compute all keys; for marks, write the exams without --seed.",
+        print("A student could guess such a short seed and compute all the keys; for a marked exam, leave out --seed.",
               file=sys.stderr)
 
 
@@ -266,7 +273,8 @@ def _tell_time(folder: Folder, estimate: int) -> None:
     print("; ".join(f"{name.lower()}: {text}" for name, text in cover(usual)))
     print(f"The questions take an estimated {estimate} minutes, and students have {usual['minutes']}.")
     if estimate > 1.1 * usual["minutes"]:  # the estimate is too rough to warn about less
-        print("Students will probably run out of time. Raise --minutes, or write a new folder with fewer questions.",
+        print("Students will probably run out of time. Raise --minutes, or generate an exam with fewer questions in a "
+              "new folder.",
               file=sys.stderr)
     for minutes in sorted({entry["minutes"] for entry in folder.entries} - {usual["minutes"]}):
         names = [entry["student"].called for entry in folder.entries if entry["minutes"] == minutes]
@@ -289,10 +297,10 @@ def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Seque
     for problem in folder.written:
         if written.identity(problem) in folder.avoided:
             print(f"{problem['id']} was asked in an earlier sitting, so students may have its solution. To replace it, "
-                  "write a new folder with other --problems.", file=sys.stderr)
+                  "generate the exam in a new folder with different --problems.", file=sys.stderr)
         if lacks_points(problem["html"]) and not syllabus.stored:
-            print(f"{problem['id']}: its tasks show no points. To show them, begin every row of its marking scheme "
-                  'with the letter of one task, as in "- (a) ", and write a new folder.')
+            print(f"{problem['id']}: its tasks do not show their points. To show them, begin every row of its marking "
+                  'scheme with the letter of one task, as in "- (a) ", and generate the exam in a new folder.')
     if folder.versions:
         print("to print without names:", ", ".join(str(options.out / f"print-{one}.html") for one in folder.versions))
     print(f"for a second examiner, with the solutions: {options.out / 'keys' / 'examiner.html'}")
@@ -304,11 +312,11 @@ def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Seque
 def _tell_files(options: argparse.Namespace, folder: Folder) -> None:
     print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}, or print "
           f"{options.out / 'print.html'}." if folder.entries else
-          "When the class is known, give the command again with --students. The versions stay as they are.")
-    print(f"Keep {options.out / 'keys'} to yourself, and keep it safe: grading needs it.")
+          "Once you have the class list, run the command again with --students. The versions will not change.")
+    print(f"Keep {options.out / 'keys'} confidential, and do not lose it: grading needs it.")
     if (options.out / "moodle-exams.zip").exists():
-        print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: "
-              "Moodle shows students these files at once.")
+        print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: Moodle shows "
+              "students these files immediately.")
 
 
 def _list_topics(options: argparse.Namespace) -> int:
@@ -363,7 +371,7 @@ def _check(options: argparse.Namespace) -> int:
                                else (list(transcript(variant(name, Random(options.show)))), []))
         except TemplateError as error:
             figures, faults = [], [str(error)]
-        print(*(f"  {line}" for line in [*figures, *(f"TO MEND: {fault}" for fault in faults)]), sep="\n")
+        print(*(f"  {line}" for line in [*figures, *(f"TO FIX: {fault}" for fault in faults)]), sep="\n")
         faulty |= bool(faults)
     return int(faulty)
 
@@ -378,5 +386,5 @@ def main(argv: Sequence[str]) -> int:
     except OSError as error:
         if isinstance(error, BrokenPipeError) or why_no_room(error) or "out" not in options:
             raise
-        print(f"{options.out}: nothing can be written there ({error.strerror}); give another place", file=sys.stderr)
+        print(f"{options.out}: cannot write there ({error.strerror}); choose another location", file=sys.stderr)
     return 2

@@ -112,8 +112,8 @@ def why_no_exam(kind: str, syllabus: Syllabus) -> str | None:
     if not syllabus.has_exam(kind):
         return f'this course has no {kind}: to hold one, add a [[section]] "{EXAM_NOTEBOOKS[kind]}" to course.toml'
     if not plan_for(kind, syllabus).questions:
-        return (f"the {kind} covers no required part that has short questions, and an exam needs one: change "
-                f'`parts`, `elective` or the `covers` of "{EXAM_NOTEBOOKS[kind]}" in course.toml, or give --topics')
+        return (f"the {kind} must cover at least one required part that has short questions: change `parts`, "
+                f'`elective` or the `covers` of "{EXAM_NOTEBOOKS[kind]}" in course.toml, or pass --topics')
     return None
 
 
@@ -299,7 +299,7 @@ def practice_exam(kind: str, seed: object, without: Sequence[str] = (), syllabus
                      if topic in syllabus.topics and topic not in without]
     elif kind in topics():
         if kind not in syllabus.practised:
-            raise NotInCourseError(f"{syllabus.why_not_topic(kind)}, so no exam asks it")
+            raise NotInCourseError(f"{syllabus.why_not_topic(kind)}, so it does not appear in any exam")
         questions = [variant(name, random) for name in templates_of(kind)]
     else:
         kinds = ", ".join([*filter(syllabus.has_exam, PLANS), "workshops"])

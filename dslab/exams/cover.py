@@ -17,5 +17,5 @@ def cover(exam: Mapping[str, Any]) -> list[tuple[str, str]]:
     written = sum(one["points"] for one in problems)
     return [*((name, own[field]) for field, name in FIELDS.items() if own.get(field)),
             ("Time", f"{exam['minutes']} minutes"),
-            ("Questions", f"{count + len(problems)}" + f", of which {len(problems)} written" * bool(problems)),
-            ("Points", f"{points + written:g}" + f", of which {written:g} for written answers" * bool(problems))]
+            ("Questions", f"{count + len(problems)}" + f", including {len(problems)} written" * bool(problems)),
+            ("Points", f"{points + written:g}" + f", including {written:g} for written answers" * bool(problems))]

@@ -102,9 +102,9 @@ class Folder:
         try:
             data = json.loads(file.read_text("utf-8"))
             if data["schema"] > SCHEMA:
-                raise ExamError(f"{file}: a newer version of the course has written it; update this one")
+                raise ExamError(f"{file}: this file was written by a newer version of the course; update your copy")
         except (OSError, ValueError, KeyError, TypeError):
-            raise ExamError(f"{file}: it is missing or damaged; put your copy of it back") from None
+            raise ExamError(f"{file}: this file is missing or damaged; restore it from your backup") from None
         return dict(data)
 
     def _whole(self, exam: Data, minutes: int) -> Data:
@@ -162,8 +162,8 @@ class Folder:
                     problem.update(stored)
                     reworded.append(stored["id"])
         if (self.entries or self.versions) and _shown(problems) != _shown(self.written):
-            raise ExamError(f"{self.path}: its exams have other written problems, and only a marking scheme can "
-                            "change now, within each task's points; leave out --written and --problems, or give "
+            raise ExamError(f"{self.path}: its exams have different written problems. Only marking schemes can still "
+                            "change, and each task must keep its points; leave out --written and --problems, or choose "
                             "another folder")
         self.written = problems
         return reworded
@@ -184,8 +184,9 @@ class Folder:
 
     def _claim(self, kind: str, seed: str) -> None:
         if self.kind and (kind, seed) != (self.kind, self.seed):
-            raise ExamError(f"{self.path}: it holds a {self.kind} with {'this' if seed == self.seed else 'another'} "
-                            "seed, whose keys would be lost; give another folder")
+            raise ExamError(f"{self.path}: this folder already contains a {self.kind} with "
+                            f"{'this' if seed == self.seed else 'another'} seed, whose keys would be lost; choose "
+                            "another folder")
         self.kind, self.seed = kind, seed
 
     def write(self, out: Output, kind: str, seed: str, students: Sequence[Student], minutes: int | None,
@@ -254,16 +255,17 @@ class Folder:
         """
         for name in sorted(set(wishes.excluded) - set(self.excluded)):
             if any(name in row["templates"] for row in self.templates()):
-                raise ExamError(f"{self.path}: its exams already use {name}; write a new folder, or strike out the "
+                raise ExamError(f"{self.path}: its exams already use {name}; choose a new folder, or strike out the "
                                 "template after grading")
             self.excluded.append(name)
         if topics := self.topics():
-            has = f"{len(self.versions)} version(s)" if self.versions else "other questions for each student"
+            has = f"{len(self.versions)} version(s)" if self.versions else "different questions for each student"
             if wishes.versions not in (0, len(self.versions)):
-                raise ExamError(f"{self.path}: it holds {has}; leave out --versions, or give another folder")
+                raise ExamError(f"{self.path}: this folder already contains {has}; leave out --versions, or choose "
+                                "another folder")
             if list(wishes.topics or topics) != topics or set(wishes.without) & set(topics):
-                raise ExamError(f"{self.path}: its exams have the topics {', '.join(topics)}; leave out --topics and "
-                                "--without, or give another folder")
+                raise ExamError(f"{self.path}: its exams already cover the topics {', '.join(topics)}; leave out "
+                                "--topics and --without, or choose another folder")
             minutes = self.versions.get("A") or self._read(
                 self.path / "keys" / "exams" / f"{self.entries[0]['file']}.json")["minutes"]
         elif self.builds:
@@ -297,7 +299,8 @@ class Folder:
         roster, theirs = roster_of([entry["student"] for entry in self.entries]), []
         for student in students:
             if len(rows := _rows_of(student, roster)) > 1:
-                raise ExamError(f'{self.path}: several students here are called "{student.called}"; give their logins')
+                raise ExamError(f'{self.path}: several students here are called "{student.called}"; specify their '
+                                "logins")
             theirs.append(self.entries[rows[0] - 1] if rows else None)
         named = {entry["file"] for entry in theirs if entry}
         others = {key(name): entry["student"].called for entry in self.entries
@@ -305,7 +308,7 @@ class Folder:
                   for name in (*entry["student"].known_as, entry["student"].mail.partition("@")[0]) if name}
         for student, entry in zip(students, theirs, strict=True):
             if not entry and (near := difflib.get_close_matches(key(student.called), others, 1, 0.8)):
-                raise ExamError(f'{self.path}: "{student.called}" has no exam here, but "{others[near[0]]}" has; '
+                raise ExamError(f'{self.path}: "{student.called}" has no exam here, but "{others[near[0]]}" does; '
                                 "correct the list, or add a new student without --minutes first")
         return theirs
 

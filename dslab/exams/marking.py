@@ -78,7 +78,7 @@ def marked(exam: Data, hand_in: HandIn, accepted: Collection[tuple[str, str]] = 
     written, questions, flags = written_in(hand_in), [], []
     for count, question in enumerate(exam["questions"], 1):
         if not question["parts"]:
-            flags.append(flag(NO_FULL_SHEET, f"question {count} could not be generated, and needs a mark: "
+            flags.append(flag(NO_FULL_SHEET, f"question {count} could not be generated and must be marked by hand: "
                                              f"{question['solution']['problem']}"))
             questions.append({"points": 0, "parts": []})
             continue
@@ -90,14 +90,15 @@ def marked(exam: Data, hand_in: HandIn, accepted: Collection[tuple[str, str]] = 
             if answer is None:
                 flags.append(flag("unreadable-answer", f'the answer to {name} could not be read: "{texts[-1][:60]}"'))
             if len({read_answer(part, text) for text in texts}) > 1:
-                flags.append(flag("several-answers", f"{name} has several answers, and the last one counts"))
+                flags.append(flag("several-answers", f"{name} has several answers; the last one counts"))
             is_accepted = (name, answer) in accepted
             points = most if is_accepted else most * share(part["form"], solution["key"], answer)
             earned += points
             parts.append({"written": visible(texts[-1], 60), "answer": answer, "most": _rounded(most),
                           "points": _rounded(points), "accepted": is_accepted})
         if "" in [part["answer"] for part in parts] and (line := stray_line(hand_in, count, question)):
-            flags.append(flag("unreadable-answer", f'question {count} lacks an answer, but has the line "{line[:60]}"'))
+            flags.append(flag("unreadable-answer", f"question {count} is missing an answer, but contains the line "
+                                                   f'"{line[:60]}"'))
         questions.append({"points": _rounded(earned), "parts": parts})
     return questions + [{"text": visible(text, LONGEST_PAGE)} for text in texts_in(hand_in, exam).values()], flags
 
@@ -108,7 +109,7 @@ def _check(cell: Cell, count: int, question: Data, given: Data, tasks: Tasks) ->
         return _to_mark(replace(cell, page=_defence_page(count)), _DEFENCE, "")
     answers = [part["answer"] for part in given["parts"]]
     status = "passed" if given["points"] == POINTS else "missing" if set(answers) == {""} else "wrong"
-    lines = [f"{label(count, place)}: you wrote {part['written'] or 'nothing'}, and {solution['key'][0]} is right."
+    lines = [f"{label(count, place)}: you wrote {part['written'] or 'nothing'}; {solution['key'][0]} is correct."
              for place, (part, solution) in enumerate(zip(given["parts"], question["solution"]["parts"], strict=True))
              if part["points"] < part["most"]]
     shown = [name for place, answer in enumerate(answers) for name in pages.mistakes(question, place).get(answer, ())]
@@ -143,7 +144,8 @@ class Marking:
 
     def __init__(self, folder: Folder, found: Sequence[Found]) -> None:
         if not folder.entries:
-            raise ExamError(f"{folder.path}: it holds no exams; give the folder that `python -m dslab exam` wrote"
+            raise ExamError(f"{folder.path}: this folder does not contain any exams; pass the folder created by "
+                            "`python -m dslab exam`"
                             + ", after you have added the class with --students" * bool(folder.versions))
         self.folder, self.about = folder, described(found)
         self.entries = {entry["code"]: entry for entry in folder.entries}
@@ -184,7 +186,8 @@ class Marking:
         try:
             hand_in = notebook_of(found.read())
             if (entry := self.entries.get(code_in(hand_in))) is None:
-                raise HandInError(f"this is no notebook of this {self.folder.kind}: hand in the one that you got")
+                raise HandInError(f"this notebook does not belong to this {self.folder.kind}: hand in the one that you "
+                                  "received")
             name = self._owner(found.name, entry)
         except HandInError as error:
             return {**unreadable(self.assignment, found.name, str(error))["json"], **self.about[found.name]}, ""
@@ -246,7 +249,7 @@ class Marking:
             return result, ""
         entry = self.entries[data["exam"]] | ({"version": data["typed"]} if "typed" in data else {})
         exam, given = self.folder.exam(entry), json.loads(answers)
-        before = f"<p>Before marks and lateness: {data['points']} points.</p>"
+        before = f"<p>Before manual marks and late penalties: {data['points']} points.</p>"
         gets_marks = bool(self.written) or entry["code"] in self.missing
         appeal = pages.review_page(exam, given, POINTS_HERE * gets_marks + before, appeal=True)
         result["page"] = pages.review_page(exam, given, POINTS_HERE)
@@ -309,10 +312,12 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
 
 def _arguments(argv: Sequence[str]) -> argparse.Namespace:
-    parser = Parser(prog="python -m dslab grade", description="Marks an exam's notebooks and typed answers.")
-    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="or a table of answers")
-    parser.add_argument("--assignment", required=True, type=Path, metavar="FOLDER", help="the --out of exam")
-    parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the reports go")
+    parser = Parser(prog="python -m dslab grade", description="Mark exam notebooks and answers typed in from paper.")
+    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="the hand-ins, or a table "
+        "of answers")
+    parser.add_argument("--assignment", required=True, type=Path, metavar="FOLDER", help="the folder created by `exam "
+        "--out`")
+    parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the reports")
     return parser.parse_args(argv)
 
 
@@ -328,13 +333,13 @@ def main(argv: Sequence[str]) -> int:
         for note in notes_on_versions(found):
             print(note, file=sys.stderr)
         if not found and not folder.written and others == options.hand_ins:
-            raise ExamError("there is no .ipynb file in what was given: name the hand-ins' folder or a table")
+            raise ExamError("no .ipynb files were found: pass the folder of hand-ins or a table of answers")
         hand_ins = grade_exams(folder, found, options.out, options.hand_ins)
     except (ExamError, GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
     except OSError as error:
-        why = f"{options.out}: no reports can be written there ({error.strerror}); give another one"
+        why = f"{options.out}: cannot write the reports there ({error.strerror}); choose another folder"
         print(why_no_room(error) or why, file=sys.stderr)
         return 2
     # Where answers may be on paper, only those who are typed as absent have no entry.
@@ -350,14 +355,15 @@ def main(argv: Sequence[str]) -> int:
     graded = {one.get("exam") for one in hand_ins}
     for entry in folder.entries:
         if entry["code"] not in graded:
-            state = "is typed as absent" if has_papers and entry["code"] not in listed else "has not come back"
+            state = "is recorded as absent" if has_papers and entry["code"] not in listed else "has not been handed in"
             print(f"{entry['student'].called}: exam {entry['code']} {state}")
     if (moodle := options.out / "moodle-feedback.zip").exists():
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
     if short:
-        print(f"No full sheet, so the mark is provisional: {some(short)}. Enter the points of their oral defence, or "
-              f"0, in {options.out / 'by-hand.csv'}, and use that file as your marks.")
+        print(f"These students did not get a full sheet, so their marks are provisional: {some(short)}. Enter the "
+              f"points for their oral defence, or 0, in {options.out / 'by-hand.csv'}, and use that as your marks "
+              "file.")
     if folder.written:
-        print(f"written answers, which these points leave out: {options.out / 'by-hand.html'}")
+        print(f"written answers (not included in these points): {options.out / 'by-hand.html'}")
     print(f"reports: {front_page_in(options.out)}")
     return 0

@@ -69,21 +69,23 @@ class Midterms:
     def notes(self, final: Sequence[Data]) -> Iterator[str]:
         """Whose exam repeats a template or may do so. `final` has the form of a sitting."""
         if not self._sittings:
-            yield ("The midterm is not known, so this final may repeat a student's templates; "
-                   "write it into a new folder with --avoid and the midterm's folder.")
+            yield ("No midterm was specified, so a student may get the same templates again in this final; generate it "
+                   "in a new folder, passing the midterm's folder to --avoid.")
             return
         if final and final[-1]["student"] == NOBODY:
             repeated = [name.partition("/")[0] for name in final[-1]["templates"] if name in self.counts()]
-            yield ("In these topics, an earlier sitting used the same template with other parameters: "
-                   f"{', '.join(repeated)}. To prevent that, write a new folder and list them after --without."
-                   if repeated else "This exam repeats no template from the earlier sittings.")
+            yield ("In these topics, an earlier sitting used the same template with different parameters: "
+                   f"{', '.join(repeated)}. To prevent that, generate the exam in a new folder and exclude them with "
+                   "--without."
+                   if repeated else "This exam does not repeat any template from the earlier sittings.")
             return
         seen = [(Student(*one["student"]), self.seen_by(Student(*one["student"])), one["templates"]) for one in final]
         unknown = [student.called for student, had, _ in seen if not had]
         repeated = [student.called for student, had, has in seen if set(had) & set(has)]
-        yield f"students who get no template from their earlier sittings: {len(seen) - len(unknown) - len(repeated)}"
+        yield f"students with no template repeated from earlier sittings: {len(seen) - len(unknown) - len(repeated)}"
         if unknown:
-            yield f"Not found in an earlier sitting, so a template may repeat if they sat it: {some(unknown)}."
+            yield ("These students were not found in an earlier sitting, so a template may repeat if they sat it: "
+                   f"{some(unknown)}.")
         if repeated:
-            yield ("A template repeats for these students, because its topic has no other left or their exam was "
-                   f"already written: {', '.join(repeated)}.")
+            yield ("A template repeats for these students, because its topic has no unused templates left or their "
+                   f"exam had already been generated: {', '.join(repeated)}.")

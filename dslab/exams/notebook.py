@@ -20,15 +20,14 @@ Data = Mapping[str, Any]
 HOW = {  # to answer a part, by its form
     "number": "Write a whole number.",
     "one": "Choose one option.",
-    "several": "Choose all options that are right.",
-    "order": "Write the letters in order, with blanks between them.",
+    "several": "Choose all correct options.",
+    "order": "Write the letters in order, separated by spaces.",
     "subset": "Choose as few options as you can.",
 }
 _SCORING = (
-    f"is worth {POINTS} points, and its parts share them equally. A wrong answer costs no more than a "
-    "missing one, with one exception. Where you choose all options that are right, each wrong option cancels a right "
-    "one. Some parts ask for a smallest set or a shortest sequence. There, an answer that works but is too long gets "
-    "70%."
+    f"is worth {POINTS} points, divided equally among its parts. There is no penalty for a wrong answer, with one "
+    "exception: where you must choose all correct options, each wrong choice cancels a correct one. If a part asks for "
+    "a smallest set or a shortest sequence, an answer that works but is too long earns 70%."
 )
 RULES = f"Each question {_SCORING}"
 STUB = "*Double-click this cell, and write your answer in place of this line.*"
@@ -64,10 +63,10 @@ def rules(exam: Data) -> str:
     if not (problems := problems_of(exam)):
         return str(exam.get("rules", RULES))
     first, points = problems[0][0], sum(one["points"] for _, one in problems)
-    which = f"Question {first} asks" if len(problems) == 1 else f"The questions from {first} on ask"
-    return (f"The exam has {points + POINTS * (first - 1):g} points. {which} for written answers, which a person "
-            f"marks, for {points:g} points in all. Give your reasons there. Plain text such as x^2 <= y will do for "
-            f"formulas. Each other question {_SCORING}")
+    which = f"Question {first} calls" if len(problems) == 1 else f"Questions {first} onwards call"
+    return (f"The exam is worth {points + POINTS * (first - 1):g} points. {which} for written answers, which are "
+            f"marked by hand and worth {points:g} points in total. Justify these answers. You may write formulas in "
+            f"plain text, such as x^2 <= y. Each remaining question {_SCORING}")
 
 
 def how(part: Data) -> str:
@@ -108,8 +107,10 @@ def _block(block: Data) -> str:
     if "svg" in block:
         source = base64.b64encode(block["svg"].encode()).decode("ascii")
         lines = "\n".join(f"- {_plain(line)}" for line in block["words"][1:])
-        return (f'<img alt="A picture. Its text form follows." src="data:image/svg+xml;base64,{source}">\n\n'
-                f"<details><summary>The picture as text</summary>\n\n{_plain(block['words'][0])}\n\n{lines}\n\n"
+        return (f'<img alt="A picture. A text description follows." src="data:image/svg+xml;base64,{source}">\n\n'
+                "<details><summary>The picture as text</summary>\n\n"
+                f"{_plain(block['words'][0])}\n\n"
+                f"{lines}\n\n"
                 "</details>")
     if "rows" in block:
         rows = [block["head"], [":--"] * len(block["head"]), *block["rows"]]
@@ -147,10 +148,12 @@ def _cells(exam: Data) -> Iterator[dict[str, Any]]:
     student = line(exam["student"])
     facts = "".join(f"- **{name}:** {line(text)}\n" for name, text in cover(exam)) + "\n" if "cover" in exam else ""
     yield _cell("markdown", "exam-title", (
-        f"# {exam['title']}\n\n{facts}This exam is for **{student}**, and its exam code is `{exam['code']}`. It has "
+        f"# {exam['title']}\n\n"
+        f"{facts}This exam is for **{student}**, and its exam code is `{exam['code']}`. It has "
         f"{len(exam['questions']) + len(problems_of(exam))} questions, and you have {exam['minutes']} minutes.\n\n"
         'Below each question is a cell for your answers. Write each answer between the quotes, as in `"B"`, `"A C"` or '
-        f'`"12"`. You need not run any cell. At the end, save this notebook and hand it in.\n\n{_plain(rules(exam))}'))
+        '`"12"`. You do not need to run any cells. At the end, save this notebook and hand it in.\n\n'
+        f"{_plain(rules(exam))}"))
     for number, question in enumerate(exam["questions"], 1):
         yield _cell("markdown", f"question-{number}", markdown(number, question))
         if question["parts"]:

@@ -66,7 +66,7 @@ def _examples(exams: Iterable[Data]) -> list[tuple[int, str, Data]]:
     for exam in exams:
         for number, question in enumerate(exam["questions"], 1):
             found.setdefault((number, question["template"]), [question, 0])[1] += 1
-    return [(number, f"Template {name}, which {count} {'student has' if count == 1 else 'students have'}.", question)
+    return [(number, f"Template {name}, given to {count} {'student' if count == 1 else 'students'}.", question)
             for (number, name), (question, count) in sorted(found.items())]
 
 

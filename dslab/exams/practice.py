@@ -67,14 +67,14 @@ class Practice(InCell, anywidget.AnyWidget):
             try:
                 scores.add_tries(self._folder, request["tries"])
             except OSError as error:
-                problem = (f"{self._folder / scores.FILE} can't be written ({error.strerror}). "
-                           "Until you make it writable, only this browser keeps your new scores.")
+                problem = (f"{self._folder / scores.FILE} cannot be written ({error.strerror}). Until you make it "
+                           "writable, your new scores are stored only in this browser.")
             self.send({"tries": scores.read_tries(self._folder), "error": problem})
         elif request.get("do") == "draw":
             try:
                 self.send({"seed": request["seed"], "html": pages.practice_questions(self._draw(request))})
             except (Exception, KeyboardInterrupt) as error:  # no cell would show it
-                problem = f"Python could not make the questions ({error!r}). Try again, or choose another topic."
+                problem = f"Python could not generate the questions ({error!r}). Try again, or choose another topic."
                 self.send({"seed": request["seed"], "error": problem})
 
     def _draw(self, request: dict[str, Any]) -> dict[str, Any]:
@@ -117,8 +117,8 @@ def overview(kind: str, syllabus: Syllabus) -> str:
     if not plan.questions:
         return f"Your course has no short questions for the {kind}. Ask your lecturer what it covers."
     questions = "one question" if plan.questions == 1 else f"{plan.questions} questions"
-    lines = [f"The {kind} has {questions}, so you can get {POINTS * plan.questions} points. You have {plan.minutes} "
-             "minutes, unless your lecturer sets another time.", "",
+    lines = [f"The {kind} has {questions}, worth {POINTS * plan.questions} points in total. You have {plan.minutes} "
+             "minutes, unless your lecturer sets a different time limit.", "",
              "| section | questions | topics |", "|:--|--:|:--|"]
     for section, title in syllabus.titles.items():
         if section in plan.sections:
@@ -156,7 +156,7 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
     syllabus = _syllabus()
     without = _unavailable()
     if kind in PLANS and any(topic in without for topic in plan_for(kind, syllabus).topics):
-        show_note("In a browser, this exam leaves out the questions on security. The real exam has them.")
+        show_note("In a browser, this exam leaves out the questions on security. The real exam includes them.")
     try:
         return Practice(practice_exam(kind, secrets.token_hex(8) if seed is None else seed, without, syllabus))
     except NotInCourseError as error:

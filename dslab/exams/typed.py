@@ -80,11 +80,11 @@ def _fault(part: Data | None, text: str) -> str:
     if part is None:
         return "this student's exam has no such part; leave it empty" * (text not in ("", *_BLANK))
     if not text:
-        return "it is empty; type the answer, or - if the student gave none"
+        return "the cell is empty; type the answer, or - if the student gave none"
     if text in (*_BLANK, _UNREADABLE):
         return ""
     if part["form"] == "number":
-        wanted = "" if _WHOLE.fullmatch(text) else "a whole number, in digits alone"
+        wanted = "" if _WHOLE.fullmatch(text) else "a whole number written in digits only"
     else:
         many, last = "one letter" if part["form"] == "one" else "letters", chr(ord("A") + len(part["options"]) - 1)
         wanted = "" if read_answer(part, text) else f"{many} from A to {last}"
@@ -107,8 +107,8 @@ class _Table:
         self.top = next((at for at, row in enumerate(self.rows[:TITLE_ROWS]) if _parts_in(row)), -1)
         self.headings = [_heading(cell) for cell in self.rows[self.top]] if self.top >= 0 else []
         if not {"student", "code"} & set(self.headings):
-            raise ExamError(f"{path}: it has no headings student, Q1a, Q2a and so on; type the answers into a copy of "
-                            f"{folder.path / TABLE}")
+            raise ExamError(f"{path}: the headings (student, Q1a, Q2a and so on) are missing; type the answers into a "
+                            f"copy of {folder.path / TABLE}")
         self.parts = [name for name in self.headings if PART_HEADING.fullmatch(name)]
         if twice := [name for name in (*self.parts, "student", "code", "version") if self.headings.count(name) > 1]:
             raise ExamError(f'{path}: two columns are headed "{self._written(twice[0])}"; remove one')
@@ -132,10 +132,10 @@ class _Table:
         code, student = key(cells.get("code", "")).removeprefix("exam").strip(), cells.get("student", "")
         named = [self.folder.entries[row - 1] for row in self.roster.find([student])]
         if code and code not in self.codes:
-            return f'"{visible(code, 40)}" is no code of the exams in {self.folder.path}; check --assignment'
+            return f'"{visible(code, 40)}" is not the code of any exam in {self.folder.path}; check --assignment'
         if code and named and self.codes[code] not in named:
             owner = self.codes[code]["student"].called
-            return f'the code is that of {owner}, not of "{visible(student, 60)}"; correct one of them'
+            return f'the code belongs to {owner}, not to "{visible(student, 60)}"; correct one of them'
         if code or len(named) == 1:
             return self.codes[code] if code else named[0]
         return (f'several students are called "{visible(student, 60)}"; add the code from the sheet' if named else
@@ -154,7 +154,7 @@ class _Table:
         parts = {label(number, place): part for number, question in enumerate(exam["questions"], 1)
                  for place, part in enumerate(question["parts"])}
         if lacking := [name for name in parts if name not in answers]:
-            raise ExamError(f"{self.path}: it has no column Q{lacking[0]}; put it back")
+            raise ExamError(f"{self.path}: column Q{lacking[0]} is missing; restore it")
         self.faults += [f"{where}, column {self._written(name)}: {fault}" for name, text in answers.items()
                         if (fault := _fault(parts.get(name), text))]
         answers = {name: "" if answers[name] in _BLANK else read_answer(part, answers[name]) or _UNREADABLE
@@ -167,7 +167,7 @@ class _Table:
         best = max(points, key=points.__getitem__, default="")
         if not best or points[best] - points[exam["version"]] < _FAR_BETTER * POINTS * len(exam["questions"]):
             return ""
-        return (f"these answers get {points[exam['version']]:.0f} points in version {exam['version']}, but "
+        return (f"these answers score {points[exam['version']]:.0f} points in version {exam['version']}, but "
                 f"{points[best]:.0f} in version {best}; check the version on the sheet")
 
     def read(self) -> Iterator[Row]:
@@ -180,8 +180,8 @@ class _Table:
             if isinstance(entry := self._entry(cells), str):
                 self.faults.append(f"{where}: {entry}")
             elif any(cell and not cell_of(self.headings, at) for at, cell in enumerate(row)):
-                self.faults.append(f"{where}: a cell has no heading, so the answers may have slipped; "
-                                   "type letters without commas, and give a column of remarks a heading")
+                self.faults.append(f"{where}: a cell has no column heading, so the answers may have shifted; type "
+                                   "letters without commas, and give any column of remarks a heading")
             elif found := self._row(f"{where} ({entry['student'].called})", entry, cells):
                 yield found
 
@@ -209,11 +209,11 @@ def typed_rows(paths: Sequence[Path], folder: Folder, handed_in: Collection[str]
                     other.answers, other.version):
                 name = next((one for one in row.answers if row.answers[one] != other.answers.get(one)), "")
                 place = f" in Q{name}" * bool(name)
-                table.faults.append(f"{row.where}: it differs from {other.where}{place}; keep one of the two")
+                table.faults.append(f"{row.where}: this row differs from {other.where}{place}; keep one of the two")
             if row.answers and row.code in handed_in:
-                table.faults.append(f"{row.where}: this exam also came back as a notebook; keep one of the two")
+                table.faults.append(f"{row.where}: this exam was also handed in as a notebook; keep one of the two")
         faults += table.faults
     if faults:
-        more = [f"There are {len(faults) - _SHOWN} more."] * (len(faults) > _SHOWN)
+        more = [f"Further errors not shown: {len(faults) - _SHOWN}."] * (len(faults) > _SHOWN)
         raise ExamError("\n".join([*faults[:_SHOWN], *more]))
     return [row for row in rows.values() if row.code not in handed_in]

@@ -44,10 +44,10 @@ def variant(name: str, random: Random, refused: Counter[str] | None = None) -> D
     refused = Counter() if refused is None else refused
     for _ in range(MOST_DRAWS):
         setting = template.draw(random)
-        found = "draw gave None" if setting is None else _fair(template, topic, setting, random)
+        found = "draw returned None" if setting is None else _fair(template, topic, setting, random)
         if not isinstance(found, str):
             if [part["key"] for part in found["solution"]["parts"]] != found["solution"]["confirmed"]:
-                raise TemplateError(f"{name}: `solve` and `confirm` disagree for {setting!r}; mend one of them")
+                raise TemplateError(f"{name}: `solve` and `confirm` disagree for {setting!r}; fix one of them")
             return {"template": name} | found
         refused[found] += 1
     raise TemplateError(f"{name}: none of {MOST_DRAWS} draws was fair, mostly because {refused.most_common(1)[0][0]}")
@@ -72,12 +72,12 @@ def _fair(template: Template, topic: Topic, setting: Any, random: Random) -> Dat
             return f"the points of a student with {' and '.join(wrong)} depend on luck"
         lost = POINTS - POINTS * sum((one.pop() for one in shares), Fraction(0)) / len(keys)
         if lost != COST * len(wrong):
-            return f"{' and '.join(wrong)} costs {lost} points and not {COST * len(wrong)}"
+            return f"{' and '.join(wrong)} costs {lost} points instead of {COST * len(wrong)}"
         mistakes.append({"names": list(wrong), "answers": [ones[0] for ones in shortest]})
     asked = _asked(topic, question, options)
     for what, usual, by in (("events", template.EVENTS, EVENTS_BY), ("words", template.WORDS, WORDS_BY)):
         if abs(asked[what] - usual) > by * usual:
-            return f"it has {asked[what]} {what} and not about {usual}"
+            return f"it has {asked[what]} {what} instead of about {usual}"
     return asked | {"solution": {
         "parts": [_explained(*one) for one in zip(question.parts, options, keys)],
         "misconceptions": {name: one._asdict() for name, one in topic.misconceptions.items()},
@@ -111,7 +111,8 @@ def _written(parts: Sequence[Part], options: Sequence[Sequence[str]], answers: S
             continue
         rows = [[answer]] if isinstance(part, One) else [answer] if isinstance(part, Several) else answer
         if not rows or not all(rows) or not {one for row in rows for one in row} <= set(shown):
-            raise TemplateError(f'"{part.prompt}" has the answer {answer!r}; make it of the options {shown}')
+            raise TemplateError(f'"{part.prompt}" has the answer {answer!r}; it must be composed of the options '
+                                f"{shown}")
         letters = [[ascii_uppercase[shown.index(one)] for one in row] for row in rows]
         texts = {" ".join(row if isinstance(part, Order) else sorted(row)) for row in letters}
         written.append(sorted(texts, key=lambda text: (len(text), text)))

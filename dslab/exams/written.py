@@ -56,15 +56,16 @@ def named(names: Sequence[str], syllabus: Syllabus | None = None) -> list[Proble
     parts = [name for name in names if _PART.fullmatch(name)]
     for part in parts:
         if part not in syllabus.stored and (reason := syllabus.why_not_part(part)):
-            raise ProblemError(f"no problem is reserved in {reason}; change course.toml, or take one that "
-                               "`python -m dslab exam problems` lists")
+            raise ProblemError(f"no problem is reserved in {reason}; change course.toml, or choose one that `python -m "
+                               "dslab exam problems` lists")
     reserved = reserved_problems([section_of(part) for part in parts], syllabus) if parts else {}
     for name in names:
         if _PART.fullmatch(name) and name not in reserved:
-            raise ProblemError(f"no problem is reserved in a part {name}; `python -m dslab exam problems` lists them")
+            raise ProblemError(f"no problem is reserved in part {name}; `python -m dslab exam problems` lists the "
+                               "reserved problems")
         for one in [reserved[name]] if name in reserved else read_problems(Path(name), syllabus):
             if one["html"] in [other["html"] for other in problems]:
-                raise ProblemError(f'{name}: the problem "{one["title"]}" would be asked twice; give it once')
+                raise ProblemError(f'{name}: the problem "{one["title"]}" would be asked twice; list it only once')
             problems.append(one)
     return problems
 
@@ -122,7 +123,7 @@ def problems_for(kind: str, seed: str, names: Sequence[str], percent: int | None
                 if not problems or _points(problems) + problem["points"] / 2 <= wanted:
                     problems.append(problem)
     if percent and not problems:
-        raise ProblemError("--written: no reserved problem is left for these topics; name some with --problems")
+        raise ProblemError("--written: no reserved problem is left for these topics; specify some with --problems")
     return [one | {"minutes": one["minutes"] or max(1, round(one["points"] * PLANS[kind].minutes / usual))}
             for one in problems]
 
@@ -188,13 +189,13 @@ def listing(names: Sequence[str], syllabus: Syllabus | None = None) -> Iterator[
             raise ProblemError(why_no_exam(names[0], syllabus))
         reserved = reserved_problems(syllabus.sections(names[0]) if names else list(syllabus.titles), syllabus)
         if not reserved:
-            yield "No required part of these sections reserves a problem."
+            yield "None of the required parts in these sections has a reserved problem."
         for one in reserved.values():
             first = re.split(r"(?<=[.?]) ", " ".join(_text(one["html"]).split()))[0]
             yield f"{one['id']}  {one['points']:2g} points  {one['title']} | {first}"
         return
     for one in named(names, syllabus):
-        yield f"{one['id']}: {one['title']} ({one['points']:g} points)\n\nStudents read:\n{_text(one['html'])}\n"
+        yield f"{one['id']}: {one['title']} ({one['points']:g} points)\n\nStudents see:\n{_text(one['html'])}\n"
         yield "Marking scheme:"
         yield from (f"{row['points']:4g}  {' '.join(_text(row['html']).split())}" for row in one["scheme"])
         yield f"{_text(one['solution'])}\n" if one["solution"] else ""

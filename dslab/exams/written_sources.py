@@ -74,16 +74,16 @@ def _html(path: Path, lines: Sequence[Line], scheme: Sequence[Row] = ()) -> str:
         at = next((at for at, text in lines if piece.strip().partition("\n")[0] in text), lines[0][0])
         raise _error(path, at, words) from None
     except RecursionError:
-        raise _error(path, lines[0][0], "a formula here has too many braces; write it more simply") from None
+        raise _error(path, lines[0][0], "a formula here has too many braces; simplify it") from None
 
 
 def _row(path: Path, lines: Sequence[Line], factor: int) -> Row:
     text, at = "\n".join(text.strip() for _, text in lines), lines[0][0]
     found = _IN_FRONT.search(text) or _AT_THE_END.search(text)
     if not found or not (points := float(found[1].replace(",", "."))):
-        raise _error(path, at, 'this row of the marking scheme has no points; end it with them, as in "(2)"')
+        raise _error(path, at, 'this row of the marking scheme has no points; add them at the end, as in "(2)"')
     if _WITHIN.search(text := text[:found.start()] + text[found.end():]):
-        raise _error(path, at, 'this row has points in two places; begin a row with "- " for each')
+        raise _error(path, at, 'this row has points in two places; split it into rows that each begin with "- "')
     shown = _html(path, list(enumerate(text.split("\n"), at)))
     return {"html": re.sub(r"\A<p>((?:(?!<p>).)*)</p>\Z", r"\1", shown, flags=re.DOTALL),
             "points": number(points * factor)}
@@ -105,7 +105,7 @@ def _scheme(path: Path, lines: Sequence[Line], factor: int = 1) -> tuple[list[Ro
             is_open &= not text.strip()
             rest.append((at, text))
     if stray := next((at for at, text in rest if _AT_THE_END.search(text) or _IN_FRONT.search(text)), 0):
-        raise _error(path, stray, 'this line has points, but is no row of the marking scheme; begin it with "- "')
+        raise _error(path, stray, 'this line has points, but is not a row of the marking scheme; begin it with "- "')
     return [_row(path, item, factor) for item in items], rest
 
 
@@ -148,7 +148,7 @@ def _hidden_tasks(pieces: dict[str, list[Line]], remarks: Sequence[Line]) -> Ite
     text_lines = {at for at, text in [*remarks, *pieces["solution"]] if text} - {at for at, _ in others}
     for at, heading in others:
         if heading == first and any(start < line < at for line in text_lines):
-            yield at, f'this is a second "{heading}", but students see nothing from line {start} on'
+            yield at, f'this is a second "{heading}", but students see nothing from line {start} onwards'
 
 
 def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]], syllabus: Syllabus) -> Problem:
@@ -171,8 +171,8 @@ def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]
     if stated := _AT_THE_END.search(title):
         title = title[:stated.start()]
         if float(stated[1].replace(",", ".")) != points:
-            raise _error(path, start, f"the heading says {stated[1]} points, but the marking scheme has {points:g}; "
-                                      "correct one of them")
+            raise _error(path, start, f"the heading says {stated[1]} points, but the marking scheme adds up to "
+                                      f"{points:g}; correct one of them")
     title = re.sub(r"(?i)^(?:problem|question) \d+[.:]?\s*", "", title).strip() or "Written problem"
     return {"id": f"{path.name}:{place}", "title": title, "html": _html(path, task, scheme), "points": points,
             "minutes": fields.get("minutes", [0])[0], "section": fields.get("section", [0])[0],
@@ -183,25 +183,25 @@ def _problem(path: Path, place: int, heading: Line, pieces: dict[str, list[Line]
 def _lines(path: Path) -> Iterator[tuple[int, str, bool]]:
     """Each line without comments, with its number and whether it belongs to a block of code."""
     if not path.is_file():
-        raise ProblemError(f"{path}: there is no such file; give a file of problems, or a part such as 2.4")
+        raise ProblemError(f"{path}: there is no such file; pass a file of problems, or a part such as 2.4")
     try:
         text = text_in(read_bytes(path), str(path))[0]
     except GradebookError:
-        raise ProblemError(f"{path}: this is no file of plain text; save it as text in UTF-8") from None
+        raise ProblemError(f"{path}: this is not a plain text file; save it as UTF-8 text") from None
     text = re.sub(r"\r\n?", "\n", text.lstrip("\ufeff"))
     text = re.sub(r"(?s)<!--.*?-->", lambda found: "\n" * found[0].count("\n"), text)
     fence, opened = "", 0
     for at, line in enumerate(text.split("\n"), 1):
         mark = re.match(r"\s*(`{3,}(?!.*`)|~{3,})", line)
         if not fence and (hiding := re.search("<!--|<details", line)):
-            raise _error(path, at, f'"{hiding[0]}" would hide nothing from students; move it below "## Solution"')
+            raise _error(path, at, f'"{hiding[0]}" would not hide anything from students; move it below "## Solution"')
         yield at, line.rstrip(), bool(fence or mark)
         if mark and not fence:
             fence, opened = mark[1], at
         elif mark and mark[1].startswith(fence):
             fence = ""
     if fence:
-        raise _error(path, opened, f"this block of code has no end; close it with {fence}")
+        raise _error(path, opened, f"this code block is not closed; end it with {fence}")
 
 
 def _is_nearly_secret(line: str) -> bool:
@@ -226,7 +226,8 @@ def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]
     for at, line, is_code in _lines(path):
         if not is_code and found and (secret := _SECRET.fullmatch(line.replace("\xa0", " "))):
             if piece == "task" and not line.startswith("#") and "answer" in line.partition(":")[0].lower():
-                raise _error(path, at, 'this may begin a solution; write "## Solution" above it, or use other words')
+                raise _error(path, at, 'this line looks like the start of a solution; add "## Solution" above it, or '
+                                       "reword it")
             piece = "scheme" if secret[1] else "solution"
             found[-1][1][piece] += [(at, ""), (at, secret[2] or "")]
             found[-1][1]["headings"].append((at, re.split("[:.]", line)[0].strip("#*_ ").capitalize()))
@@ -234,30 +235,33 @@ def read_problems(path: Path, syllabus: Syllabus | None = None) -> list[Problem]
             found.append(((at, heading[1]), {"task": [], "scheme": [], "solution": [], "headings": []}))
             piece = "task"
         elif found and piece == "task" and not is_code and _is_nearly_secret(line):
-            raise _error(path, at, 'this may begin a solution; write "## Solution" in its place, or use other words')
+            raise _error(path, at, 'this line looks like the start of a solution; replace it with "## Solution", or '
+                                   "reword it")
         elif found:
             found[-1][1][piece].append((at, line))
         elif line.strip():
-            raise _error(path, at, 'this text belongs to no problem; begin each with a line such as "# Its title"')
+            raise _error(path, at, 'this text is not part of a problem; begin each problem with a line such as "# Its '
+                                   'title"')
     if len(found) > 1 and not any(text for lines in found[0][1].values() for _, text in lines):
         del found[0]  # the title of the file
     if not found:
-        raise _error(path, 1, 'there is no problem; begin each with a line such as "# Its title"')
+        raise _error(path, 1, 'the file does not contain any exam problems; begin each one with a line such as "# Its '
+                              'title"')
     syllabus = syllabus or read_syllabus()
     return [_problem(path, place, heading, pieces, syllabus) for place, (heading, pieces) in enumerate(found, 1)]
 
 
 def _reserved(path: Path, line: int, part: str, title: str, text: str, outcome: int | None) -> Problem:
     if not (found := _RESERVED.fullmatch(text)):
-        raise _error(path, line, 'a reserved problem is "**Problem 4 (5 marks): Its title.**", its text, and a folded '
-                                 "solution")
+        raise _error(path, line, 'a reserved problem must consist of "**Problem 4 (5 marks): Its title.**", its text, '
+                                 "and a folded solution")
 
     def lines(group: int) -> list[Line]:
         return list(enumerate(found[group].split("\n"), line + 1 + text.count("\n", 0, found.start(group))))
 
     scheme, remarks = _scheme(path, lines(4), POINTS_A_MARK)
     if (points := total(row["points"] for row in scheme)) != POINTS_A_MARK * int(found[1]):
-        raise _error(path, line, f"the marks of this solution do not add up to {found[1]}; correct them")
+        raise _error(path, line, f"the marks in this solution do not add up to {found[1]}; correct them")
     return {"id": part, "title": found[2] or title, "html": _html(path, lines(3), scheme), "points": points,
             "minutes": 0, "section": section_of(part), "outcomes": [outcome] if outcome else [],
             "scheme": scheme, "solution": _html(path, remarks)}
@@ -278,8 +282,8 @@ def reserved_problems(sections: Sequence[int], syllabus: Syllabus | None = None)
     syllabus = syllabus or read_syllabus()
     sources = syllabus.folder / "source" if syllabus.folder else SOURCES
     if not any(sources.glob("[0-9][0-9]_*")):
-        raise ProblemError("the reserved problems are in notebooks/source, which this installation lacks; run the "
-                           "command in the course's full repository, or give only a file of your own with --problems")
+        raise ProblemError("the reserved problems are in notebooks/source, which is missing from this installation; "
+                           "run the command in the course's full repository, or pass only your own files to --problems")
     wanted = {*syllabus.parts, *syllabus.stored}
     parts = []
     try:

@@ -28,8 +28,8 @@ def with_points(html: str, rows: Sequence[tuple[str, float]]) -> str:
         points = total(worth for letter, (_, worth) in zip(letters, rows, strict=True) if letter == task[1])
         stated = total(float(amount.replace(",", ".")) for amount in _STATED.findall(task[0]))
         if stated and stated != points:
-            raise TextError(f"task ({task[1]}) says {stated:g} points, but its rows have {points:g}; correct the rows, "
-                            "or leave the task's points out", f"{task[1]}) ")
+            raise TextError(f"task ({task[1]}) says {stated:g} points, but its rows add up to {points:g}; correct the "
+                            "rows, or leave the task's points out", f"{task[1]}) ")
         return task[0] if stated else f'{task[0]} <b class="worth">[{points:g} point{"s" * (points != 1)}]</b>'
 
     return _TASK.sub(add_points, html)

@@ -54,7 +54,7 @@ def _next(pieces: list[str], formula: str) -> str:
         return text if re.fullmatch(r"[\d.]+|\w", re.sub(r"<su[bp]>.*?</su[bp]>|<.*?>", "", text)) else f"({text})"
 
     if not pieces or (piece := pieces.pop()) == "}":
-        raise TextError("this formula lacks a brace, or what follows ^ or _; complete it", formula)
+        raise TextError("this formula is missing a brace or the argument of ^ or _; complete it", formula)
     if piece == "{":
         group = ""
         while pieces[-1:] != ["}"]:
@@ -72,7 +72,7 @@ def _next(pieces: list[str], formula: str) -> str:
     if piece.endswith("}") and "{" in piece:
         return html.escape(piece.partition("{")[2][:-1])
     if piece[1:] not in _SIGNS:
-        raise TextError(f"an exam can't show {piece} in a formula; write the sign itself, or use words", piece)
+        raise TextError(f"an exam cannot display {piece} in a formula; type the symbol itself, or use words", piece)
     return html.escape(_SIGNS[piece[1:]])
 
 
@@ -97,9 +97,9 @@ def _formula(state: Any, silent: bool) -> bool:
 def _picture(folder: Path, name: str, words: str) -> str:
     path = folder / name
     if path.suffix.lower() not in _PICTURES or not path.is_file():
-        raise TextError(f'there is no picture "{name}" beside this file; give a PNG, JPEG or SVG file', name)
+        raise TextError(f'there is no picture "{name}" beside this file; provide a PNG, JPEG or SVG file', name)
     if path.stat().st_size > LARGEST_PICTURE:
-        raise TextError(f'"{name}" has more than {LARGEST_PICTURE // 1000} kB; make it smaller', name)
+        raise TextError(f'"{name}" is larger than {LARGEST_PICTURE // 1000} kB; make it smaller', name)
     data = base64.b64encode(path.read_bytes()).decode("ascii")
     return f'<img alt="{html.escape(words)}" src="data:image/{_PICTURES[path.suffix.lower()]};base64,{data}">'
 
@@ -111,7 +111,7 @@ def with_text_forms(shown: str) -> str:
         from dslab.authoring.pictures import folded_text_form  # most exams need nothing of the build
 
         folded = folded_text_form(base64.b64decode(image[2]).decode(errors="replace"))
-        return f'<img alt="A picture. Its text form follows." {image[1]}>{folded}' if folded else image[0]
+        return f'<img alt="A picture. A text description follows." {image[1]}>{folded}' if folded else image[0]
 
     return _UNNAMED_SVG.sub(described, shown)
 

@@ -20,7 +20,7 @@ from dslab.terminal import command_line
 
 VENV = ROOT / ".venv"
 COLAB_MARK = Path(sys.prefix, "dslab-colab.installed")  # made by the first cell of a notebook for Colab
-NO_WHEEL = "the package index has no ready-made version for this system and this Python"
+NO_WHEEL = "the package index has no prebuilt version for this system and this Python"
 _PLACEHOLDERS = Path(__file__).resolve().with_name("first_import")
 
 
@@ -78,7 +78,7 @@ def how_to_install(name: str) -> str:
     """What to do about a missing extra, as the end of a sentence."""
     if can_install():
         command = command_line(f"fetch {name}")
-        return f"run `{command}` in the course's folder"
+        return f"run `{command}` in the course folder"
     packages = " ".join(EXTRAS[name].packages)
     return f"run `pip install {packages}` for this Python, or on a hub ask its administrator to do so"
 

@@ -35,7 +35,7 @@ def import_order(entries: Iterable[Path]) -> list[Path]:
             if statement.path in ordered:
                 continue
             if statement.path in importers:
-                problem = f"importing {statement.path.name} makes a cycle. Move what both files need into a third."
+                problem = f"importing {statement.path.name} creates a cycle. Move what both files need into a third."
                 raise module.source.error(statement.offset, problem)
             if not statement.path.is_file():
                 raise module.source.error(statement.offset, f"there is no file {statement.path}. Correct the import.")
@@ -90,5 +90,5 @@ def _check_import(module: Module, statement: Import) -> None:
             problem = f"{statement.path.name} does not export `{exported}`. Export it, or correct the import."
             raise module.source.error(statement.offset, problem)
         if local != exported and exported in exporter.variables:
-            problem = f"`{exported}` can change, and `{local}` would keep its first value. Import it without `as`."
+            problem = f"`{exported}` can change, but `{local}` would keep its initial value. Import it without `as`."
             raise module.source.error(statement.offset, problem)

@@ -57,7 +57,7 @@ class Module:
     def _refuse_own_address(self) -> None:
         for found in _OWN_ADDRESS.finditer(self.source.text):
             if self._bare.startswith("import", found.start()):
-                problem = "a joined file has no address for `import.meta` or `import()`. Use an import statement."
+                problem = "a joined file has no URL for `import.meta` or `import()`. Use an import statement."
                 raise self.source.error(found.start(), problem)
 
     def _read_statements(self) -> None:
@@ -92,7 +92,7 @@ class Module:
             raise self.source.error(start, 'this import cannot be joined. Write `import { name } from "./file.js";`.')
         target = self.source.text[statement.start("path") + 1 : statement.end("path") - 1]
         if not (target.startswith(("./", "../")) and target.endswith(".js")):
-            raise self.source.error(start, f'"{target}" cannot be joined. Name a file of ours, as in "./file.js".')
+            raise self.source.error(start, f'"{target}" cannot be joined. Use a relative path, such as "./file.js".')
         names = {alias or name: name for name, alias in _IMPORTED_NAME.findall(statement["names"] or "")}
         self.imports.append(Import(_neighbour(self.source.path.parent, target), names, start))
         self._cuts.append(statement.span())
@@ -116,10 +116,12 @@ class Module:
         for declarator in self._top_level[start:end].split(","):
             binding = _BINDING.match(self._top_level, start)
             if not binding:
-                raise self.source.error(start, "this declaration lacks a name. Correct its syntax.")
+                raise self.source.error(start, "this declaration has no name. Correct its syntax.")
             pattern = self._bare[binding.start(1) : binding.end(1)]
             if not _FLAT_PATTERN.fullmatch(pattern[1:-1]):
-                raise self.source.error(start, "a pattern with defaults or nesting cannot be joined. Take it apart.")
+                raise self.source.error(
+                    start, "a pattern with defaults or nesting cannot be joined. Split it into separate declarations."
+                )
             for name in re.findall(r"[\w$]++(?!\s*:)", pattern):
                 declared[name] = binding.start(1)
             start += len(declarator) + 1

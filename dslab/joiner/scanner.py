@@ -24,7 +24,7 @@ _OPERAND_END = re.compile(r'(?:[\w$)\]"]|\+\+|--)$')
 _KEYWORD_END = re.compile(r"(?<![\w$.])(?:return|typeof|case|else|in|of|void|yield|await|throw)$")
 _BRACKET = re.compile(r"[(\[{}\])]")
 _PAIRS = {"(": re.compile(r"[()]"), "[": re.compile(r"[\[\]]"), "{": re.compile(r"[{}]")}
-_UNCLOSED = "this {} has no partner. If the syntax is right, put the regular expression near it in parentheses."
+_UNCLOSED = "this {} is unmatched. If the syntax is correct, put the nearby regular expression in parentheses."
 
 
 class JoinError(ValueError):

@@ -40,22 +40,24 @@ _WITH_SLIDES_FONT = b"""base-uri 'none'; font-src 'self' file:"><link rel="style
 def _name(text: str) -> str:
     text = " ".join(text.split())
     if len(text) > LONGEST_NAME:
-        raise argparse.ArgumentTypeError(f"it has {len(text)} characters; shorten it to {LONGEST_NAME}")
+        raise argparse.ArgumentTypeError(f"the name has {len(text)} characters; shorten it to {LONGEST_NAME}")
     return text.encode(errors="replace").decode()
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab publish", epilog="dslab/docs/publishing.md is the manual.",
-                    description="Writes the notes, as a book and as pages, the slides, and the notebooks as a site "
-                                "that runs them in a browser.")
-    parser.add_argument("folder", type=Path, metavar="FOLDER", help="for the site")
+    parser = Parser(prog="python -m dslab publish", epilog="For details, see dslab/docs/publishing.md.",
+                    description="Generate a site with the notes (as a book and as web pages), the slides, and "
+                                "notebooks that run in a browser.")
+    parser.add_argument("folder", type=Path, metavar="FOLDER", help="the output folder for the site")
     parser.add_argument("--parts", nargs="+", default=[], metavar="PART",
-                        help="only these parts or sections, such as 2.4 3 (default: all that course.toml lists)")
+                        help="publish only these parts or sections, such as 2.4 3 (default: all those in course.toml)")
     parser.add_argument("--notebooks", type=Path, default=NOTEBOOKS, metavar="FOLDER",
-                        help="the notebooks of another course, with their source/")
-    parser.add_argument("--course", type=_name, default="", metavar="NAME", help="default: Distributed Systems")
-    parser.add_argument("--lecturer", type=_name, default="", metavar="NAME", help="for the title pages")
-    parser.add_argument("--no-lab", dest="lab", action="store_false", help="leave out notebooks and playground")
+                        help="another course's notebooks folder, which must contain source/")
+    parser.add_argument("--course", type=_name, default="", metavar="NAME", help="the course title (default: "
+        "Distributed Systems)")
+    parser.add_argument("--lecturer", type=_name, default="", metavar="NAME", help="the name to show on the title "
+        "pages")
+    parser.add_argument("--no-lab", dest="lab", action="store_false", help="omit the notebooks and the playground")
     return parser
 
 
@@ -78,7 +80,7 @@ def _chosen(parser: Parser, wishes: Sequence[str], notebooks: Path) -> list[Part
     names = {part.number: _names(part.number, part.name, notebook_name(part.path)) for part in parts}
     for name in sorted(set(wanted).difference(*names.values())):
         if name in _omitted_names(notebooks):
-            parser.error(f"course.toml omits {wanted[name]}: list it there and build, or take it out of --parts")
+            parser.error(f"course.toml omits {wanted[name]}: list it there and build, or remove it from --parts")
         parser.error(f"there is no part or section {wanted[name]!r} to publish; the parts are {' '.join(names)}")
     return [part for part in parts if not wanted or names[part.number] & wanted.keys()]
 
@@ -89,7 +91,7 @@ def _fetch_systems(parts: Sequence[Part]) -> None:
         try:
             provide(system)
         except DslabError as error:
-            say(f"A stand-in takes the place of {system}: {error}")
+            say(f"Using a stand-in for {system}: {error}")
 
 
 def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab: bool = True,
@@ -142,7 +144,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     options = parser.parse_args(sys.argv[1:] if argv is None else argv)
     notebooks = options.notebooks.resolve()
     if not all_sources_in(notebooks):
-        parser.error(f"there are no sources in {notebooks / 'source'}: give --notebooks the folder that has source/")
+        parser.error(f"there are no sources in {notebooks / 'source'}: pass --notebooks with the folder that contains "
+                     "source/")
     try:
         parts = _chosen(parser, options.parts, notebooks)
         if why := why_outdated(notebooks):

@@ -105,14 +105,14 @@ def plan_of(part: Part) -> Plan:
             if word not in known:
                 raise BuildError(plan.path, slide.line, f"there is no @{word}: choose from {', '.join(known)}")
             if len(names) > 1 and word not in SEVERAL:
-                raise BuildError(plan.path, slide.line, f"a slide has only one @{word}: begin another slide")
+                raise BuildError(plan.path, slide.line, f"a slide can have only one @{word}: begin another slide")
             if word in ("claim", "proof"):
                 names[:] = map(part.claim_label, names)
             if word == "algorithm" and names == [""] and boxed:
                 names[:] = boxed
             if unknown := [name for name in names if name not in known[word]]:
-                raise BuildError(plan.path, slide.line, f'@{word} finds no "{unknown[0]}" in part {part.number}: '
-                                 f"it has {', '.join(known[word]) or 'none'}")
+                raise BuildError(plan.path, slide.line, f'@{word} cannot find "{unknown[0]}" in part {part.number}; '
+                                                        f"available: {', '.join(known[word]) or 'none'}")
     return plan
 
 
@@ -123,11 +123,11 @@ def _find_image(plan: Plan, slide: Slide, part: Part) -> None:
             continue
         file = plan.path.parent / unquote(found[2])
         if slide.image or "picture" in slide.uses:
-            remedy = "a slide has only one picture, so begin another slide"
+            remedy = "a slide can have only one picture, so begin another slide"
         elif file.suffix == ".svg" and any(file.stem in DRAWN.findall(cell.text) for cell in part.cells):
-            remedy = f"a drawing gets its colours only from `@picture {file.stem}`, so write that"
+            remedy = f"a drawing gets its colours only from `@picture {file.stem}`, so use that instead"
         elif file.suffix.lower() not in IMAGE_TYPES or not os.path.isfile(file):  # noqa: PTH113 - never raises
-            remedy = f"name a file beside the plan that ends in {', '.join(IMAGE_TYPES)}"
+            remedy = f"use a file in the plan's folder whose name ends in {', '.join(IMAGE_TYPES)}"
         else:
             slide.image, slide.text = (file, found[1]), slide.text.replace(found[0], "")
             continue
@@ -149,7 +149,7 @@ def _read(plan: Plan, text: str) -> None:
             plan.slides.append(Slide(line[3:].strip(), at))
         elif not plan.slides:
             if line.strip():
-                raise BuildError(plan.path, at, 'this line belongs to no slide: write "## " and a title above it')
+                raise BuildError(plan.path, at, 'this line is not part of a slide: write "## " and a title above it')
         elif line.startswith("@") and not fence:
             word, _, names = line[1:].partition(" ")
             for span, first, last in re.findall(r"\b(R(\d+)[-–]R(\d+))", names):
@@ -161,4 +161,4 @@ def _read(plan: Plan, text: str) -> None:
         else:
             plan.slides[-1].text += f"{line}\n"
     if fence:
-        raise BuildError(plan.path, fence, "this block of code has no end: close it with ```")
+        raise BuildError(plan.path, fence, "this code block is not closed: end it with ```")

@@ -45,11 +45,11 @@ class Recording:
 
     def _cell(self, name: str, changes: Mapping[str, str] = {}) -> Any:
         if name not in self._cells:
-            raise DslabError(f'there is no code cell "{name}"; there are {", ".join(self._cells)}')
+            raise DslabError(f'there is no code cell "{name}"; choose from {", ".join(self._cells)}')
         code = self._cells[name]
         for old, new in changes.items():
             if old not in code:
-                raise DslabError(f'the cell "{name}" has no text {old!r}')
+                raise DslabError(f'the cell "{name}" does not contain {old!r}')
             code = code.replace(old, new)
         self._prepare(code, [*self._cells][:[*self._cells].index(name)])
         return self._value(code)

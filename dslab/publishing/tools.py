@@ -56,7 +56,7 @@ class Tools:
         done = subprocess.run([self.folder / "pypandoc" / "files" / "pandoc", *arguments], input=text,
                               encoding="utf-8", capture_output=True)
         if done.returncode or "Could not convert TeX" in done.stderr:
-            raise ToolError(f"pandoc can't read a text; correct it in notebooks/source:\n{done.stderr.strip()}")
+            raise ToolError(f"pandoc cannot parse a passage; correct it in notebooks/source:\n{done.stderr.strip()}")
         return done.stdout
 
     def typst(self, main: Path, *fonts: Path) -> bytes:
@@ -68,7 +68,7 @@ class Tools:
             return bytes(typst.compile(str(main), font_paths=[*map(str, fonts)], ignore_system_fonts=True))
         except typst.TypstError as error:
             told = getattr(error, "diagnostic", error)
-            raise ToolError(f"Typst can't set the book; correct this in notebooks/source:\n{told}") from None
+            raise ToolError(f"Typst cannot typeset the book; correct this in notebooks/source:\n{told}") from None
 
 
 def installed() -> Tools:
@@ -118,8 +118,8 @@ def provided(what: str, pinned: str, fill: Callable[[Path, Path], None]) -> Path
                 Path(name, "tools").rename(folder)
         except OSError as error:
             if not folder.is_dir():     # or else another run was quicker
-                raise SetupError(f"Cannot write {home} ({error.strerror}); set DSLAB_TOOLS to a folder with 500 MB of "
-                                 "room that you may write to") from None
+                raise SetupError(f"Cannot write {home} ({error.strerror}); set DSLAB_TOOLS to a writable folder with "
+                                 "500 MB of free space") from None
     return folder
 
 
@@ -167,8 +167,8 @@ def fetch_from_npm(package: str, scratch: Path) -> Path:
 def unpack(packed: Path, sha256: str, folder: Path) -> None:
     """Unpacks a file from npm. Raises SetupError unless it is the pinned one."""
     if hashlib.sha256(packed.read_bytes()).hexdigest() != sha256:
-        raise SetupError(f"{packed.name} arrived with other bytes than the course expects, and was not kept; try again "
-                         "in another network")
+        raise SetupError(f"{packed.name} does not match its expected checksum and was discarded; try again on a "
+                         "different network")
     with tarfile.open(packed) as archive:
         for member in archive:
             if content := archive.extractfile(member):

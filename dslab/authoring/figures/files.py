@@ -27,7 +27,7 @@ def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
     try:
         runs = runpy.run_path(str(script)).get("FIGURES")
         if not isinstance(runs, dict):
-            raise ValueError('the file names no figures: end it with FIGURES = {"name": run}')
+            raise ValueError('the file does not define any figures: end it with FIGURES = {"name": run}')
         drawings = {f"{name}.svg": draw(run) for name, run in runs.items()}
     except Exception as error:
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(script)]
@@ -37,7 +37,7 @@ def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
         path = folder / name
         stored = path.read_text("utf-8", "replace") if path.is_file() else SIGNATURE
         if SIGNATURE not in stored or not re.fullmatch(r"[\w.-]+", name):
-            raise BuildError(script, 1, f"{name} is drawn by hand, or is no plain file name: rename the figure")
+            raise BuildError(script, 1, f"{name} is a hand-drawn figure or is not a plain file name: rename the figure")
         if stored != drawing:
             outdated.append(path)
             if write:

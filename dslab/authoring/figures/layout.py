@@ -70,7 +70,7 @@ def lay_out(run: WorkedRun) -> Layout:
         if not (crowded := layout.place_labels()):
             return layout
         extra_fall.update(dict.fromkeys(crowded, GAP))
-    raise ValueError(f'the label "{run.labels[crowded[0]]}" has no room: shorten it, or draw fewer messages')
+    raise ValueError(f'the label "{run.labels[crowded[0]]}" does not fit: shorten it, or draw fewer messages')
 
 
 class Layout:
@@ -130,7 +130,7 @@ class Layout:
             lines = _wrap(f"{note.rule} {note.text}".strip(), self.pitch - 36)
             width = max([sum(entry_widths(note)), *(width_of(line) + len(note.rule) for line in lines)])
             if width > self.pitch - 14:
-                raise ValueError(f'the note "{note.text}" is wider than the lane of {node}: shorten its words or log')
+                raise ValueError(f'the note "{note.text}" is wider than {node}\'s lane: shorten its text or log')
             y += TIP if event.message in self.arrows else 0
             self._floors[node] = y + LINE * len(lines) + (LOG_HEIGHT if note.log else 0) + 7
             half = width // 2 + 7

@@ -48,7 +48,7 @@ class WorkedRun:
                 raise ValueError(f"the run has no {unknown[0]}: choose from {', '.join(sorted(known))}")
         self.events = [event for event in self.trace.events if self.start <= event.time_us / 1000 <= self.until]
         if not self.events or not self.lanes:
-            raise ValueError("the figure is empty: name its lanes, and choose start and until within the run")
+            raise ValueError("the figure is empty: specify its lanes, and choose `start` and `until` within the run")
         self.labels = {record.id: text for record in self.trace.messages if (text := self._label(record)) is not None}
         self.dividers: dict[int, str] = {}  # like the notes, by the id of the event
         self.notes: dict[int, Note] = {}
@@ -83,10 +83,13 @@ class WorkedRun:
         found = [event for event in found if event.time_us / 1000 >= after]
         if not 1 <= nth <= len(found):
             choices = ", ".join(f"{name} at {event.time_us / 1000:g}" for event, name, _ in own)
-            raise ValueError(f'{node} has no such event "{on}": choose from {choices}')
+            raise ValueError(f'{node} has no matching event "{on}": choose from {choices}')
         event = found[nth - 1]
         if event.id in self._pinned:
-            raise ValueError(f'this event "{on}" of {node} already has a note: join the two, or choose one with nth')
+            raise ValueError(
+                f'this "{on}" event at {node} already has a note: merge the two notes, or select another event with '
+                "`nth`"
+            )
         self._pinned.add(event.id)
         state = self.trace.state_at(event.id)[node]
         if event.kind == "complete":

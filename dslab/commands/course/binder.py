@@ -16,8 +16,8 @@ def public_address(text: str, flag: str) -> str:
     """Return the web address of a Git repository, without a query. Raises CourseError if the flag's text is none."""
     address = re.sub(r"^git@([\w.-]+):", r"https://\1/", text.strip())
     if not (found := re.fullmatch(r"(https?://[\w.-]+(:\d+)?(/[\w.~%+-]+)+)/?([?#].*)?", address)):
-        raise CourseError(f"{flag} takes the public address of the release's Git repository, without a user or"
-                          " password, such as https://github.com/NAME/COURSE; or `none`, to remove the link")
+        raise CourseError(f"{flag} expects the public URL of the release's Git repository, without a username or "
+                          "password, such as https://github.com/NAME/COURSE; pass `none` to remove the link")
     return found[1]
 
 
@@ -46,7 +46,7 @@ def launch_link(address: str) -> str:
     elif parts.path.count("/") == 2:
         source = f"gh{parts.path.removesuffix('.git')}"
     else:
-        raise CourseError(f"{address} is not a repository: give --binder https://github.com/NAME/COURSE")
+        raise CourseError(f"{address} is not a repository: pass --binder https://github.com/NAME/COURSE")
     return f"https://mybinder.org/v2/{source}/{quote(branch, safe='%') or 'HEAD'}{FIRST_PAGE}"
 
 
@@ -64,5 +64,5 @@ def link_in(readme: bytes) -> str:
 def with_link(readme: bytes, link: str) -> bytes:
     """The README with this link below its first line, in place of an earlier one."""
     title, _, rest = re.sub(rf"\n\*\*\[{LABEL}\].*\n".encode(), b"", readme).partition(b"\n")
-    line = f"**[{LABEL}]({link})**, with nothing to install. Binder keeps no files, so download your work."
+    line = f"**[{LABEL}]({link})**, with nothing to install. Binder does not keep your files, so download your work."
     return b"\n".join([title, b"", line.encode(), rest])

@@ -37,22 +37,22 @@ class Course:
 
 
 def _refused(reason: str) -> CourseError:
-    return CourseError(f"Nothing was changed, because {reason}: ask your lecturer for the course's zip file or address")
+    return CourseError(f"Nothing was changed, because {reason}: ask your lecturer for the course's zip file or URL")
 
 
 def _check_listing(listing: Sequence[tuple[str, int]]) -> None:
     """Refuse paths and sizes that no course has."""
     if len(listing) > MAX_FILES or sum(size for _, size in listing) > MAX_BYTES:
-        raise _refused(f"this has more than {MAX_FILES:,} files or {MAX_BYTES // 10**6} MB")
+        raise _refused(f"the new course exceeds the limit of {MAX_FILES:,} files or {MAX_BYTES // 10**6} MB")
     for name, size in listing:
         if len(name) > 240 or not name.isprintable() or any(map(_UNSAFE.fullmatch, name.split("/"))):
             raise _refused(f"the path {name[:240]!r} is not safe to write")
         if name.endswith((".ipynb", RELEASED)) and size > MAX_NOTEBOOK:
-            raise _refused(f"{name} has more than {MAX_NOTEBOOK // 10**6} MB")
+            raise _refused(f"{name} is larger than {MAX_NOTEBOOK // 10**6} MB")
     taken = {str(above) for name, _ in listing for above in PurePosixPath(name.casefold()).parents}
     for name, _ in listing:
         if name.casefold() in taken:
-            raise _refused(f"{name} is there twice")
+            raise _refused(f"{name} appears twice")
         taken.add(name.casefold())
 
 
@@ -62,7 +62,7 @@ def _unzipped(archive: zipfile.ZipFile) -> Files:
     files = {}
     for entry in entries:
         if stat.S_ISLNK(entry.external_attr >> 16) or entry.compress_type not in _BOUNDED:
-            raise _refused(f"{entry.filename} is a link or is packed in an unusual way")
+            raise _refused(f"{entry.filename} is a link or uses an unsupported compression method")
         with archive.open(entry) as file:
             files[entry.filename] = file.read(entry.file_size + 1)  # without a size, all is inflated at once
     return files
@@ -70,7 +70,7 @@ def _unzipped(archive: zipfile.ZipFile) -> Files:
 
 def _from_zip(path: Path) -> Files:
     if path.stat().st_size > MAX_BYTES:
-        raise _refused(f"{path.name} has more than {MAX_BYTES // 10**6} MB")
+        raise _refused(f"{path.name} is larger than {MAX_BYTES // 10**6} MB")
     try:
         with zipfile.ZipFile(path) as archive:
             files = _unzipped(archive)
@@ -105,10 +105,10 @@ def _course(files: Files, history: Given, commit: str | None = None) -> Course:
     for name in filter(is_notebook, files):
         notebook = parse(files[name])
         if notebook is None or key(notebook, "kind") == "instructor":
-            raise _refused(f"the new {name} is not a notebook for students")
+            raise _refused(f"the new {name} is not a student notebook")
         kinds.add(key(notebook, "kind"))
     if "student" not in kinds:
-        raise _refused("there is no folder `notebooks` with the course's notebooks in what you gave")
+        raise _refused("the source has no `notebooks` folder containing the course notebooks")
     return Course(files, given_in(files) | from_json(files.get(RELEASED)) | history, commit)
 
 
@@ -120,9 +120,9 @@ def fetch(source: str) -> Course:
     if path.is_dir() and not ((path / "HEAD").is_file() and (path / "objects").is_dir()):
         return _course(_from_folder(path), given_until(path, ask(path, "rev-parse", "--verify", "HEAD")))
     if not path.is_dir() and not _ADDRESS.match(source):
-        raise CourseError(f"{source} is not a folder, a zip file or a Git address: check how it is spelt")
+        raise CourseError(f"{source} is not a folder, a zip file or a Git URL: check the spelling")
     if not path.is_dir() and source.lower().endswith(".zip"):
-        raise CourseError(f"{source} is not a Git address: download that zip file, and give its path")
+        raise CourseError(f"{source} is not a Git URL: download the zip file and pass its path")
     with tempfile.TemporaryDirectory(prefix="dslab-", ignore_cleanup_errors=True) as scratch:
         git(Path.cwd(), "clone", "--quiet", "--bare", "--single-branch", "--", source, scratch)
         return _course(_from_commit(Path(scratch), "HEAD"), given_until(Path(scratch), "HEAD"))
@@ -137,6 +137,6 @@ def fetch_origin(folder: Path) -> Course:
     if not (folder / RELEASED).exists() and not (folder / "dslab").exists() and (files := installed_notebooks()):
         return _course(files, set())
     raise CourseError(
-        f"{folder} is not a Git clone, so say where the newer course is:"
-        f" `{command_line('update FROM')}`, with a folder, a zip file or a Git address"
+        f"{folder} is not a Git clone, so specify where to update from: run `{command_line('update FROM')}`, where "
+        "FROM is a folder, a zip file or a Git URL"
     )

@@ -17,25 +17,25 @@ GENERATED = "<!-- Generated from course.toml. -->"
 # A README with one of these is the repository's, even under another title.
 _SIGNS_OF_OURS = (b"| section | you break | you build |", b"dslab release --course", GENERATED.encode())
 
-_ON_A_LAPTOP = """You need Python 3.11 or newer. Open a terminal in the folder that holds this README, and run:
+_ON_A_LAPTOP = """You need Python 3.11 or newer. Open a terminal in the folder that contains this README and run:
 
     python3 -m dslab lab
 
-It installs what it needs into `.venv`, and opens the first notebook. On Windows, write `py` for `python3`.
-[Installing](dslab/docs/installing.md) helps if it fails, and has other ways to start."""
-_ON_A_HUB = """Open the first notebook in the JupyterLab that your lecturer has named.
-The notebooks need the course's package, which is installed there and is not in this folder."""
+This installs the dependencies into `.venv` and opens the first notebook. On Windows, use `py` instead of `python3`.
+If the command fails, see [Installing](dslab/docs/installing.md), which also describes other ways to start."""
+_ON_A_HUB = """Open the first notebook on the JupyterLab server that your lecturer told you to use.
+The notebooks need the course package, which is installed there but is not included in this folder."""
 _ROUTINE = """## Hand in
 
-Press *Hand in* in a notebook's toolbar, and download the file. **Then upload it where your lecturer asks.**
-If the toolbar lacks the button, as in VS Code, run the cell with the progress card: the button appears below it.
+Press *Hand in* in a notebook's toolbar and download the file. **Then upload it as instructed by your lecturer.**
+If the toolbar has no such button, as in VS Code, run the cell with the progress card: the button appears below it.
 
 ## Get corrections
 
-Save your notebooks, and run one of these commands in a terminal in this folder. Both keep your answers.
+Save your notebooks, then run one of these commands in a terminal in this folder. Both keep your answers.
 
     python3 -m dslab update         # in a Git clone, instead of `git pull`
-    python3 -m dslab update FROM    # FROM is your lecturer's folder, zip file or Git address"""
+    python3 -m dslab update FROM    # FROM is your lecturer's folder, zip file or Git URL"""
 _EXAMS = ("midterm", "final")
 _PAGES = {
     "notebooks/README.md": "The plan of the course",
@@ -65,8 +65,8 @@ def front_page_report(files: Files) -> str:
     """Tell the lecturer which README students get."""
     if GENERATED.encode() in files.get(README, b""):
         return (
-            "Students get a README.md that is made from course.toml, not the one in your repository. "
-            "For your own words, set `title` and `welcome` at the top of course.toml."
+            "Students get a README.md generated from course.toml, not the one in your repository. To customise it, set "
+            "`title` and `welcome` at the top of course.toml."
         )
     return "No README.md was generated: check that yours describes this course."
 
@@ -97,14 +97,14 @@ def _marked_work(contents: Contents) -> Iterator[str]:
         pieces = [work for work in contents.schedule["work"] if work["kind"] == kind]
         if kind == "quiz":
             yield f"- **Quiz: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
-            yield "  - It is supervised, and asks about the code that you handed in for the builds."
+            yield "  - The quiz is supervised and asks about the code that you handed in for the builds."
             continue
         if kind in _EXAMS:
             yield f"- **{kind.capitalize()} exam: {weight:g} %** of your mark{_when('in', pieces[0]['week'])}"
             if least := contents.schedule.get("minimum", {}).get(kind):
                 yield f"  - To pass the course, you need at least {least:g} % in this exam."
             continue
-        yield f"- **{kind.capitalize()}: {weight:g} %** of your mark{', in equal shares' if len(pieces) > 1 else ''}"
+        yield f"- **{kind.capitalize()}: {weight:g} %** of your mark{', divided equally' if len(pieces) > 1 else ''}"
         for work in pieces:
             name = f"{_escape(work['name'])}: " if kind == "builds" else ""
             links = ", ".join(_link(contents, notebook) for notebook in work["notebooks"])

@@ -23,7 +23,7 @@ def git(folder: Path, *arguments: str) -> bytes:
     except FileNotFoundError:
         reason = "Git is not installed"
     except subprocess.TimeoutExpired:
-        reason = f"no answer in {_SECONDS // 60} minutes"
+        reason = f"timed out after {_SECONDS // 60} minutes"
     else:
         if done.returncode == 0:
             return done.stdout
@@ -33,7 +33,7 @@ def git(folder: Path, *arguments: str) -> bytes:
         if why := why_no_room(said, f"Git's files in {folder}"):
             raise CourseError(why_no_scratch() or why)
         reason = said.partition("\n")[0]
-    raise CourseError(f"`git {arguments[0]}` failed ({reason}): put that right, or give the course as a zip file")
+    raise CourseError(f"`git {arguments[0]}` failed ({reason}): fix that, or pass the course as a zip file")
 
 
 def ask(folder: Path, *arguments: str) -> str | None:

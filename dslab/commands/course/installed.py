@@ -29,6 +29,7 @@ def copy_notebooks(folder: Path) -> None:
         state.save(folder)
         for name, data in missing.items():
             write(folder / name, data)
-        say(f"Copied the course's notebooks to {folder / 'notebooks'}: your work is kept there")
+        say(f"Copied the course notebooks to {folder / 'notebooks'}, where your work will be saved")
     if not given_in(files) <= state.received:
-        say(f"The installed course has other notebooks: `{command_line('update')}` brings them and keeps your answers")
+        say(f"The installed course has different notebooks: run `{command_line('update')}` to get them and keep your "
+            "answers")

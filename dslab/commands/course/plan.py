@@ -93,8 +93,8 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
     for name in new:
         if saved.get(name) and name not in old:
             raise CourseError(
-                f"Nothing was changed, because {name} cannot be read as a notebook and may hold your answers:"
-                " repair or rename it, and run the command again"
+                f"Nothing was changed, because {name} cannot be read as a notebook and may contain your answers: "
+                "repair or rename it, and run the command again"
             )
     merge = Merge(new, state.received, given, missed)
     ours = [name for name in old if name in new or _was_given_out(name, old[name])]
@@ -103,7 +103,7 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
             plan.changes[name] = (saved[name], None)
             plan.notes[name] = ["no longer in the course; moved to the backup", *merge.notes[name]]
         elif name not in new and name in omitted_in(files) and COURSE_FILE in plan.changes:
-            plan.notes[name] = ["no longer in the course; it stays here, because it has your work"]
+            plan.notes[name] = ["no longer in the course; left in place because it contains your work"]
     for backup in state.unfinished:  # work may have left one notebook without reaching the other
         for name, data in _notebooks_in(folder / BACKUPS / backup).items():
             if notebook := parse(data):

@@ -57,7 +57,7 @@ def _report_plan(notebooks: Path) -> Iterator[str]:
     with suppress(BuildError):  # the next build names the mistake
         if (page := teaching_page_of(notebooks)) and page != (notebooks / "README.md").read_text("utf-8-sig"):
             build = command_line("build --changed")
-            yield f'The tables of notebooks/README.md are out of date: "{build}" renews them.'
+            yield f'The tables in notebooks/README.md are out of date: run "{build}" to update them.'
 
 
 def _report_trials(notebooks: Path) -> Iterator[str]:
@@ -83,7 +83,7 @@ def _release(selection: Selection, root: Path, folder: Path, package: bool, solu
              binder: str | None, colab: str | None = None) -> Files:
     files = dict(selection.files)
     if any(folder.resolve().is_relative_to(root / part) for part in ("notebooks", "dslab")) or folder.resolve() == root:
-        raise CourseError(f"{folder} is a part of the course itself: name a folder outside it")
+        raise CourseError(f"{folder} is part of the course itself: choose a folder outside it")
     try:
         with Output(folder, "course"):  # for its lock; a release has its own record, which `update` reads
             files |= _model_answers(solutions or Solutions.asked(root), folder)
@@ -110,13 +110,14 @@ def _model_answers(solutions: Solutions, folder: Path) -> Files:
     leaving = [solutions.places[name] for name in sorted(solutions.withdraw | solutions.omitted)]
     for place in (*leaving, *map(copy_of, leaving)):
         if (data := read(folder / place)) is not None and (place, file_hash(data)) not in earlier:
-            raise CourseError(f"{folder / place} was changed after its release: move it away yourself to withdraw it")
+            raise CourseError(f"{folder / place} was changed after its release: to withdraw it, move it elsewhere "
+                              "yourself")
     files = solutions.files({name for name, _ in earlier} & set(names_below(folder, "notebooks")))
     for name in sorted(set(solutions.among(files)) - solutions.add):
         place = solutions.places[name]
         if new := sorted(_answered_in(files[place]) - _answered_in(read(folder / place) or b"")):
-            raise CourseError(f"The released model answers of {name} would now also answer {', '.join(new)}: "
-                              f"add `--solutions {name}` to allow that, or `--withdraw {name}`")
+            raise CourseError(f"The released model answers for {name} would now also cover {', '.join(new)}: add "
+                              f"`--solutions {name}` to allow that, or `--withdraw {name}`")
     return files
 
 
@@ -130,7 +131,7 @@ def _refuse_changed_leaks(selection: Selection, files: Files, folder: Path) -> N
     for name in sorted(dict(earlier).keys() & set(names_below(folder)) - files.keys()):
         data = (folder / name).read_bytes()
         if (name, file_hash(data)) not in earlier and (why := selection.why(name) or why_held(data, selection.secrets)):
-            raise CourseError(f"{folder / name} was changed after its release, and is not for students ({why}): "
+            raise CourseError(f"{folder / name} was changed after its release and is not meant for students ({why}): "
                               f"move it out of {folder}")
 
 
@@ -138,22 +139,24 @@ def _report_folder(selection: Selection, files: Files, folder: Path, before: set
     """Name the leaks that have left a release's folder, and those that somebody has put there by hand."""
     present = set(names_below(folder))
     if leaked := sorted(filter(selection.why, before - present)):
-        yield "Warning: an earlier release had these files. They are removed, but students and Git may still have them:"
+        yield ("Warning: an earlier release contained these files. They have been removed, but may remain in students' "
+               "copies and in Git:")
         yield from (f"  {name}" for name in leaked)
     for name in sorted(present - files.keys()):
         if why := why_held((folder / name).read_bytes(), selection.secrets):
-            yield f"Warning: move {folder / name} away before students get the folder. It was not released: {why}"
+            yield f"Warning: move {folder / name} elsewhere before students get the folder. It was not released: {why}"
 
 
 def _put(files: Files, root: Path, folder: Path) -> None:
     earlier = from_json(read(folder / RELEASED))
     if not earlier and any(names_below(folder)):
-        raise CourseError(f"{folder} is not empty and holds no earlier release: name a new folder")
+        raise CourseError(f"{folder} is neither empty nor an earlier release: choose a new folder")
     present = {name: (folder / name).read_bytes() for name in names_below(folder)}
     untouched = {name for name, data in present.items() if (name, file_hash(data)) in earlier}
     for name in sorted((files.keys() | omitted_in(files)) & present.keys() - untouched):
         if files.get(name) != present[name]:
-            raise CourseError(f"{folder / name} was changed after its release: move it away, or name a new folder")
+            raise CourseError(f"{folder / name} was changed after its release: move it elsewhere, or choose a new "
+                              "folder")
     history = given_until(root, ask(root, "rev-parse", "--verify", "HEAD"))
     history = {(name, value) for name, value in history if is_notebook(name) or "/" not in name}  # and their cells
     write(folder / RELEASED, to_json(earlier | history | given_in(files)))
@@ -166,18 +169,20 @@ def _put(files: Files, root: Path, folder: Path) -> None:
 
 def main(argv: Sequence[str]) -> int:
     """The command. Returns 0, or raises CourseError."""
-    parser = Parser(prog="python -m dslab release", description="Make the course as students receive it.")
-    parser.add_argument("--course", required=True, type=Path, metavar="FOLDER", help="empty, or an earlier release")
+    parser = Parser(prog="python -m dslab release", description="Create the student version of the course.")
+    parser.add_argument("--course", required=True, type=Path, metavar="FOLDER", help="the output folder, which must be "
+        "empty or an earlier release")
     parser.add_argument(
-        "--notebooks-only", action="store_true", help="without the package and its pins, where those are installed"
+        "--notebooks-only", action="store_true", help="omit the package and its pinned requirements, if already "
+                                                      "installed"
     )
-    for flag, words in (("--solutions", "add the model answers of these notebooks, such as 01-introduction"),
-                        ("--withdraw", "take the model answers of these notebooks out again")):
+    for flag, words in (("--solutions", "add the model answers for these notebooks, such as 01-introduction"),
+                        ("--withdraw", "withdraw the model answers for these notebooks")):
         parser.add_argument(flag, nargs="+", action="extend", default=[], metavar="NAME", help=words)
     parser.add_argument("--binder", metavar="ADDRESS",
-                        help="where you will publish the release with Git: its README gets a link to Binder; or `none`")
+                        help="add a Binder link to the README, given the release's public Git URL; `none` removes it")
     parser.add_argument("--colab", metavar="ADDRESS",
-                        help="where you will publish the release with Git: it gets notebooks for Colab; or `none`")
+                        help="add Colab notebooks, given the release's public Git URL; `none` removes them")
     options = parser.parse_args(argv)
     link = None
     if options.binder is not None:
@@ -188,7 +193,8 @@ def main(argv: Sequence[str]) -> int:
     if colab not in (None, "none") and options.notebooks_only:
         parser.error("Colab needs the package: leave out --notebooks-only or --colab")
     if not Environment().can_be_made():
-        raise CourseError("An installed package cannot release the course: run this command in the course's folder")
+        raise CourseError("The course cannot be released from an installed package: run this command in the course "
+                          "folder")
     try:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw)
@@ -198,17 +204,22 @@ def main(argv: Sequence[str]) -> int:
         warnings += _report_trials(ROOT / "notebooks")
     except OSError as error:
         place = error.filename or options.course
-        raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}):"
-                          " put that right, and run the same command again") from None
-    print(f"{options.course}: released {'without' if options.notebooks_only else 'with'} the package and its pins")
+        raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}): "
+                                                       "fix that and run the same command again") from None
+    print(f"{options.course}: released {'without' if options.notebooks_only else 'with'} the package and its pinned "
+          "requirements")
     print("\n".join(f"  {name}" for name in files if name.startswith("notebooks/") and name not in selection.own))
     for line in (front_page_report(files), *selection.report(), *warnings, *solutions.report(files)):
         print(line)
     if link := link_in(files.get("README.md", b"")):
-        print(f"Push {options.course}, not your repository with its solutions. Then this link launches it:\n  {link}")
+        print(f"Push {options.course}, not your own repository, which contains the solutions. This link will then "
+              "launch the course:\n"
+              f"  {link}")
     if LINKS in files and address_in(options.course).startswith("file:"):
-        print("The notebooks for Colab fetch from a local folder, as a trial: give --colab the public address next.")
+        print("The Colab notebooks fetch the course from a local folder, which is only for testing: next, pass the "
+              "public URL to --colab.")
     elif LINKS in files:
-        print(f"For Colab, push {options.course}, not your repository with its solutions, to"
-              f" {address_in(options.course)}\n  The links for students are in {options.course / LINKS}")
+        print(f"For Colab, push {options.course} (not your own repository, which contains the solutions) to "
+              f"{address_in(options.course)}\n"
+              f"  The links for students are in {options.course / LINKS}")
     return 0

@@ -12,8 +12,8 @@ from dslab.commands.course.files import CourseError, Files
 # Model answers that do a part of a marked build: their notebook, what they show, and the notebooks of that build.
 GIVES_AWAY = {
     "01-introduction": ("a deduplication table (remember-replies)", ("your-store", "whole-raft")),
-    "02-consensus": ("Raft's rules for votes and commits (raft-vote, raft-commit)", ("build-raft", "whole-raft")),
-    "03-storage": ("a read from a quorum (quorum-read)", ("whole-quorum",)),
+    "02-consensus": ("Raft's voting and commit rules (raft-vote, raft-commit)", ("build-raft", "whole-raft")),
+    "03-storage": ("a quorum read (quorum-read)", ("whole-quorum",)),
     "build-raft": ("all steps of Raft", ("whole-raft",)),
     "clocks": ("the exercises of parts 1.8 and 4.7", ("01-introduction", "04-fault-tolerance")),
     "your-store": ("a store that runs each request once (key-value)", ("whole-raft",)),
@@ -59,16 +59,16 @@ class Solutions:
             name = Path(text).stem.replace("_", "-")
             name = name if name in sources else name.removesuffix(SUFFIX)
             if not sources:
-                raise CourseError(f"{root} has no sources, and so no model answers: use the full repository")
+                raise CourseError(f"{root} has no sources and therefore no model answers: use the full repository")
             if name not in sources:
                 near = [one for one in sources if name and one.startswith(name)] or get_close_matches(name, sources, 1)
-                raise CourseError(f"There is no notebook {text!r}: give a whole name, as in {[*near, *sources][0]}")
+                raise CourseError(f"There is no notebook {text!r}: use the full name, such as {[*near, *sources][0]}")
             return name
 
         choice = cls(sources, places, frozenset(map(known, add)), frozenset(map(known, withdraw)), omitted)
         for name in sorted(choice.add):
             if name in choice.withdraw:
-                raise CourseError(f"{name} follows both --solutions and --withdraw: leave one out")
+                raise CourseError(f"{name} was passed to both --solutions and --withdraw: remove it from one")
             if name in omitted:
                 raise CourseError(f"{name} is not in this course: list it in course.toml, or leave it out here")
             if not read_source(sources[name], with_moved=True).exercises:
@@ -94,13 +94,14 @@ class Solutions:
         """What an instructor must know about the model answers of a release with these paths."""
         names = self.among(paths)
         if names:
-            yield f"Model answers in this release: {', '.join(names)}. They stay until you name them after --withdraw."
+            yield (f"Model answers in this release: {', '.join(names)}. They remain until you remove them with "
+                   "--withdraw.")
         for name in (name for name in names if name in self.add):
             what, later = GIVES_AWAY.get(name, ("", ()))
             if still_open := [work for work in later if work in self.sources and work not in {*names, *self.omitted}]:
-                yield (f"Warning: the model answers of {name} show {what}, and so a part of {', '.join(still_open)}. If"
-                       f" that work is marked and not yet handed in, release with `--withdraw {name}` before you"
-                       " give the folder to students.")
+                yield (f"Warning: the model answers for {name} show {what}, which gives away part of "
+                       f"{', '.join(still_open)}. If that work is marked and has not been handed in, release with "
+                       f"`--withdraw {name}` before you give the folder to students.")
         if self.withdraw:
-            yield (f"No model answers in this release: {', '.join(sorted(self.withdraw))}."
-                   " Students who already have them can keep them.")
+            yield (f"Model answers withdrawn from this release: {', '.join(sorted(self.withdraw))}. Students who "
+                   "already have them can keep them.")

@@ -65,7 +65,7 @@ def _apply(folder: Path, plan: Plan) -> None:
                 drafts[name] = draft((folder / name).resolve(), new)
         for name in sorted(plan.changes, key=lambda name: (name not in drafts, plan.changes[name][0] is not None)):
             if read(folder / name) != plan.changes[name][0]:
-                raise CourseError(f"{name} was saved during the update: close it, and run the same command again")
+                raise CourseError(f"{name} was saved during the update: close it and run the same command again")
             if name in drafts:
                 drafts[name].replace((folder / name).resolve())
             else:
@@ -88,7 +88,8 @@ def _trust(folder: Path, notebooks: Files) -> None:
 def _update(folder: Path, course: Course) -> list[str]:
     ours, theirs = version_at(folder), version_in(course.files.get)
     if is_newer(ours, theirs):
-        raise CourseError(f"Nothing was changed, because {theirs} is older than your {ours}: give a newer one")
+        raise CourseError(f"Nothing was changed, because {theirs} is older than your {ours}: update from a newer "
+                          "version")
     state, merged = State.of(folder), last_received(folder)
     missed = missed_corrections(folder, merged, state.received)
     if not state.unfinished:
@@ -102,11 +103,11 @@ def _update(folder: Path, course: Course) -> list[str]:
         _apply(folder, plan)
         _trust(folder, plan.trusted)
         lines = [f"{name}: " + "\n  ".join(dict.fromkeys(notes)) for name, notes in sorted(plan.notes.items())]
-        lines.append(f"The course is updated. A backup of every file that was replaced or removed is in {backup}")
-        lines.append("If a notebook is open, choose File > Reload Notebook from Disk, and restart its kernel.")
+        lines.append(f"The course has been updated. A backup of every file that was replaced or removed is in {backup}")
+        lines.append("If a notebook is open, choose File > Reload Notebook from Disk and restart its kernel.")
         if {"requirements.txt", "pyproject.toml"} & plan.changes.keys() and (folder / ".venv").is_dir():
             lab = command_line("lab")
-            lines.append(f"The course needs other packages now: stop JupyterLab, and run `{lab}` again.")
+            lines.append(f"The required packages have changed: stop JupyterLab and run `{lab}` again.")
     State(given, updated=state.updated or bool(plan.changes)).save(folder)
     if course.commit:
         fast_forward(folder, course.commit)
@@ -120,15 +121,15 @@ def update(folder: Path, source: str | None) -> list[str]:
         CourseError, OSError: it was not done, or not to its end; no work is lost.
     """
     if not (folder / "notebooks").is_dir():
-        raise CourseError(f"{folder} has no folder `notebooks`: go into the course's folder, and run the command there")
+        raise CourseError(f"{folder} has no `notebooks` folder: run the command in the course folder")
     if source and Path(source).resolve() == folder.resolve():
-        raise CourseError(f"{source} is the folder that would be updated: give the place of the newer course")
+        raise CourseError(f"{source} is the folder that would be updated: pass the location of the newer course")
     course = fetch(source) if source else fetch_origin(folder)
     with (private_folder(folder / STATE) / "lock").open("a") as lock:
         try:
             take_lock(lock.fileno(), wait=False)
         except OSError:
-            raise CourseError(f"Another update is at work in {folder}: wait until it has ended") from None
+            raise CourseError(f"Another update is running in {folder}: wait for it to finish") from None
         return _update(folder, course)
 
 
@@ -136,11 +137,12 @@ def main(argv: Sequence[str]) -> int:
     """The command. Returns 0, or raises CourseError."""
     parser = Parser(
         prog="python -m dslab update",
-        description="Bring a newer course, and keep your answers and your own cells. Save your notebooks first."
-        " A course is a program, so take it only from your lecturer.",
+        description="Update the course, keeping your answers and your own cells. Save your notebooks first. The course "
+                    "contains executable code, so accept updates only from your lecturer.",
     )
     parser.add_argument(
-        "source", nargs="?", metavar="FROM", help="a folder, a zip file or a Git address (default: where you got it)"
+        "source", nargs="?", metavar="FROM", help="a folder, a zip file or a Git URL (default: where your copy came "
+                                                  "from)"
     )
     parser.add_argument("--into", type=Path, metavar="FOLDER", help="the copy to update (default: the one you are in)")
     options = parser.parse_args(argv)
@@ -153,8 +155,8 @@ def main(argv: Sequence[str]) -> int:
         if why := why_no_room(error, error.filename or folder):
             raise CourseError(f"{why}; none of your work is lost") from None
         raise CourseError(
-            f"The update stopped at {error.filename or folder} ({error.strerror or error}), and none of your work is"
-            " lost: put that right, and run the same command again"
+            f"The update stopped at {error.filename or folder} ({error.strerror or error}), but none of your work is "
+            "lost: fix the problem and run the same command again"
         ) from None
     if not (folder / "dslab").is_dir():
         warn_if_older(folder)

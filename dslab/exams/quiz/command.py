@@ -94,8 +94,8 @@ def write_class(
         renewed = [student.called for student in before if before[student] != after[student]]
         if (added or renewed) and paper.is_typed_into(out):
             print(
-                f"{options.out / paper.TABLE} has been typed into and stays as it is. For paper, add a row with the "
-                f"new code of {some([*added, *renewed])}.",
+                f"{options.out / paper.TABLE} has been edited, so it was left unchanged. For a paper quiz, add a row "
+                f"with the new code for {some([*added, *renewed])}.",
                 file=sys.stderr,
             )
     for line in _remarks(jobs, after, renewed, failed):
@@ -143,7 +143,10 @@ def _builds(wanted: Sequence[str] | None, folder: Folder, work: ClassWork) -> li
             "builds with --hand-ins"
         )
     if folder.builds not in ([], builds):
-        raise ExamError(f"{folder.path}: it holds a quiz on {' and '.join(folder.builds)}; choose another folder")
+        raise ExamError(
+            f"{folder.path}: this folder already contains a quiz on {' and '.join(folder.builds)}; choose another "
+            "folder"
+        )
     for build, count in counts.items():
         if count and build not in builds:
             print(
@@ -178,7 +181,7 @@ def _draw_all(jobs: Sequence[Job], seed: str, out: Output, layers: Sequence[str]
                     out.write(job.file, json.dumps(job.result))
                 bar.update()
         except KeyboardInterrupt:
-            print("\nThe finished hand-ins are kept. Run the same command again to continue.", file=sys.stderr)
+            print("\nThe results so far have been saved. Run the same command again to continue.", file=sys.stderr)
             raise
         finally:
             threads.shutdown(wait=False, cancel_futures=True)
@@ -201,7 +204,7 @@ def _draw(job: Job, processes: Processes, seed: str, layers: Sequence[str]) -> D
             try:
                 drawn = processes.call(sandboxed.draw_in_sandbox, version.code, own_seed, layers)
             except (CallError, DiedError) as error:
-                drawn["problem"] = f"drawing the questions stopped with {str(error) or 'the death of its process'}"
+                drawn["problem"] = f"generating the questions failed with {str(error) or 'an unexpected process exit'}"
                 fingerprint = ""  # the next run tries again
         files = version.code.files if version.code else {}
         results.append({"drawn": drawn, "files": files, "hand_in": version.name, "fingerprint": fingerprint})
@@ -233,12 +236,12 @@ def _remarks(
     if any(missing.values()):
         yield (
             "If a late or corrected hand-in arrives before the quiz, run this command again with it. Otherwise, hold "
-            "an oral defence: `grade` will ask for its points, and keeps the mark provisional until then."
+            "an oral defence: `grade` will ask for its points, and the mark remains provisional until then."
         )
     for name in renewed:
         yield f"{name}: the quiz has gained questions and has a new code, so destroy any earlier printout."
     for student, why in failed.items():
         yield (
-            f"{student.called}: no questions yet, because this machine failed ({visible(why, 400)}). Fix that and run "
-            "this command again."
+            f"{student.called}: no questions yet, because of a problem on this machine ({visible(why, 400)}). Fix that "
+            "and run this command again."
         )

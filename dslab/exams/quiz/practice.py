@@ -21,11 +21,11 @@ from dslab.widgets.onpage import InCell
 from dslab.widgets.progress.hand_in import with_metadata_of
 from dslab.widgets.shell import notebook_shell, request_of_person
 
-_FULL = "Your code yields a full sheet. The real quiz has other runs and other changes."
+_FULL = "Your code yields a full sheet of questions. The real quiz uses different runs and changes."
 _ADVICE = (
     "First make sure that your code passes the checks, then save it and try again. If it passes them and other seeds "
-    "give no full sheet either, tell your lecturer before the deadline. You may then be asked to explain your code in "
-    "person instead."
+    "do not yield a full sheet either, tell your lecturer before the deadline. You may then be asked to explain your "
+    "code in person instead."
 )
 
 
@@ -61,7 +61,7 @@ def try_quiz(build: str, path: Path, seed: str, tell: Callable[[str], object]) -
         return Result(
             f"There is no file {path}. If you have renamed or moved the notebook, shut down its kernel first."
         )
-    saved = f"{path.name}, as you saved it {_age(path)}"
+    saved = f"{path.name} (saved {_age(path)})"
     try:
         code = own_code(original_build(build, path.parent), path)
     except HandInError as error:
@@ -70,14 +70,14 @@ def try_quiz(build: str, path: Path, seed: str, tell: Callable[[str], object]) -
             "first checks, save the notebook and try again."
         )
     if code.program and (why := why_not_virtual()):
-        return Result(f"Practice on a program needs virtual time, just like its checks: {why.rstrip('.')}.")
+        return Result(f"Practising on a program requires virtual time, as its checks do: {why.rstrip('.')}.")
     try:
-        drawn = draw_in_child(code, seed, lambda tried: tell(f"Drawing questions: {count(tried, 'change')} tried."))
+        drawn = draw_in_child(code, seed, lambda tried: tell(f"Generating questions: {count(tried, 'change')} tried."))
     except OSError as error:
         return Result(f"Practice could not start on this computer ({error}). Run `python -m dslab doctor` for help.")
     verdict = f"Your code does not yield a full sheet yet. {drawn['problem']} {_ADVICE}" if drawn["problem"] else _FULL
     exam = quiz_for("", [(drawn, code.files)], complete=False) | {"title": "Practice quiz on your own code"}
-    return Result(f"{verdict}\nThis used {saved}, with seed {seed}.", exam if exam["questions"] else None)
+    return Result(f"{verdict}\nBased on {saved}, with seed {seed}.", exam if exam["questions"] else None)
 
 
 def _age(path: Path) -> str:
@@ -107,12 +107,15 @@ def practise_quiz(build: str, seed: int | str | None = None) -> QuizPractice | N
         seed: the same seed and code give the same questions. Without one, each call gives new ones.
     """
     if sys.platform == "emscripten":
-        show_note("Practice for the quiz needs an installed Python, so download this notebook and open it there.")
+        show_note(
+            "The practice quiz requires a Python installation, so download this notebook and open it on a computer "
+            "that has one."
+        )
         return None
     if request_of_person() is None:  # the build, nbval and graders should not wait for it
         show_note(f"Run this cell yourself to practise, or run `python -m dslab exam practice {build}`.")
         return None
-    tell = changing_note("Drawing questions. This can take a few minutes.")
+    tell = changing_note("Generating questions. This can take a few minutes.")
     path = _saved_notebook(build, Path(notebook_shell().starting_dir))
     try:
         result = try_quiz(build, path, str(secrets.randbelow(10**6) if seed is None else seed), tell)

@@ -21,7 +21,9 @@ QUESTIONS = {RAFT: 3, STORE: 2}
 FIRST_LOADS = {RAFT: 90, STORE: 50}  # changes that are surveyed before any part is drawn
 ATTEMPTS = 4  # for each table
 MOST_LINES = 1_500  # that are not blank
-_NO_TABLE = "its servers do not complete the usual steps within a short table that is independent of timing"
+_NO_TABLE = (
+    "its servers do not complete the usual steps in a run that fits in a short table and does not depend on timing"
+)
 
 Drawn = dict[str, Any]
 

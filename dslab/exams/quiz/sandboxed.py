@@ -112,13 +112,13 @@ def _node_class(code: Code, files: Mapping[str, str]) -> Iterator[Any]:
             place = f" (line {line[0]})" if (line := getattr(error, "answer_line", None)) else ""
             raise RuntimeError(f"{getattr(error, 'answer_name', 'Error')}: {error}{place}") from None
         if not isinstance(server := _session.names[name], type):
-            raise TypeError(f"the answer defines no class {name}")
+            raise TypeError(f"the answer does not define the class {name}")
         _session.seconds = HANDLER_SECONDS + 3 * _session.take_seconds()  # each server's process loads the code again
         yield server
     except StudentGone as gone:
         is_slow = _session.gone == "timeout"
         raise RuntimeError(
-            "it does not finish; look for an endless loop" if is_slow else f"its process ended ({gone})"
+            "it does not finish; look for an infinite loop" if is_slow else f"its process exited ({gone})"
         ) from None
     finally:
         _session.close()

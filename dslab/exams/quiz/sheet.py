@@ -120,7 +120,10 @@ def write_quizzes(
     """
     asked = [build for build in BUILDS if build in builds]
     if folder.builds and folder.builds != asked:
-        raise ExamError(f"{folder.path}: it holds a quiz on {' and '.join(folder.builds)}; give another folder")
+        raise ExamError(
+            f"{folder.path}: this folder already contains a quiz on {' and '.join(folder.builds)}; choose another "
+            "folder"
+        )
     folder.builds = asked
     quizzes = {}
     for student, theirs in students.items():

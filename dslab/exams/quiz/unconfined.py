@@ -33,7 +33,7 @@ from dslab.sim import watchdog
 
 STUCK_SECONDS = 300  # for one version of the code, in case it catches even the exception that should stop it
 _ENVIRONMENT = {"PYTHONHASHSEED": "0", "PYTHONUTF8": "1"}  # as in the grader
-_DIED = "The code ended its process, or could not be stopped; look for `os._exit`, or a bare `except:` in a loop."
+_DIED = "The code terminated its process or could not be stopped; look for `os._exit`, or a bare `except:` in a loop."
 
 
 def draw_in_child(code: Code, seed: str, on_load: Callable[[int], object]) -> Drawn:
@@ -76,10 +76,10 @@ def _node_class(code: Code, files: Mapping[str, str]) -> type:
     if failed:
         classes, _, text, line, *_ = failed
         if classes[0][0] == "KeyboardInterrupt":
-            raise RuntimeError(f"it does not finish; look for an endless loop near line {line}")
-        raise RuntimeError(f"{classes[0][0]} in line {line}: {text}")
+            raise RuntimeError(f"it does not finish; look for an infinite loop near line {line}")
+        raise RuntimeError(f"{classes[0][0]} on line {line}: {text}")
     if not isinstance(server := student.names.get(name), type):
-        raise TypeError(f"the answer defines no class {name}")
+        raise TypeError(f"the answer does not define the class {name}")
     return server
 
 

@@ -122,7 +122,7 @@ export function onAnswer(root, store, then) {
 function markPart(part, most) {
   const answer = answerOf(part), got = share(part.dataset.form, JSON.parse(part.dataset.key), answer);
   const sign = got === 1 ? "✓" : got ? "◐" : "✗";
-  const said = answer ? `You answered ${answer}.` : "You gave no answer that can be read.";
+  const said = answer ? `You answered ${answer}.` : "Your answer is missing or could not be read.";
   part.querySelector(".verdict").textContent = `${sign} ${said} Points: ${rounded(got * most)} of ${rounded(most)}.`;
   for (const mistake of all(part, ".mistake")) mistake.hidden = mistake.dataset.answer !== answer;
   part.querySelector(".solution").removeAttribute("hidden");
@@ -154,7 +154,7 @@ export function markQuestion(question, isChosen) {
   question.dataset.first ??= String(firstPoints(parts));
   const form = question.closest("form"), finished = all(form, "section[data-first]");
   form.querySelector(".total").textContent =
-    `At the first try, you got ${rounded(firstPoints(finished))} of ${most * finished.length} points in the questions that you finished.`;
+    `On your first attempt, you scored ${rounded(firstPoints(finished))} of ${most * finished.length} points on the questions you finished.`;
 }
 
 /** @param {HTMLElement} button */

@@ -101,7 +101,7 @@ export class Practice {
   /** Asks for the questions of a view. A page without Python times its own, and keeps their answers apart. */
   request(request, focus) {
     this.awaited = request;
-    this.say(this.ended || "Waiting for Python to make the questions. If a cell is running, it must end first.");
+    this.say(this.ended || "Waiting for Python to generate questions. Any running cell must finish first.");
     if (focus) this.root.querySelector(".notice").scrollIntoView({ block: "nearest" });
     if (this.host) this.host.send({ do: "draw", ...request });
     else this.receive({ seed: request.seed, html: this.blank.replace(/data-code="\w+/, `$&/${encodeURIComponent(request.seed)}`) });
@@ -175,7 +175,7 @@ export function render({ model, el }) {
   const stopTheme = watchTheme(el.firstElementChild, null, () => {});
   const isQuiz = el.firstElementChild.dataset.kind === "quiz"; // its cell has drawn all its questions
   const python = isQuiz ? undefined : reachPython(model, (sentence) => queueMicrotask(() => {
-    practice.ended = `${sentence} Until then, you get no new questions.`;
+    practice.ended = `${sentence} Until then, no new questions can be generated.`;
     practice.say(practice.ended);
   }), () => {
     practice.save();

@@ -78,10 +78,10 @@ function textsIn(notebook, blank) {
 
 /** The answers and times in a file, or in `refused` why it is of no use. */
 async function opened(root, file) {
-  if (file.size > Number(root.dataset.largest)) return { refused: "is too large to be a notebook of this exam" };
+  if (file.size > Number(root.dataset.largest)) return { refused: "is too large to be an exam notebook" };
   const notebook = await file.text().then(JSON.parse).catch(() => null);
   if (!Array.isArray(notebook?.cells)) return { refused: "is damaged or is not a notebook" };
-  if (codeIn(notebook) !== root.dataset.code) return { refused: "is not a notebook of your exam" };
+  if (codeIn(notebook) !== root.dataset.code) return { refused: "does not belong to your exam" };
   const about = notebook.metadata?.dslab, answers = new Map(), unread = [];
   const written = new Map([...answersIn(notebook), ...textsIn(notebook, JSON.parse(root.dataset.notebook))]);
   for (const part of all(root, "fieldset").filter((one) => written.has(one.dataset.part))) {
@@ -91,7 +91,7 @@ async function opened(root, file) {
     else unread.push(name);
   }
   const started = Math.min(timeIn(about?.started), Date.now());
-  if (!answers.size && !started) return { refused: "has no answers that can be read" };
+  if (!answers.size && !started) return { refused: "contains no readable answers" };
   return { answers, unread, started, at: timeIn(about?.saved) };
 }
 
@@ -128,8 +128,8 @@ export function sit(root) {
     const { saved } = store.kept;
     const time = left <= 0 ? "Your time is up." : left <= WARN_MS ? "The exam ends soon." : "";
     if (saved && isSaved()) return [time, `Your answers are in the file ${saved.file}.`, `Hand in that file ${left <= 0 ? "now" : "when you have finished"}.`];
-    if (saved) return [time, "Your answers have changed since you saved. Save the notebook again, and hand in the new file."];
-    return [time, left <= 0 ? "Save the notebook, and hand it in now." : time && "Leave enough time to save the notebook and hand it in."];
+    if (saved) return [time, "Your answers have changed since you saved. Save the notebook again and hand in the new file."];
+    return [time, left <= 0 ? "Save the notebook and hand it in now." : time && "Leave enough time to save the notebook and hand it in."];
   }
 
   function show() {
@@ -138,7 +138,7 @@ export function sit(root) {
     for (const one of all(root, ".before")) one.hidden = Boolean(started);
     for (const one of all(root, ".during")) one.hidden = !started;
     root.querySelector(".keeps").hidden = !store.works;
-    say(".warning", ...store.works ? [] : ["This browser can't keep your answers. Work only in this tab, keep it open, and save the notebook often.",
+    say(".warning", ...store.works ? [] : ["This browser cannot store your answers. Work only in this tab, keep it open, and save the notebook often.",
       mayBeOld && "Check your answers, because the latest ones may be missing."]);
     if (!started) return;
     root.querySelector(".questions").classList.remove("waiting");
@@ -196,8 +196,8 @@ export function sit(root) {
     for (const [part, text] of taken) store.set(part, text, isTouched(part) ? Date.now() : found.at);
     store.merge({ started: found.started || Date.now(), saved: { at: found.at || 1, file: name, answers: found.unread.length ? "" : listed(found.answers) } });
     refresh();
-    return say(".done", `The page took ${counted(taken.length, "answer")} from ${name}.`,
-      found.at && found.at >= store.kept.saved.at && "If you have a later file, load that one too.",
+    return say(".done", `Loaded ${counted(taken.length, "answer")} from ${name}.`,
+      found.at && found.at >= store.kept.saved.at && "If you have a more recent file, load that one too.",
       found.unread.length && `The page could not read the answer to ${found.unread.join(", ")}.`);
   }
 

@@ -27,8 +27,8 @@ function workingMajority(frame, spec) {
 function standstillAt(frame, spec, leader) {
   const down = serversByName(frame, {})("down");
   const count = spec.servers.length;
-  const cause = 2 * down.length >= count ? `${down.length} of ${count} are down` : "Too few running servers can talk";
-  const says = `${cause}. Without a majority, ${leader ? `${leader} can commit nothing` : "nobody can be elected"}.`;
+  const cause = 2 * down.length >= count ? `${down.length} of ${count} are down` : "Too few servers can communicate";
+  const says = `${cause}. Without a majority, ${leader ? `${leader} cannot commit` : "no leader can be elected"}.`;
   const offers = (id, verb) => serverVerbs(spec, frame, id).some((item) => item.id === verb);
   for (const [verb, name] of Object.entries({ restart: "Restart", resume: "Resume", reconnect: "Reconnect" })) {
     const target = spec.servers.find((id) => offers(id, verb));
@@ -47,12 +47,12 @@ function situationAt(frame, spec) {
   const former = leaders.find((id) => !majority.includes(id));
   const candidates = majority.filter((id) => node(id).fields.role === "candidate");
   const count = spec.servers.length;
-  let says = "Nobody leads. Whose timer runs out first?";
-  if (leader && former) says = `${leader} leads the majority. ${former} has not heard of that.`;
-  else if (leader && majority.length < count) says = `${leader} leads. ${majority.length} of ${count} are still a majority.`;
-  else if (leader) says = `${leader} leads, and sends heartbeats to the others.`;
+  let says = "There is no leader. Whose timer will expire first?";
+  if (leader && former) says = `${leader} is the majority’s leader. ${former} does not know yet.`;
+  else if (leader && majority.length < count) says = `${leader} is leader. ${majority.length} of ${count} are still a majority.`;
+  else if (leader) says = `${leader} is leader and sends heartbeats to the others.`;
   else if (candidates.length) says = `${inWords(candidates)} ${candidates.length > 1 ? "ask" : "asks"} for votes.`;
-  else if (former) says = `${former} is ${node(former).status === "paused" ? "paused" : "cut off"}. Whose timer runs out first?`;
+  else if (former) says = `${former} is ${node(former).status === "paused" ? "paused" : "cut off"}. Whose timer will expire first?`;
   return { says, label: "Crash the leader", verb: "crash", target: leader };
 }
 
@@ -151,5 +151,5 @@ export function startPage(site) {
     onPage("cluster").addEventListener("click", want, true);      // a server's menu opens, so an act is likely
     if (location.protocol === "file:") want();      // it fails at once, and the visitor reads why
     show(model, `${INVITATION} The first click downloads Python.`);
-  } else showRecording("This is a recording. In the course’s notebooks, you crash the servers yourself.");
+  } else showRecording("This is a recording. In the course notebooks, you can crash the servers yourself.");
 }

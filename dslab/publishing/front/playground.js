@@ -27,7 +27,7 @@ async function copyText(text, what) {
   const field = Object.assign(element("copied"), { value: text, hidden: true });
   try {
     await navigator.clipboard.writeText(text);
-    tell(`The ${what} is copied. It opens this run at this moment.`);
+    tell(`Copied the ${what}. It opens this run at this moment.`);
   } catch {
     field.hidden = false;
     field.select();
@@ -85,7 +85,7 @@ export function startPage(site, labProgram) {
     working += 1;
     setAttrs(element("labs"), { "aria-busy": "true", inert: verb === "open" });
     element("copied").hidden = true;
-    tell(starting ? `${verb === "open" ? "Your link will open" : "That will be done"} as soon as Python has started…` : "Working…");
+    tell(starting ? `${verb === "open" ? "Your link will open" : "This will take effect"} as soon as Python has started…` : "Working…");
     const answer = await labs.change({ do: verb, arguments: values });
     await ask({ do: "describe" });
     if (!answer.refused && verb !== "open") keepInAddress();
@@ -109,6 +109,6 @@ export function startPage(site, labProgram) {
   addEventListener("hashchange", openLink);
   document.body.dataset.room = String(innerHeight - ROWS_AROUND_PX);
   heard(site.first);
-  tell("A recording plays while Python starts. You can click already.");
+  tell("A recording plays while Python starts. You can already use the controls.");
   if (!openLink()) labs.play({ touched: false });
 }

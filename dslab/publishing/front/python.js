@@ -1,8 +1,8 @@
 // The page's side of playground/page.py. What is sent before Python has started waits, in its order.
 
-const ON_DISK = "This is a recording, since Python needs a web server: run “python3 -m http.server --bind 127.0.0.1” in the site’s folder, and open http://127.0.0.1:8000.";
-const NOT_LOADED = "Python could not be loaded, so this is only a recording: check your connection, and load the page again.";
-const STOPPED = "Python has stopped, so this is only a recording: load the page again.";
+const ON_DISK = "This is a recording, since Python needs a web server: run “python3 -m http.server --bind 127.0.0.1” in the site folder and open http://127.0.0.1:8000.";
+const NOT_LOADED = "Python could not be loaded, so this is only a recording: check your connection and reload the page.";
+const STOPPED = "Python has stopped, so this is only a recording: reload the page.";
 
 /**
  * Starts Python, and keeps its state in the attribute `data-python` of the body.

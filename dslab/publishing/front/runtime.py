@@ -58,7 +58,7 @@ def _compiled(archives: Files, pyodide: Path) -> Files:
         try:
             subprocess.run(["node", script, pyodide], cwd=folder, capture_output=True, check=True, timeout=600)
         except (OSError, subprocess.SubprocessError):
-            print("Node.js is missing or failed, so the site's first page will start more slowly.", file=sys.stderr)
+            print("Node.js is missing or failed, so the site's home page will start more slowly.", file=sys.stderr)
             return archives
         return {name: Path(folder, name).read_bytes() for name in archives}
 

@@ -18,7 +18,7 @@ const fail = (error) => postMessage(JSON.stringify({ failed: String(error) }));
 
 async function unpacked(name) {
   const response = await fetch(beside(`${name}.bin`));
-  if (!response.ok) throw new Error(`${name} has the status ${response.status}`);
+  if (!response.ok) throw new Error(`${name} returned status ${response.status}`);
   return [beside(name), await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer()];
 }
 

@@ -101,7 +101,8 @@ def _run(cells: list[Cell], path: Path, folder: str) -> dict[str, Cell]:
     try:
         return {cell.id: cell for cell in execute(notebook, path.parent).cells}
     except ExecutionError as error:
-        raise BuildError(path, 1, f'the cell "{error.cell}" {error}; with --no-lab, the rest is published') from None
+        raise BuildError(path, 1, f'the cell "{error.cell}" {error}; pass --no-lab to publish everything '
+                                  "else") from None
 
 
 def _personal(cells: list[Cell]) -> Iterator[str]:

@@ -131,6 +131,7 @@ def _built(tools: Path, inputs: Files, config: dict[str, Any]) -> Files:
         done = subprocess.run([sys.executable, "-m", "jupyterlite_core", "build"], cwd=name, env=variables, text=True,
                               errors="replace", capture_output=True, stdin=subprocess.DEVNULL)
         if done.returncode:
-            raise ToolError("JupyterLite can't build the site; with --no-lab, the rest is published. It says:\n"
+            raise ToolError("JupyterLite cannot build the site; pass --no-lab to publish everything else. JupyterLite "
+                            "reported:\n"
                             + (done.stdout + done.stderr).strip()[-2000:])
         return {file: Path(name, "site", file).read_bytes() for file in names_below(Path(name, "site"))}

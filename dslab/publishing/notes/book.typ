@@ -69,9 +69,9 @@
   heading(level: 3, outlined: false)[How to read these notes]
   [Each part begins with a story and explains a mechanism. Then it states a model and numbered assumptions, argues from
     them, and shows what happens when one is dropped: the _first false line_ is the first step or claim that fails in
-    that run. Facts of the model (M1), an algorithm's rules (R1), other assumptions (A1) and guarantees (G1) are counted within
+    that run. Facts of the model (M1), an algorithm's rules (R1), other assumptions (A1) and guarantees (G1) are numbered within
     their part. The number of a theorem or lemma begins with that of its part. The labs, exercises and workshops that
-    the text mentions are in the course's notebooks. Problems and readings that are marked _expected_ belong to the
+    the text mentions are in the course notebooks. Problems and readings that are marked _expected_ belong to the
     course's hours, and the others are for further practice.]
   page({
     set par(leading: 0.5em)
@@ -214,7 +214,7 @@
   par(spacing: 0.85em)[*#b.title*#h(0.6em)#b.text #text(fill: grey)[(#b.label,~p.~#page-of(b.anchor))]]
 })
 
-#let index(terms) = back([Index], [A bold page has the definition or the claim.], 3, context {
+#let index(terms) = back([Index], [Bold page numbers point to the definition or claim.], 3, context {
   let pages = terms.map(_ => (:))
   for it in query(<indexed>) {
     let (how, term) = it.value

@@ -73,7 +73,7 @@ def blocks_of(lecture: Lecture) -> list[Block]:
         say(warning)
     blocks = [Block("text", excerpts.story(part)), *_lesson(lecture), *_notes(part, excerpts.notes(part))]
     if not part.notes:
-        blocks.append(Block("text", f"The whole lesson is in the notebook `{notebook_name(part.path)}`."))
+        blocks.append(Block("text", f"The full lesson is in the `{notebook_name(part.path)}` notebook."))
     blocks += [_heading(part, "Problems")] if part.problems else []
     for number, (question, solution) in part.problems.items():
         label = f"{part.number}.{number}"

@@ -166,6 +166,6 @@ def _convert(course: Course, blocks: list[Block], arguments: tuple[str, ...]) ->
                                 "--from", MARKDOWN, "--wrap=none", *arguments)
     texts = re.split(rf"(?m)^(?:<p>)?{_BREAK}(?:</p>)?$", whole)
     if len(texts) != len(places):
-        raise ToolError("A block of code or HTML in the notes has no end; close it in notebooks/source")
+        raise ToolError("A code or HTML block in the notes is not closed; close it in notebooks/source")
     for (block, name), text in zip(places, texts):
         setattr(block, name, text.strip())

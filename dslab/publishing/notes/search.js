@@ -95,9 +95,9 @@ function hitsOf(query) {
 
 function countOf(hits) {
   const whole = hits.filter((hit) => hit.share === 1).length;
-  const sentences = [`Places with “${field.value}”: ${whole || "none"}.`];
-  if (whole < hits.length) sentences.push(`Places with most of these words: ${hits.length - whole}.`);
-  if (hits.length > MOST) sentences.push(`Here are the best ${MOST}.`);
+  const sentences = [`Results for “${field.value}”: ${whole || "none"}.`];
+  if (whole < hits.length) sentences.push(`Results with most of these words: ${hits.length - whole}.`);
+  if (hits.length > MOST) sentences.push(`Showing the top ${MOST}.`);
   return sentences.join(" ");
 }
 

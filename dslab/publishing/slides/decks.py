@@ -15,9 +15,8 @@ from dslab.publishing.slides.markup import Pieces, box
 from dslab.publishing.slides.screens import Heading, Screen
 
 _NOTEBOOK_LINK = re.compile(r"\[([^\[\]]*)\]\((?!https?:)[^)]*\.ipynb[^)]*\)")
-_KEYS = ("<span><kbd>←</kbd> <kbd>→</kbd> or the remote</span> "
-         "<span><kbd>N</kbd> <kbd>»</kbd> or a long press skips a run</span> "
-         "<span><kbd>F</kbd> full screen</span> <span><kbd>S</kbd> speaker’s view</span>")
+_KEYS = ("<span><kbd>←</kbd> <kbd>→</kbd> or the remote</span> <span><kbd>N</kbd> <kbd>»</kbd> or a long press skips a "
+         "run</span> <span><kbd>F</kbd> full screen</span> <span><kbd>S</kbd> speaker view</span>")
 _HANDOUT = '<a href="?print-pdf">Print the handout, or save it as a PDF</a>'
 _PAGE = """<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">

@@ -44,9 +44,9 @@ class Pieces:
         for at, (line, _) in enumerate(self._pieces):
             piece, ended, whole = whole.partition(f"<!--piece {at}-->")
             if not ended:
-                raise BuildError(self.path, line, "a block of code on this slide has no end: close it")
+                raise BuildError(self.path, line, "a code block on this slide is not closed: add the closing fence")
             if found := re.search(r'<span class="math \w+">(.*?)</span>', piece, re.DOTALL):
-                raise BuildError(self.path, line, f"the formula {unescape(found[1])} can't be read: correct it")
+                raise BuildError(self.path, line, f"the formula {unescape(found[1])} cannot be parsed: correct it")
             done.append(_for_slides(piece.strip()))
         return _MARK.sub(lambda found: done[int(found[1])], page)
 

@@ -72,7 +72,7 @@ class Heading:
                   "problem": self._problem}
         words = [word for word in uses if word in makers]
         if len(words) > 1:
-            raise self._mistake(f"@{words[0]} and @{words[1]} can't share a slide: begin another one")
+            raise self._mistake(f"@{words[0]} and @{words[1]} cannot share a slide: begin another one")
         own = _STEP.sub("", self._slide.text) if "proof" in uses else self._slide.text
         first = replace(self._empty, text="".join(self._stated()) + self._html(own), figure=self._picture())
         if words:
@@ -140,7 +140,7 @@ class Heading:
     def _played(self, name: str, said: str = "") -> Iterator[Screen]:
         run, screen = self._runs[name], replace(self._empty, said=said + self._empty.said)
         if not (run.shown or run.printed or run.notes):
-            raise self._mistake(f'the run "{name}" prints and shows nothing: end it with a lab or a chart')
+            raise self._mistake(f'the run "{name}" produces no output: end it with a lab or a chart')
         lines = run.printed.splitlines()
         short = len(lines) <= 8 and all(len(line) <= 60 for line in lines)
         printed = box("lines short" if short else "lines", "".join(f"<pre>{escape(one) or ' '}</pre>" for one in lines))
@@ -148,7 +148,7 @@ class Heading:
             yield replace(screen, kind="run", figure=image(one.svg, one.words), page=one.page,
                           said=screen.said + printed)
         if not run.shown:
-            yield replace(screen, kind="printed", label="The run prints", text=printed + self._remarks(run))
+            yield replace(screen, kind="printed", label="Output of the run", text=printed + self._remarks(run))
 
     def _remarks(self, run: Run) -> str:
         return "".join(box("remarks", self._html(remark(note))) for note in run.notes)
@@ -184,7 +184,7 @@ class Heading:
         steps = [(int(number), " ".join(text.split())) for number, text in _STEP.findall(self._slide.text)]
         numbers = [number for number, _ in steps]
         if not steps or numbers != sorted(set(numbers)):
-            raise self._mistake('@proof needs a list with rising numbers: write its steps as "1. …", "2. …"')
+            raise self._mistake('@proof needs a list with increasing numbers: write its steps as "1. …", "2. …"')
         if claim.steps and (lacking := [number for number in numbers if number not in claim.steps]):
             raise self._mistake(f'the proof of "{name}" has no step {lacking[0]}: '
                                 f"choose from {', '.join(map(str, claim.steps))}")
@@ -206,7 +206,7 @@ class Heading:
         assumption = self._card("assumption dropped", name, self._part.assumptions[name])
         yield replace(first, label=label, text=assumption + first.text + self._about(name))
         yield from self._played(name, happens)
-        yield replace(self._empty, label=f"{label}: what has happened",
+        yield replace(self._empty, label=f"{label}: what happened",
                       text=happens + self._false_line(line))
 
     def _false_line(self, line: str) -> str:

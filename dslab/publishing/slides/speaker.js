@@ -1,7 +1,7 @@
 // The speaker's window. That of reveal.js runs a second deck, so the remote would play a lab that the room can't see.
 
 const VIEW = `<div class="now"></div><div class="next"></div><div class="said"></div>
-<div class="clock"><button title="Count from zero"></button><time></time></div>`;
+<div class="clock"><button title="Reset the timer"></button><time></time></div>`;
 
 let view = null;
 

@@ -72,7 +72,9 @@ class Selection:
         """Raise CourseError if one of these pages, which were made from the sources, quotes a secret."""
         for name, data in pages.items():
             if name not in self.public and (reason := self.secrets.quoted(self.secrets.shingles_in(data))):
-                raise CourseError(f"{name}: {reason}. Take that text out of its source. If it is no secret, {_SEE}")
+                raise CourseError(
+                    f"{name}: {reason}. Remove that text from its source. If it is not confidential, {_SEE}"
+                )
 
     def keep_to(self, parts: Collection[str]) -> None:
         """Neither report nor refuse what lies outside these folders."""
@@ -91,7 +93,7 @@ class Selection:
             yield "Your own files, which students get too:"
             yield from (f"  {_printable(name)}" for name in sorted(self.own))
         if self.held:
-            yield "Held back, and left where they are:"
+            yield "Withheld from students and left in place:"
             yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self.held.items()))
             yield f"If one of these is meant for students, list it in notebooks/{PUBLIC}: {_SEE}."
 
@@ -118,7 +120,7 @@ def why_held(data: bytes, secrets: Secrets, *, is_public: bool = False) -> str:
                 by_name = next(filter(None, map(signatures.kind_by_name, name.split("/"))), "")
                 reason = by_name or signatures.likely_kind(text) or secrets.quoted(found) or secrets.copied(found)
             if reason:
-                return f"{reason} ({name} in it)" if name else reason
+                return f"{reason} ({name} in the archive)" if name else reason
     except UnreadableError as error:
         return "" if is_public else str(error)
     return ""
@@ -179,7 +181,7 @@ class _Selector:
         record = record_of(folder)
         if not record or not any((folder / name).exists() for name in record.files):
             return ""
-        kind = f"{record.kind} that dslab wrote"
+        kind = f"{record.kind} written by dslab"
         for name, digests in record.files.items():
             if record.kind not in _WITH_COPIES:
                 self.written |= dict.fromkeys(digests, kind)
@@ -190,9 +192,9 @@ class _Selector:
     def _why_not_followed(self, link: Path) -> str:
         target = Path(os.path.realpath(link))
         if not target.is_file():
-            return "a link to a folder or to nothing"
+            return "a broken link or a link to a folder"
         if target.is_relative_to((self.notebooks / "source").resolve()):
-            return "a link to a source"
+            return "a link to a source file"
         self._note_outputs(target.parent)
         return signatures.kind_by_name(target.name)
 
@@ -239,10 +241,10 @@ class _Selector:
 
     def _refuse(self, name: str, reason: str) -> None:
         if reason and name not in self.public:
-            remedy = "Take that text out"
+            remedy = "Remove that text"
             if name in self.built:
-                remedy = f"Run `{command_line('build')} {Path(name).stem}`, and see that no cell shows that text"
-            self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is no secret, {_SEE}"
+                remedy = f"Run `{command_line('build')} {Path(name).stem}`, and make sure that no cell shows that text"
+            self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is not confidential, {_SEE}"
 
     def _hold_secret_modules(self) -> None:
         """Hold back the lecturer's modules that only hidden checks, mutants and model answers import."""
@@ -250,7 +252,7 @@ class _Selector:
             from dslab.authoring.secret_modules import secret_modules_of_course
 
             secret = {f"notebooks/{path}" for path in secret_modules_of_course(self.notebooks)}
-            reason = "only hidden checks or other cells that students don't get import it"
+            reason = "it is imported only by hidden checks or other cells that students do not get"
             self.selection.held |= dict.fromkeys(modules & secret, reason)
 
     def _hold_files_of_hand_ins(self) -> None:
@@ -268,10 +270,10 @@ def notebook_fault(name: str, data: bytes) -> str:
     """Say why one of the course's notebooks can't go out and what to do, or return ""."""
     notebook, build = parse(data), f"`{command_line('build')} {Path(name).stem}`"
     if notebook is None or key(notebook, "kind") != "student":
-        return f"{name} is not a notebook that `build` made for students: move it elsewhere, and run {build}"
-    remedy = f"run {build} first, which keeps your version in a copy that students don't get"
+        return f"{name} is not a student notebook created by `build`: move it elsewhere and run {build}"
+    remedy = f"run {build} first, which saves your version in a copy that students do not get"
     if any(map(is_answered, notebook["cells"])):
-        return f"{name} has an answer in it: {remedy}"
+        return f"{name} contains an answer: {remedy}"
     if any(cell["source"].strip() and not has_name(cell) for cell in notebook["cells"]):
-        return f"{name} has a cell that is not from its source: {remedy}"
+        return f"{name} contains a cell that is not from its source: {remedy}"
     return ""

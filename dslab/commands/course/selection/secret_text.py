@@ -103,7 +103,7 @@ class Secrets:
         signs = secret.text.translate(None, _LAYOUT)
         for (name, line), text in shown.items():
             if signs in text.translate(None, _LAYOUT) and secret.place != f"{name}:{line}":
-                self.repeated[name] = f"its cell at line {line} shows {secret.kind} of {secret.place}"
+                self.repeated[name] = f"its cell at line {line} shows {secret.kind} from {secret.place}"
 
     def shingles_in(self, text: bytes) -> Shingles:
         """Return the secret shingles that a text has."""
@@ -150,4 +150,4 @@ def secrets_in(notebooks: Path) -> Secrets:
 
 
 def _reason(secret: Secret, common: Shingles) -> str:
-    return f'it has {secret.kind} of {secret.place}, with the words "{b" ".join(max(common)).decode()}"'
+    return f'it contains {secret.kind} from {secret.place}, including the words "{b" ".join(max(common)).decode()}"'

@@ -11,7 +11,7 @@ from dslab.commands.course.selection.unpacking import readings_of, words_in
 
 BACKUP, HAND_IN, SOURCE = "a backup", "a hand-in, or a notebook with answers", "a copy of a source"
 EXAM, REPORT, MARKS = "an exam or its key", "a report on students' work", "students' marks"
-PROJECT, RELEASE, SITE = "a team's project", "a part of an earlier release", "a part of a published site"
+PROJECT, RELEASE, SITE = "a team's project", "part of an earlier release", "part of a published site"
 
 _NAMES = {
     r"\.(kept|bak|backup|orig|old|rej|save|sw[op]|tmp)[-\d]*(\.|$)|~$|^~\$|^#.*#$|^backups?$|^\.git$": BACKUP,
@@ -73,13 +73,13 @@ _LINES = {  # in lower case: a word that is quick to look for, and patterns that
     (
         b"begin",
         rb"[#/= \t]*begin[ _-]*(?:solution|hidden tests|mark scheme)",
-    ): "a text with a solution or a hidden test",
+    ): "a file containing a solution or a hidden test",
     (
         b"scheme",
         rb"[#*_ ]*mark(?:ing)? scheme[*_:. \r]*$",
         rb"(?:\**\(a\)|minutes:|[-*] .*\(\d+\)\r?$)",
-    ): "an exam's problems",
-    (b"[[work]]", rb"\[\[work\]\]", rb"class *="): "a semester's file",
+    ): "exam problems",
+    (b"[[work]]", rb"\[\[work\]\]", rb"class *="): "a semester file",
     (b"platform", rb"service *=", rb"platform *=", rb"reads *="): PROJECT,
     (b"needs and faults", rb"## needs and faults", rb"## the protocol"): PROJECT,
 }
@@ -108,7 +108,7 @@ def kind_of_output(text: bytes) -> str:
     """Say which of dslab's confidential files this is, or "". These signs leave no doubt."""
     start = text[:200].lstrip()
     if _RECORD.match(start):
-        return "dslab's record of a folder of outputs"
+        return "dslab's record of an output folder"
     if start.startswith((b"{", b"[")):
         if b'"cells"' in text and (notebook := parse(text)):
             if key(notebook, "exam"):
@@ -139,9 +139,9 @@ def _has_key(text: bytes, name: str) -> bool:
 def likely_kind(text: bytes) -> str:
     """Say what a file seems to be that students should not get, or "". A lecturer may know better."""
     if _ANSWER_CELL.search(text.replace(b"{-}", b"-").replace(b"\\PYZhy{}", b"-")):  # LaTeX's hyphens
-        return "a copy or export of a notebook, whose cells may hold answers"
+        return "a copy or export of a notebook, whose cells may contain answers"
     if b'"nbformat"' in text and parse(text):
-        return "a notebook that `build` did not make for this place"
+        return "a notebook that `build` did not create at this path"
     lines = b"\n" + text.lower()
     for (word, *patterns), kind in _LINES.items():
         if word in lines and all(re.search(rb"(?m)\n" + pattern, lines) for pattern in patterns):

@@ -51,14 +51,14 @@ def members_of(data: bytes) -> Iterator[tuple[str, bytes]]:
         except UnreadableError:
             raise
         except Exception as error:  # each decompressor has its own
-            raise UnreadableError("an archive that is damaged or has a password") from error
+            raise UnreadableError("an archive that is damaged or password-protected") from error
         if count == before:
             yield name, _decoded(data)
 
 
 def _opened(data: bytes) -> Iterator[tuple[str, IO[bytes]]]:
     if data.startswith(_OTHER_ARCHIVES):
-        raise UnreadableError("an archive that cannot be searched, as a zip file can")
+        raise UnreadableError("an archive in a format that, unlike zip, cannot be searched")
     if data.startswith(b"PK\3\4"):
         with zipfile.ZipFile(io.BytesIO(data)) as archive:
             for entry in archive.infolist():
