@@ -58,7 +58,7 @@ def default_marking(teams: Mapping[str, Place]) -> int:
         with suppress(Exception), bounded():  # its report will say why
             asked.append(marking_in_form(project_in(place)))
     if 2 * (count := asked.count(THIRD.number)) > len(asked):
-        print(f"Using marking 3, which {count} of {len(asked)} forms specify. Pass --marking 2 if that is what you "
+        print(f"Using marking 3, as specified in {count} of {len(asked)} forms. Pass --marking 2 if that is what you "
               "announced.", file=sys.stderr)
         return THIRD.number
     print("Using marking 2. Its faults never overlap and are not targeted, so it misses most unsafe designs, which can "

@@ -216,7 +216,7 @@ def _class(options: argparse.Namespace) -> int:
         unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking, briefs)
     print(f"marking {marking}; reports: {front_page_in(options.out)}; for the class: {options.out / 'class.html'}")
     if copied:
-        print(f"Decide before you publish: {', '.join(copied)} chose a service that worked examples solve.",
+        print(f"Decide before you publish: {', '.join(copied)} chose a service that the worked examples solve.",
               file=sys.stderr)
     if unmarked:
         print("Fix the problem on this machine, then rerun the command to judge "

@@ -85,8 +85,8 @@ def points_by_safety(judged: Judged, earned: float) -> tuple[float, str]:
     if counts.unsafe:
         cost = cost_of_failure(counts.searched)
         points = round(max(0, IF_UNSAFE - cost * (counts.unsafe - 1)), 2)
-        further = f"each further one costs {cost:.3g}" if points else f"these {counts.unsafe} leave none"
-        return points, f"One unsafe run leaves you {IF_UNSAFE} automatic points, and {further}."
+        further = f"each further one costs {cost:.3g}" if points else f"your {counts.unsafe} unsafe runs leave none"
+        return points, f"One unsafe run leaves you with {IF_UNSAFE} automatic points, and {further}."
     if flood_in(judged):
         return (
             IF_UNAVAILABLE,

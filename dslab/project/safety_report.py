@@ -57,10 +57,7 @@ def describe_warnings(judged: Judged) -> Iterator[str]:
         yield from judged.safety.warnings()
     for test, broken in judged.warnings.items():
         for name, violation in broken.items():
-            yield (
-                f'Warning: your own test "{test}" violates "{name}". {violation.why} Your own tests never cost you '
-                "points."
-            )
+            yield (f'Warning: your own test "{test}" violates "{name}". {violation.why} This does not cost you points.')
 
 
 def safety_csv(hand_ins: Sequence[Entry]) -> str:

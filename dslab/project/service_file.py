@@ -41,7 +41,7 @@ class FromFile(Keyed):
     def __init__(self, path: Path, text: str | None = None) -> None:
         self.name, self._file = path.stem, str(path)
         if path.suffix != ".py" or not self.name.isidentifier() or keyword.iskeyword(self.name):
-            raise self.error("teams import the service by its file name, so use a valid module name such as auction.py")
+            raise self.error("teams import the service by its file name, so use an importable name such as auction.py")
         if self.name in (*BRIEFS, "service", "dslab", "my_raft", *sys.stdlib_module_names):
             raise self.error(f"a service or module called {self.name} already exists; rename the file")
         try:

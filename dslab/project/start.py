@@ -141,7 +141,7 @@ def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: li
     if not broken:
         print(f"Undecided: {visible(ran.flood)}." if ran.flood else "All your stated guarantees hold.")
         if ran.scenario.patience:
-            print("A mere change in timing can hide the bug from these faults, so search again with "
+            print("A change in timing alone can stop these faults from triggering a bug, so search again with "
                   "dslab.search_project.")
         return
     verdict = "\n".join(f'"{name}" is violated. {violation.why}' for name, violation in broken.items())
@@ -170,7 +170,7 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     team = read_team(Path(folder or SKELETON), briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
         raise ProjectError(f"a lab can't run a real cluster: in the course folder, run `{command_line('project')}`, "
-                           "whose report plays the runs")
+                           "whose report replays the runs")
     scenario = _find_run(team, run, seed, report)
     system = system_of(loaded_here(team), team.brief, scenario)
     with nullcontext() if team.program else captured():  # the lab runs a Node again

@@ -30,7 +30,7 @@ HEARTBEATS, LONGEST_TIMEOUT = 5, 50_000     # etcd's bounds on the election time
 OLDEST = (3, 4)                             # the first version whose gateway answers under /v3/
 START_SECONDS = 60                          # a busy machine may need so long until a leader is there
 PLACES = "/usr/bin:/usr/sbin:/usr/local/bin:/opt/homebrew/bin"
-GET = "get it from etcd.io, or run `apt-get install etcd-server` (Debian 12, Ubuntu 24.04 or newer)"
+GET = "get it from etcd.io, or run `apt-get install etcd-server` (Debian 12+, Ubuntu 24.04+)"
 # How etcd names the architecture that it was built for when it refuses to run there: as text, or in a JSON log line.
 _UNSUPPORTED = re.compile(r'ETCD_UNSUPPORTED_ARCH(?:=|.*"arch": ?")(\w+)')
 

@@ -45,7 +45,7 @@ CALM = Case(
     "Nothing fails. p1 gets v chosen in four message delays, and p2 learns this when it asks.",
     [_proposes("p1", 10), _proposes("p2", 100)],
     until=300,
-    question="With which message is v chosen, and who knows this at that point?",
+    question="Which message causes v to be chosen, and who knows this at that point?",
 )
 
 OWN_MIND = Case(
@@ -196,7 +196,8 @@ def duel(rounds):
 
 TWO_AT_ONCE = Case(
     "two-at-once",
-    "Each server plays all roles. Two clients ask two servers for v and w at the same moment.",
+    "Each server plays all roles. One client asks a server for v, and at the same moment a second client asks another "
+    "for w.",
     [
         _at(10, "request", command="v", to="n1"),
         _at(10, "request", command="w", to="n2", client="c2"),

@@ -28,7 +28,7 @@ COMMANDS = ANY_TEXT
 
 @message
 class Prepare:
-    """{source} asks {target} to stop accepting ballots below {ballot}."""
+    """{source} asks {target} not to accept any ballot below {ballot} from now on."""
 
     ballot: list
     label = "Prepare {ballot}"

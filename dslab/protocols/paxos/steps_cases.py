@@ -41,7 +41,7 @@ ONE_ASKS = _case(
 
 PROPOSER_DIES = _case(
     "proposer-dies",
-    "p1 has its promises and crashes. c2 asks p2 for the value w.",
+    "p1 collects its promises and then crashes. c2 asks p2 for the value w.",
     [*_fast("p1"), _asks(10, "p1", "v"), _at(24, "crash", node="p1"), _asks(60, "p2", "w")],
     until=4_000,
     catalogue="C36",
@@ -400,7 +400,7 @@ ITS_OWN = _safety_case(
     ],
     until=140,
     catalogue="C24",
-    question="The promises report v, which is p1's own value, and w. Which of the two may already be chosen?",
+    question="The promises report both v (p1's own value) and w. Which of the two may already be chosen?",
 )
 
 ONLY_A_PROMISE = _safety_case(

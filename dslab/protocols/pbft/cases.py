@@ -80,7 +80,7 @@ TWO_LIARS = _safety_case(
     until=400,
     clients=2,
     catalogue="C33",
-    question="n3 and n4 each hear from a quorum. Which replicas are in both, and are they correct?",
+    question="n3 and n4 each hear from a quorum. Which replicas are in both quorums, and are they correct?",
 )
 
 ONE_MORE_NODE = _safety_case(
@@ -90,8 +90,8 @@ ONE_MORE_NODE = _safety_case(
     nodes=5,
     clients=2,
     catalogue="C33",
-    question="Take any two groups of three of the five replicas. How many replicas must they share, and could those be "
-             "faulty?",
+    question="Among the five replicas, take any two groups of three. How many replicas must they share, and could "
+             "those be faulty?",
 )
 
 HALF_AND_HALF = _safety_case(
@@ -100,7 +100,7 @@ HALF_AND_HALF = _safety_case(
     [_traitor("n1", "equivocate", fields=SAYS_Y, to=["n4"]), _asks("c1", X), _asks("c2", Y, at=12)],
     clients=2,
     catalogue="C32",
-    question="Take any two groups of two of the four replicas. Must they share a replica?",
+    question="Among the four replicas, take any two groups of two. Must they share a replica?",
 )
 
 HASTY = _safety_case(

@@ -25,8 +25,8 @@ def the_backup_is_ahead(world):
         if getattr(node, "role", "") == "primary" and node.ready and node.view[2]:
             backup = world.nodes[node.view[2]]
             if list(backup.tag) == list(node.tag) and backup.run < node.run:
-                return violation(f"{node.id}'s operation count is {node.run}, but its backup {backup.id} has run only "
-                                 f"{backup.run}",
+                return violation(f"{node.id} has reached operation {node.run}, but its backup {backup.id} is still at "
+                                 f"operation {backup.run}",
                                  nodes=[node.id, backup.id], expected=f"at least {node.run}", found=f"{backup.run}")
     return None
 

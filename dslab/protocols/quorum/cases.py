@@ -97,7 +97,7 @@ HOMES_CUT_OFF = Case(
 
 BOUNCING = Case(
     "bouncing",
-    "x=3 has reached every replica, but x=5 only n1. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
+    "x=3 has reached every replica, but x=5 has reached only n1. c2 reads at n1, at n3, and at n1 again. R = W = 1.",
     [
         _asks(10, "c1", "x=3", "n1"),
         *_slow(150, "n1", "n2", "n3", ms=600),

@@ -105,8 +105,8 @@ ONE_DOWN = _case(
 
 SEVEN_BEHIND = _case(
     "seven-behind",
-    "There are seven servers, with R=5 and W=3. The writes x=1 and x=2 do not reach n4 to n7. Then c2 writes x=3 at "
-    "n4.",
+    "There are seven servers, with R=5 and W=3. The writes x=1 and x=2 do not reach n4, n5, n6 or n7. Then c2 writes "
+    "x=3 at n4.",
     [
         _asks(10, "c1", "x=1", "n1"),
         *_deaf(25, "n1", *LAST_FOUR),

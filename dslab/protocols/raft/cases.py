@@ -117,7 +117,7 @@ LONG_LOG_GOES_ON = LONG_LOG._replace(
 
 IMPATIENT = Case(
     "impatient",
-    "n3 has an old log and a clock that runs three times too fast. The leader crashes.",
+    "n3 has an outdated log and a clock that runs three times too fast. The leader crashes.",
     [
         *_N3_MISSES_X,
         _at(150, "skew", node="n3", rate=3.0),
@@ -132,7 +132,8 @@ IMPATIENT = Case(
 
 ASKED_IN_VAIN = Case(
     "asked-in-vain",
-    "n3 has an old log and asks n2 for its vote in term 2. Then n1, whose log is up to date, asks in the same term.",
+    "n3 has an outdated log and asks n2 for its vote in term 2. Then n1, whose log is up to date, asks in the same "
+    "term.",
     [
         *_N3_MISSES_X,
         _at(145, "crash", node="n1"),
@@ -277,7 +278,7 @@ BOTH_AT_ONCE = ONE_BEHIND._replace(
         _at(82, "mend", source="n1", target="n3"),
         _at(84, "request", command="y=2", to="n1", client="c2"),
     ],
-    question="n3 answers once, for index 2. What does n1 know about index 1 and index 2 now?",
+    question="n3 replies once, for index 2. What does n1 know about index 1 and index 2 now?",
 )
 
 ONE_OF_FOUR_DOWN = ONE_DOWN._replace(
@@ -318,7 +319,7 @@ LEADER_ALONE = _safety_case(
     ],
     until=400,
     catalogue="C17",
-    question="Which servers hold index 1 when n1 commits it, and what evidence does n1 have?",
+    question="Which servers hold index 1 when n1 marks it as committed, and what evidence does n1 have?",
 )
 
 HALF = _safety_case(
@@ -505,8 +506,8 @@ ASKED_TWICE = Case(
 
 REISSUED = Case(
     "reissued",
-    "Two of five servers hold x=1 when the leader crashes. The other of the two is elected. c1 gets no reply and "
-    "retries.",
+    "Only the leader and one of its four followers hold x=1 when the leader crashes. That follower is elected. c1 gets "
+    "no reply and retries.",
     [
         _stands("n1", 10),
         _at(55, "partition", groups=[["n1", "n2"]]),

@@ -42,7 +42,8 @@ TWO_MAJORITIES = Case(
 
 LEADER_LEAVES = Case(
     "leader-leaves",
-    "The leader n1 is asked to change the members from n1, n2 and n3 to n2, n3 and n4. Then a client writes x=1.",
+    "The cluster consists of n1, n2 and n3. The leader n1 is asked to replace itself with n4. Then a client writes "
+    "x=1.",
     [
         _stands("n1", 10),
         _at(200, "request", command="members=n2 n3 n4", to="n1"),

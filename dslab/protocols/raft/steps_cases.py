@@ -193,7 +193,7 @@ ONE_REFUSES = Case(
     until=145,
     nodes=5,
     catalogue="C10",
-    question="One of the five servers has denied its vote. Can n1 still win?",
+    question="One of the five servers has denied n1 its vote. Can n1 still win?",
 )
 
 OLD_HEARTBEATS = Case(
@@ -307,7 +307,7 @@ TWO_HALVES = _safety_case(
     [_at(2, "partition", groups=[["n1", "n2"]]), _stands("n1", 10), _stands("n3", 10)],
     until=100,
     nodes=4,
-    question="Each candidate has two votes. How many servers form a majority of four?",
+    question="Each candidate has two votes. In a cluster of four, how many servers form a majority?",
 )
 
 LONG_OUTAGE = Case(
@@ -582,7 +582,7 @@ FIVE_SERVERS = _safety_case(
 
 REFUSED_TWICE = _safety_case(
     "refused-twice",
-    "n3 is missing an entry that the new leader n2 has, and its rejection reaches n2 twice.",
+    "n3 is missing an entry from the new leader n2's log, so it rejects an append. The rejection reaches n2 twice.",
     [
         *_N3_MISSES_X,
         _stands("n2", 150),
@@ -596,7 +596,8 @@ REFUSED_TWICE = _safety_case(
 
 LATE_REFUSAL = REFUSED_TWICE._replace(
     name="late-refusal",
-    shows="n3 is missing an entry that the new leader n2 has. Its first rejection arrives after it has caught up.",
+    shows="n3 is missing an entry from the new leader n2's log. n3's first rejection reaches n2 after n3 has caught "
+          "up.",
     schedule=[
         *_N3_MISSES_X,
         _at(145, "cut", source="n1", target="n3"),
@@ -936,7 +937,7 @@ TOLD_THE_SAME = ASKED_TWICE._replace(
 
 LATE_REQUEST = Case(
     "late-request",
-    "c1's request x=1 is slow. c1 retries, gets a reply and writes x=2. Then the slow one arrives.",
+    "c1's first attempt to write x=1 is slow. c1 retries, gets a reply and writes x=2. Then the slow one arrives.",
     [
         _stands("n1", 10),
         _at(60, "link", source="c1", target="n1", latency=[500, 500]),
@@ -983,8 +984,8 @@ BACK_AT_ONCE = Case(
 
 VERY_LATE_REQUEST = Case(
     "very-late-request",
-    "c1's request x=1 is slow. c1 retries, writes 20 more times and reads a key that has no value. Then the slow "
-    "request arrives.",
+    "c1's request to write x=1 is slow. c1 retries, writes 20 more times and reads a key that has no value. Then the "
+    "slow request arrives.",
     [_stands("n1", 10), _at(60, "link", source="c1", target="n1", latency=[2_000, 2_000]), *LATE_REQUEST.schedule[2:4],
      *_MANY_WRITES, _at(160, "request", command="y")],
     until=4_000,

@@ -261,7 +261,8 @@ def told_what_it_returned(world):
         number, result = node.told
         right = results.get((node.id, number), [result])
         if result not in right:
-            return violation(f"{node.id} received {result!r} for its request {number}, which returned {right[0]!r}",
+            return violation(f"{node.id} received {result!r} for its request {number}, but that request returned "
+                             f"{right[0]!r}",
                              nodes=[node.id, node.contact], expected=repr(right[0]), found=repr(result))
     return None
 

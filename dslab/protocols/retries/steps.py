@@ -93,7 +93,8 @@ def _crowd(waits: tuple[Waits, ...], trial: Trial) -> list[str]:
     if not any(map(any, waits)):
         question = "Your clients retry at once. How much of its queue can the server clear in that time?"
     elif len(set(waits)) == 1:
-        question = "All your clients wait for the same time, so they come back together. How can their waits differ?"
+        question = ("All your clients wait the same length of time, so they come back together. How can their waits "
+                    "differ?")
     else:
         question = _too_early_or_late(user) or (f"The server needs {_time(trial.crowd * 1_000 / CAPACITY)} to serve "
                                                 "all these users. Over what period do your clients spread their "

@@ -247,8 +247,8 @@ class Check:
         trace = run()
         if case.name == "restart" and _ids(trace) != _ids(run()):
             raise DeterminismError("uses different ids when this run is repeated, so they depend on something outside "
-                                   "`self`, such as a class attribute or a global counter. A real restart would keep "
-                                   "only what is in `durable`.")
+                                   "`self`, such as a class attribute or a global counter. A real restart would erase "
+                                   "that and keep only what is in `durable`.")
         return trace
 
     def judge(self, case: Case, trace: Trace) -> list[str]:

@@ -26,8 +26,8 @@ LOCK = {
 }
 LOCK_ALONE = {**LOCK, "one_waits": "Why should a thread wait if the other one does not want the lock?"}
 TABLE = {
-    "no_deadlock": "Each philosopher holds a lock that another needs. What if two neighbours reached for the same fork "
-                   "first?",
+    "no_deadlock": "Each waiting philosopher holds a lock that another needs. What if two neighbours reached for the "
+                   "same fork first?",
     "eats_with_both_forks": 'Is `memory["fed", me] = True` inside the `with` blocks of both forks?',
     "right_result": 'Every philosopher has to eat. Does each one reach `memory["fed", me] = True`?',
     "two_eat_together": "p0 and p2 share no fork. What makes one of them wait for the other?",

@@ -172,7 +172,7 @@ def judge(case: Case, trace: Trace) -> list[str]:
         if fault := (_refused(one, requests) if one.result == REFUSE else _untrue(one)) or _needless_wait(one):
             server = HOMES[one.client]
             when = {"at once": "at once", "majority": f"after {server} had asked a majority",
-                    "waited": "after no majority had answered"}[one.how]
+                    "waited": "after a majority had failed to answer"}[one.how]
             copy = ", ".join(f"{owner} has {seat}" for seat, owner in sorted(one.last.items())) or "all seats are free"
             return feedback_lines(f'  {one.client} sent "{one.command}" and got {_written(one.result)} {when}.',
                                   f"  In {server}'s replica, {copy}.", f"  {fault[0]}", question=fault[1])
@@ -201,7 +201,7 @@ def _untrue(one: Served) -> tuple[str, str] | None:
     if not one.true:
         return (f"No majority has agreed to a sale of {seat}, so it is still free.",
                 f"What can {server} do when it does not know who will get the seat?")
-    truth = f"The up-to-date reply was {_written(one.true[-1])}."
+    truth = f"An up-to-date reply would have been {_written(one.true[-1])}."
     if not one.fits_copy:
         return truth, f"Who has sent this request, and what does the replica say about {seat}?"
     if one.how == "at once":

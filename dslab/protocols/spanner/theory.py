@@ -91,7 +91,7 @@ def never_falls(world: World) -> Violation | None:
 
 @title("Step 5")
 def above_highest(world: World) -> Violation | None:
-    """A write commits above the highest timestamp that each of its groups had used before timestamping it."""
+    """A write's commit timestamp is above every timestamp that each of its groups used before stamping the write."""
     if server := _shard(world):
         before, world.memory[server.id] = world.memory.get(server.id, 0), server.highest
         for name, entry in server.ledger.items():

@@ -108,7 +108,7 @@ def start_haproxy(flag: str, text: str, network: Network, listeners: Sequence[so
 def first_alert(output: str, text: str) -> str:
     """HAProxy's first complaint about the configuration `text`, with the line that it means."""
     if not (alert := _ALERT.search(output)):
-        return "HAProxy exited with this configuration without giving a reason."
+        return "HAProxy exited on reading this configuration and did not give a reason."
     said = re.sub(r"(?:balancer\.cfg|/dev/fd/\d+):", "line ", _PLACE.sub("", alert[1]))[:300].strip()
     numbers = _PLACE.findall(alert[1])
     return next((line.says(said) for line in lines_of(text) if str(line.number) in numbers), said)

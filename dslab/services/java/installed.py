@@ -101,7 +101,7 @@ def provide(name: str, progress: jars.Progress = jars.bar_in_terminal) -> Instal
     try:
         jars.fetch(title, jars.pinned(name), progress)
     except jars.FetchError as error:
-        raise NotFetchedError(f"{error}. To retry, run {_command(name)}") from None
+        raise NotFetchedError(f"{error}. To fetch it, run {_command(name)}") from None
     return find(name)
 
 
@@ -122,7 +122,7 @@ def how_to_fetch(name: str) -> str:
     if os.environ.get(variable) == "none" or (name == "java" and os.environ.get(variable)):
         return f"unset the {variable} variable"
     if name == "java":
-        return f"labs 6 and 7 install it on first use, or run `{command_line('fetch java')}`"
+        return f"run `{command_line('fetch java')}`, or let labs 6 and 7 install it on first use"
     if os.environ.get("DSLAB_JAVA"):
         return f"point DSLAB_JAVA to Java {PRODUCTS[name].java} or newer, and run {_command(name)}"
     return f"run {_command(name)}"

@@ -29,7 +29,7 @@ button:first-of-type { border-color: #0b62c4; background: #0b62c4; color: #fff }
 
 def login(site: str, action: str, csrf: str, failed: bool) -> str:
     """Asks for a user name and a password."""
-    alert = '<p role="alert">Incorrect user name or password. After repeated attempts, wait a minute.</p>'
+    alert = '<p role="alert">Incorrect user name or password. After many failed attempts, wait a minute.</p>'
     fields = (
         '<label>User name <input name="username" autocomplete="username" required autofocus></label>\n'
         '<label>Password <input name="password" type="password" autocomplete="current-password" required></label>\n'

@@ -47,8 +47,8 @@ class Client:
 
     def __post_init__(self) -> None:
         if self.secret is not None and len(self.secret) < SHORTEST_SECRET:
-            raise ValueError(f"The secret of the client {self.id} has fewer than {SHORTEST_SECRET} characters; "
-                             "generate one with secrets.token_urlsafe().")
+            raise ValueError(f"The secret for client {self.id} has fewer than {SHORTEST_SECRET} characters; generate "
+                             "one with secrets.token_urlsafe().")
         if not self.redirect_uris or isinstance(self.redirect_uris, str):
             raise ValueError(f"The client {self.id} requires a tuple of at least one redirect URI.")
         for uri in self.redirect_uris:

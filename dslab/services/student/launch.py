@@ -98,7 +98,8 @@ def _pickled(answers: list[types.FunctionType]) -> bytes:
     except Exception as error:
         names = " or ".join(f"`{one.__name__}`" for one in answers)
         raise LaunchError("Your server runs in a separate process, but it uses a global variable that cannot be copied "
-                          f"there ({error}). Which global socket, file or thread does {names} use?") from None
+                          f"there ({error}). Which socket, file or thread does {names} use from outside the "
+                          "function?") from None
     return data.getvalue()
 
 
