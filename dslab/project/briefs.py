@@ -160,14 +160,14 @@ class Stock(Poll):
             if wrong := super().untrue(one, history):
                 return wrong
             oversold = [product for product, sold in one["result"].items() if sold > IN_STOCK]
-            return f"counts more than {IN_STOCK} units of {oversold[0]}" if oversold else ""
+            return f"counts more than {IN_STOCK} pieces of {oversold[0]}" if oversold else ""
         if type(one["result"]) is not bool:
             return "is neither True nor False"
         takes = _begun(history, one, one["command"])
         if one["result"]:
             sold = sum(take["result"] is True and take["completed"] <= one["completed"] for take in takes)
-            return f"sells unit {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
-        return ("says that the product is sold out, but a unit is still in "
+            return f"sells piece {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
+        return ("says that the product is sold out, but a piece is still in "
                 "stock") * (sum(take["result"] is not False for take in takes) < IN_STOCK)
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
