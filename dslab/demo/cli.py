@@ -33,15 +33,18 @@ def _write(files: Mapping[str, bytes], folder: Path) -> None:
 def _make_sample(folder: Path) -> dict[str, bytes]:
     """Write the sample and return its files. Raises OutputError if the folder holds anything."""
     if lies_in(folder, NOTEBOOKS):
-        raise OutputError(f"{folder} lies among the notebooks, which students get: give a folder elsewhere")
+        raise OutputError(f"{folder} is inside the notebooks folder, which students receive: choose a folder elsewhere")
     if folder.exists() and any(path.name != ".DS_Store" for path in folder.iterdir()):
         page = folder / REPORTS / "index.html"
-        earlier = f", or open its reports at {page.resolve().as_uri()}" if page.is_file() else ""
-        raise OutputError(f"{folder} is not empty, and `demo` replaces nothing: give a new folder{earlier}")
+        earlier = f", or open the existing reports at {page.resolve().as_uri()}" if page.is_file() else ""
+        raise OutputError(f"{folder} is not empty, and `demo` never overwrites files: choose a new folder{earlier}")
     files = sample_files()
     _write(files, folder)
-    print(f"Made a sample class in {folder}, with the first exercises of {ASSIGNMENT} and a written question.")
-    print("Its answers are the course's own, right and wrong. One hand-in is late, one is empty, and one is broken.")
+    print(f"Created a sample class in {folder}, with the first exercises of {ASSIGNMENT} and a written question.")
+    print(
+        "Its answers, both correct and incorrect, come from the course. One hand-in is late, one is empty, and one is "
+        "broken."
+    )
     return files
 
 
@@ -58,14 +61,14 @@ def _grade_private_copy(files: Mapping[str, bytes], folder: Path) -> int:
 
 def _grade_without_isolation(files: Mapping[str, bytes], folder: Path) -> int:
     """Grade on a machine where `week` refuses, so that no command can be offered. Return the exit status."""
-    print("\nGrading it without isolation, which is safe only because it holds nothing but the course's code.\n")
+    print("\nGrading it without isolation, which is safe only because it contains nothing but the course's code.\n")
     status = _grade_private_copy(files, folder)
     if status:
-        say("The sample is not fully graded. To try again, run `demo` with a new folder.")
+        say("The sample was not fully graded. To try again, run `demo` with a new folder.")
     else:
         print("\nThe sample was graded without isolation: this machine has neither a private file tree nor Landlock.")
-    print("`week` will refuse here, even for this sample and with --allow-reduced.")
-    print(f"To go on with the tutorial or to grade a real class, first read {MANUAL}.")
+    print("`week` will refuse to run here, even for this sample and even with --allow-reduced.")
+    print(f"To continue the tutorial or to grade a real class, first read {MANUAL}.")
     return status
 
 
@@ -76,31 +79,34 @@ def _grade(files: Mapping[str, bytes], folder: Path) -> int:
         return _grade_without_isolation(files, folder)
     arguments = [ASSIGNMENT, str(folder / HAND_INS), "--semester", str(folder / SEMESTER)]
     if why := confinement.why_reduced(layers):
-        print(f"\nHand-ins cannot be isolated fully here: {why}.")
-        print("The sample holds only the course's code, so it is graded as with --allow-reduced.")
+        print(f"\nHand-ins cannot be fully isolated here: {why}.")
+        print("The sample contains only the course's code, so it is graded as with --allow-reduced.")
         print(f"Before you grade a real class, read {MANUAL}.")
         arguments.append("--allow-reduced")
     command = command_line(shlex.join(["week", *arguments]))
-    print(f"\nGrading it with the command for a real week:\n\n    {command}\n", flush=True)
+    print(f"\nGrading it with the command you would use for a real class:\n\n    {command}\n", flush=True)
     status = _grade_private_copy(files, folder) if why else week.main(arguments)
     if status:
-        say(f"The sample is not fully graded. To go on, run:\n\n    {command}")
+        say(f"The sample was not fully graded. To continue, run:\n\n    {command}")
     return status
 
 
 def _show(page: Path, browser: bool) -> None:
     """Print the page's address, and open it if a browser is wanted and at hand."""
-    print("\nThis page leads to the marks, the feedback, the common mistakes and marking:")
+    print("\nThis page links to the marks, the feedback, the common mistakes and the marking page:")
     print(page.as_uri(), flush=True)
     if browser and not (browser_at_hand() and webbrowser.open(page.as_uri())):
-        say("No browser can be opened here: open that page yourself, or copy the folder to a machine that has one")
+        say("Cannot open a browser here: open that page yourself, or copy the folder to a machine that has one")
     elif browser and Path("/snap/bin").is_dir() and not page.is_relative_to(Path.home().resolve()):
-        say("If the browser cannot find it, move the folder into your home folder: Ubuntu's browsers read only that")
+        say(
+            "If the browser cannot find it, move the folder into your home folder: Ubuntu's browsers can only read "
+            "files there"
+        )
 
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Return the exit status of `week`, or 2 if the sample cannot be made or graded here."""
-    parser = Parser(prog="python -m dslab demo", description="Make a sample class, grade it, and open its reports.")
+    parser = Parser(prog="python -m dslab demo", description="Create a sample class, grade it, and open its reports.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="a new or empty folder, such as ../sample")
     parser.add_argument("--no-browser", action="store_true", help="only print the page's address")
     options = parser.parse_args(argv)
@@ -114,7 +120,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         say(str(error))
         return 2
     except OSError as error:
-        say(why_no_room(error) or f"The sample cannot be made ({error.strerror}: {error.filename}): give a new folder")
+        say(why_no_room(error) or f"Cannot create the sample ({error.strerror}: {error.filename}): choose a new folder")
         return 2
     if status == 0:
         _show((folder / REPORTS / "index.html").resolve(), browser=not options.no_browser)

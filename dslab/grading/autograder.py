@@ -30,9 +30,9 @@ def for_container(assignment: Assignment) -> Assignment:
     unconfined = {cell.exercise for cell in assignment.answers
                   if is_needed(cell.service) or (cell.program and not cell.or_python)}
     if required := sorted(unconfined - assignment.electives):
-        raise HandInError(f"a container can't isolate the programs that grade {', '.join(required)}. Make those parts "
+        raise HandInError(f"a container cannot isolate the programs that grade {', '.join(required)}. Make those parts "
                           "elective, or export the submissions and use `python -m dslab grade`")
-    return assignment.skipping(unconfined, "it can't be checked on Gradescope")
+    return assignment.skipping(unconfined, "it cannot be checked on Gradescope")
 
 
 def safe_layers() -> tuple[str, ...]:
@@ -40,11 +40,12 @@ def safe_layers() -> tuple[str, ...]:
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     # Running as nobody cannot replace Landlock: that user can read the grader's temporary copies of hidden files.
     if confinement.why_too_reduced(layers) or not {"seccomp", "no_new_privs", "rlimits"}.issubset(layers):
-        raise ClassroomError(f"this container can't isolate answers ({confinement.isolation(layers)})")
+        raise ClassroomError(f"this container cannot isolate answers ({confinement.isolation(layers)})")
     if "mount" not in layers and landlock.abi_version() < 3:  # it lets a file's owner truncate it
         with TemporaryDirectory() as scratch:
             if not give_to_nobody(Path(scratch), confinement.system_paths()):
-                raise ClassroomError("this container has an old Landlock, and answers can't run as the user nobody")
+                raise ClassroomError("this container has an old version of Landlock, and answers cannot run as the "
+                                     'user "nobody"')
     if why := why_exposed([Path("source"), Path("results")]):
         raise ClassroomError(why)
     return layers
@@ -73,7 +74,8 @@ def _grade(assignment: Assignment, beside: Beside, layers: tuple[str, ...]) -> R
                              timeout=timeout, layers=layers, beside=beside)
     if not graded.results:
         print(graded.unmarked or graded.stopped)  # only instructors see this, and it may quote a hidden check
-        raise ClassroomError("this container could not judge an answer, such as one that is not in Python")
+        raise ClassroomError("this container could not judge one of the answers, which can happen if it is not written "
+                             "in Python")
     return graded.results[0]
 
 
@@ -98,8 +100,8 @@ def check_container() -> None:
     try:
         safe_layers()
     except ClassroomError as error:
-        sys.exit(f"This autograder would grade nothing: {error}. Collect the notebooks without an autograder, export "
-                 "the submissions and run `python -m dslab grade`.")
+        sys.exit(f"This autograder would not be able to grade anything: {error}. Collect the notebooks without an "
+                 "autograder, export the submissions and run `python -m dslab grade`.")
 
 
 if __name__ == "__main__":

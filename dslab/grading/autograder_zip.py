@@ -24,11 +24,11 @@ _MARK = b"An autograder written by dslab"
 def _archive(notebook: Path, timeout: float) -> bytes:
     """Packs the scripts, the package and the assignment. The same files give the same bytes."""
     if not (ROOT / "requirements.txt").is_file():
-        raise OutputError(f"{ROOT} has no requirements.txt: run this command from the course's folder")
+        raise OutputError(f"{ROOT} has no requirements.txt: run this command from the course folder")
     source = read_instructors(notebook)
     if any(cell.kind == "code" and "stub" in cell.dslab for cell in source.cells):
         command = command_line("build --instructor FOLDER")
-        raise HandInError(f"this is the students' copy: give the one from `{command}`")
+        raise HandInError(f"this is the student version: pass the notebook created by `{command}`")
     files = {f"assignment/{name}": data for name, data in read_beside_assignment(notebook, source).files}
     standard = with_usual_marks(json_of(read_bytes(notebook)), changed_marks(notebook))
     files[f"assignment/{notebook.stem}.ipynb"] = json.dumps(standard).encode()
@@ -52,9 +52,9 @@ def _archive(notebook: Path, timeout: float) -> bytes:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Writes the zip. Returns 0, or 2 if it can't."""
-    parser = Parser(prog="python -m dslab autograder", description="Write the zip for Gradescope's autograder.")
-    parser.add_argument("assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="with the solutions")
-    parser.add_argument("--out", type=Path, required=True, metavar="FILE.zip", help="where the zip goes")
+    parser = Parser(prog="python -m dslab autograder", description="Create the zip file for Gradescope's autograder.")
+    parser.add_argument("assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebook with the solutions")
+    parser.add_argument("--out", type=Path, required=True, metavar="FILE.zip", help="the zip file to create")
     add_timeout(parser)
     options = parser.parse_args(argv)
     try:
@@ -64,9 +64,9 @@ def main(argv: Sequence[str] | None = None) -> int:
         print(f"{options.assignment}: {error}" if isinstance(error, HandInError) else error, file=sys.stderr)
         return 2
     points = sum(check.points for check in assignment.checks if not check.by_hand)
-    print(f"{options.out} holds your solutions: upload it only under Configure Autograder.\n"
-          f"It gives {points:g} of the {assignment.total:g} points. Allow it 2 GB of memory and 40 minutes.\n"
-          "It grades nothing without Landlock (Linux 5.13 or later), which Gradescope does not promise.\n"
-          "We have not tried the real service, so run Test Autograder on your own notebook before students submit: "
-          f"it must get {points:g}.")
+    print(f"{options.out} contains your solutions: upload it only under Configure Autograder.\n"
+          f"It can award {points:g} of the {assignment.total:g} points. Allow it 2 GB of memory and 40 minutes.\n"
+          "It cannot grade without Landlock (Linux 5.13 or later), which Gradescope does not guarantee.\n"
+          "We have not tested it on the real service, so run Test Autograder on your own notebook before students "
+          f"submit: it must score {points:g}.")
     return 0

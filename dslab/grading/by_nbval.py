@@ -50,18 +50,18 @@ def _is_elective(cell: Any) -> bool:
 def _missing(cells: list[Any]) -> str:
     """Why the checks that a notebook has would prove nothing; empty if each exercise has one."""
     if not (checks := [str(cell.get("id")) for cell in cells if _is_check(cell)]):
-        return "this notebook has no check, so nbval cannot grade it"
+        return "this notebook has no checks, so nbval cannot grade it"
     exercises = [cell.id.removesuffix("-exercise") for cell in cells
                  if cell.get("id", "").endswith("-exercise") and not _is_elective(cell)]
     unchecked = [name for name in exercises if not any(check.startswith(f"{name}-") for check in checks)]
-    return f"the checks of {', '.join(unchecked)} are missing from this notebook" if unchecked else ""
+    return f"the checks for {', '.join(unchecked)} are missing from this notebook" if unchecked else ""
 
 
 class _Unchecked(pytest.Item):
     """Fails in the place of checks that are missing."""
 
     def runtest(self) -> None:
-        pytest.fail(f"{self.name}; `{command_line('grade')}` brings the checks itself", pytrace=False)
+        pytest.fail(f"{self.name}; `{command_line('grade')}` supplies its own copy of the checks", pytrace=False)
 
 
 def _is_cell(item: pytest.Item) -> bool:
@@ -211,6 +211,6 @@ def pytest_terminal_summary(terminalreporter: Any) -> Generator[None, None, None
             if "exercise" in about and (about.get("role") == "check" or not report.passed):
                 notebooks[report.fspath][about["exercise"]] = outcome
     for path, outcomes in notebooks.items():
-        terminalreporter.section(f"exercises of {path}")
+        terminalreporter.section(f"exercises in {path}")
         for exercise, outcome in outcomes.items():
             terminalreporter.line(f"{exercise}: {verdicts[outcome]}")

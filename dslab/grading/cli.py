@@ -63,7 +63,7 @@ def _seconds(text: str) -> float:
     except ValueError:
         value = 0.0
     if not 0 < value <= 86_400:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a number of seconds")
+        raise argparse.ArgumentTypeError(f"{text!r} is not a valid number of seconds")
     return value
 
 
@@ -77,20 +77,22 @@ def add_timeout(parser: Parser) -> None:
     """Adds the option --timeout."""
     parser.add_argument(
         "--timeout", type=_seconds, default=ANSWER_SECONDS, metavar="SECONDS",
-        help=f"for an answer in one cell (default: {ANSWER_SECONDS:g})",
+        help=f"time limit per cell for an answer (default: {ANSWER_SECONDS:g})",
     )
 
 
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab grade",
-        description="With --assignment: points and reports for hand-ins. Without: where yours stands.",
+        description="Check your own notebook or, with --assignment, grade hand-ins and write reports.",
     )
-    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="notebooks, folders, zips")
+    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="notebooks, folders or zip "
+        "files")
     parser.add_argument(
-        "--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="from build --instructor, or for nbgrader"
+        "--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebook from build --instructor, or an "
+                                                                    "nbgrader source notebook"
     )
-    parser.add_argument("--out", type=Path, metavar="FOLDER", help="where the reports go")
+    parser.add_argument("--out", type=Path, metavar="FOLDER", help="the folder for the reports")
     add_grading_options(parser)
     return parser
 
@@ -99,18 +101,19 @@ def add_grading_options(parser: Parser) -> None:
     """Adds the options that say how a class is graded."""
     places = parser.add_mutually_exclusive_group()
     places.add_argument(
-        "--workers", type=whole, metavar="N", help="hand-ins at the same time (default: by processors and memory)"
+        "--workers", type=whole, metavar="N", help="hand-ins to grade in parallel (default: based on processors and "
+                                                   "memory)"
     )
     places.add_argument("--scheduler", metavar="ADDRESS", help="grade on the Dask cluster with this scheduler")
     add_timeout(parser)
     parser.add_argument(
-        "--allow-reduced", action="store_true", help="grade also where hand-ins cannot be isolated fully"
+        "--allow-reduced", action="store_true", help="grade even if hand-ins cannot be fully isolated"
     )
     parser.add_argument(
-        "--grade-anyway", action="store_true", help="grade also if your own answers do not get all points"
+        "--grade-anyway", action="store_true", help="grade even if your own answers do not earn full points"
     )
     parser.add_argument(
-        "--again", action="append", default=[], metavar="EXERCISE", help="grade only this one again, after a repair"
+        "--again", action="append", default=[], metavar="EXERCISE", help="regrade only this exercise, after fixing it"
     )
 
 
@@ -147,11 +150,11 @@ def _layers(layers: Sequence[confinement.Layer], allow_reduced: bool, is_own_sam
     if why := confinement.why_too_reduced(working):
         raise UsageError(f"{why}. This machine has {confinement.why_reduced(layers)}")
     if not working and not allow_reduced:
-        raise UsageError(f"hand-ins cannot be isolated here: {NO_ISOLATION}. To grade safely, {USE_LINUX}. "
-                         "If you trust every hand-in, give --allow-reduced")
+        raise UsageError(f"hand-ins cannot be isolated here: {NO_ISOLATION}. To grade safely, {USE_LINUX}. If you "
+                         "trust every hand-in, pass --allow-reduced")
     if (why := confinement.why_reduced(layers)) and not allow_reduced:
-        raise UsageError(f"hand-ins cannot be isolated fully: {why}. To grade Python answers with less isolation, "
-                         "give --allow-reduced")  # fmt: skip
+        raise UsageError(f"hand-ins cannot be fully isolated: {why}. To grade Python answers with less isolation, pass "
+                         "--allow-reduced")  # fmt: skip
     if not working:
         print(f"hand-ins are not isolated here: {NO_ISOLATION}", file=sys.stderr)
     return working
@@ -174,7 +177,7 @@ def _gradable_on(machine: Machine, assignment: Assignment, is_cluster: bool) -> 
             raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: '
                              + how_to_install(program))  # fmt: skip
         print(f'the elective "{exercise}" is not checked, because {program} is not installed {where}', file=sys.stderr)
-        assignment = assignment.skipping([exercise], f"the grader's machine has no {program}")
+        assignment = assignment.skipping([exercise], f"{program} is not installed on the grading machine")
     return assignment
 
 
@@ -186,13 +189,13 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     own = None if options.grade_anyway else read_bytes(options.assignment)
     for check in assignment.checks:
         if check.points and cannot_fail(check):
-            words = f'nobody can fail the check "{check.title}" ({points_text(check.points)} points)'
-            print(f"{options.source}: {words}: it has no assert", file=sys.stderr)
+            words = f'the check "{check.title}" ({points_text(check.points)} points) can never fail'
+            print(f"{options.source}: {words}: it contains no assert", file=sys.stderr)
     for sentence in cannot_be_graded(always_true(assignment, beside)):
         print(f"{options.source}: {sentence}", file=sys.stderr)
     exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
     if unknown := [one for one in options.again if one not in exercises]:
-        raise UsageError(f'{options.source} has no exercise "{unknown[0]}": give one of {", ".join(exercises)}')
+        raise UsageError(f'{options.source} has no exercise "{unknown[0]}": choose one of {", ".join(exercises)}')
     inputs = [options.assignment, *options.hand_ins, *(one.path for one in found if not one.problem)]
     if why := why_exposed([*inputs, options.out]):
         raise UsageError(why)
@@ -249,9 +252,10 @@ def _note(options: argparse.Namespace, note: str) -> None:
 def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
     checks = [check for result in graded.results for check in result["json"]["checks"]]
     if version := max((check.get("needs_python", "") for check in checks), default=""):
-        print(f"Some marks wait for a newer Python; integrity.csv names the answers. Install Python {version}, delete "
-              f"the course's folder .venv, and run:\n    python{version} -m dslab {shlex.join(arguments)}\n"
-              "Or give their points by hand, with `gradebook --marks`.")
+        print("Some answers can only be graded with a newer Python; integrity.csv lists them. Install Python "
+              f"{version}, delete .venv in the course folder, and run:\n"
+              f"    python{version} -m dslab {shlex.join(arguments)}\n"
+              "Alternatively, enter their points by hand with `gradebook --marks`.")
 
 
 def progress_bar(total: int, done: str = "graded") -> tqdm[Any]:
@@ -266,14 +270,14 @@ def _print_points(graded: Graded) -> None:
         points = f"{points_text(result['points'])} of {points_text(result['max_points'])}"
         said = f"not graded: {' '.join(result['problem'].split())}" if "problem" in result else points
         if unchecked := [flag["cell"] for flag in result["flags"] if flag["kind"] == "not-checked"]:
-            said += f"; not checked here, so without points until you mark it by hand: {', '.join(unchecked)}"
+            said += f"; not checked here, so no points until marked by hand: {', '.join(unchecked)}"
         print(f"{result['name']}: {said}")
 
 
 def _print_changes(graded: Graded) -> None:
     points = {result["json"]["name"]: result["json"]["points"] for result in graded.results}
     changed = sorted(name for name, now in points.items() if graded.before.get(name, now) != now)
-    print(f"points have changed for {len(changed)} of the {len(graded.before)} hand-ins that were graded again")
+    print(f"points have changed for {len(changed)} of the {len(graded.before)} regraded hand-ins")
     for name in changed:
         print(f"  {name}: from {points_text(graded.before[name])} to {points_text(points[name])}")
 
@@ -282,9 +286,9 @@ def _print_files(graded: Graded, out: Path, archives: Sequence[Path]) -> None:
     if (moodle := out / "moodle-feedback.zip") in archives:
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
     if any("version" in check for result in graded.results for check in result["json"]["checks"]):
-        print(f"written pages, which these points leave out: {out / 'by-hand.html'}")
+        print(f"written pages (not included in these points): {out / 'by-hand.html'}")
     if (mistakes := out / "mistakes.html").exists():
-        print(f"the commonest mistakes, for the next lecture: {mistakes}")
+        print(f"the most common mistakes, for the next lecture: {mistakes}")
     print(f"reports: {front_page_in(out)}")
 
 
@@ -300,7 +304,7 @@ def _class(options: argparse.Namespace) -> int:
     """Grades a class; what cannot be done is one line."""
     try:
         if options.out is None:
-            raise UsageError("grade --assignment needs --out FOLDER, where the reports go")
+            raise UsageError("grade --assignment requires --out FOLDER for the reports")
         name, exercises = options.assignment.stem, _exercises(options.assignment)
         unread: list[Path] = []
         found = find_hand_ins(options.hand_ins, unread.append, assignment=name, exercises=exercises)
@@ -308,16 +312,16 @@ def _class(options: argparse.Namespace) -> int:
         for note in [*notes_on_unread(unread), *notes_on_versions(found)]:
             _note(options, note)
         if not found:
-            raise UsageError("there is no .ipynb file in what was given: name the hand-ins' folder")
+            raise UsageError("no .ipynb files were found: pass the folder that contains the hand-ins")
         return _graded(options, found)
     except HandInError as error:
         print(f"{options.source}: {error}", file=sys.stderr)
     except (UsageError, ClassroomError, OutputError) as error:
         print(error, file=sys.stderr)
     except OwnAnswersError as error:
-        print(f"{error} (mend that in {options.source}, or give --grade-anyway)", file=sys.stderr)
+        print(f"{error} (fix this in {options.source}, or pass --grade-anyway)", file=sys.stderr)
     except OSError as error:
-        why = f"{options.out}: no reports can be written there ({error.strerror or error})"
+        why = f"{options.out}: cannot write the reports there ({error.strerror or error})"
         print(why_no_room(error) or why, file=sys.stderr)
     return 2
 
@@ -344,11 +348,11 @@ def _is_in_own_course(path: Path) -> bool:
 def _why_not_run(found: Found, is_trusted: bool) -> str:
     """Says why a notebook is not checked as the user's own; "" if it is."""
     if found.entry is not None:
-        return "this is a zip file: unpack it and give the .ipynb file"
+        return "this is a zip file: unpack it and pass the .ipynb file"
     if found.problem or is_trusted or working_layers() or _is_in_own_course(found.path):
         return found.problem
-    return ("not run, because it is not beside your course's notebooks, and here it could read and change all your "
-            "files. If it is your own work, give --allow-reduced. For hand-ins, see dslab/docs/grading.md")
+    return ("not run, because it is not with your course notebooks, and on this machine it could read and change all "
+            "your files. If it is your own work, pass --allow-reduced. To grade hand-ins, see dslab/docs/grading.md")
 
 
 def _own(options: argparse.Namespace) -> int:
@@ -402,7 +406,7 @@ def run(options: argparse.Namespace) -> int:
     keep theirs. With `is_own_sample`, it vouches for all the code, as `week.main` explains.
     """
     if options.assignment is None and (options.out is not None or options.scheduler is not None or options.again):
-        print("grade --again, --out and --scheduler need --assignment INSTRUCTOR.ipynb to grade with", file=sys.stderr)
+        print("grade --again, --out and --scheduler require --assignment INSTRUCTOR.ipynb", file=sys.stderr)
         return 2
     if options.assignment is not None and not CAN_FORK:
         print(f"Windows cannot isolate hand-ins: {NO_ISOLATION}. To grade a class, {USE_LINUX}", file=sys.stderr)

@@ -61,8 +61,8 @@ class Download:
             if again or not has_same_checks or hand_in["max_points"] != assignment.total:
                 absent = some(visible(result["json"]["name"], 120) for result in self.kept)
                 raise OutputError(
-                    f"the checks have changed, but this download lacks {absent}, so nothing was graded: give the "
-                    f"whole class, or withdraw a hand-in by deleting its file in {out.path / FOLDER}"
+                    f"the checks have changed, but this download is missing {absent}, so nothing was graded: pass the "
+                    f"hand-ins of the whole class, or withdraw a hand-in by deleting its file in {out.path / FOLDER}"
                 )
         self._store(out, found)
         self._note_older_files(before, about)
@@ -73,8 +73,8 @@ class Download:
         for student, (number, name) in _newest_in_canvas([{"name": name} for name in about]).items():
             if student in newest and number < newest[student][0]:
                 self.notes.append(
-                    f"{visible(name, 120)}: this file is older than the one that was graded before, and counts now; "
-                    "if it should not, download the hand-ins again."
+                    f"{visible(name, 120)}: this file is older than the one graded earlier, but now replaces it; if "
+                    "that is not intended, download the hand-ins again."
                 )
 
     def _keep(self, old: Data, result: Result | None) -> None:
@@ -86,7 +86,9 @@ class Download:
         elif "points" not in old:
             self.waiting.append(old)
         else:
-            self.notes.append(f"{visible(old['name'], 120)}: withdrawn, since the download and {FOLDER}/ lack it.")
+            self.notes.append(
+                f"{visible(old['name'], 120)}: withdrawn, because it is neither in the download nor in {FOLDER}/."
+            )
 
     def _store(self, out: Output, found: Sequence[Found]) -> None:
         """Makes sure that the journal has the kept results, since a new hand-in may take a similar name's file."""
@@ -121,6 +123,6 @@ def _refuse_other_work(assignment: Assignment, found: Sequence[Found], before: S
     if not right or (wrong > right and len(ungraded) < len(before)):
         count = f"only {right} of the {len(found)} hand-ins" if right else "no hand-in"
         raise OutputError(
-            f"{count} can be graded as {assignment.name}{'' if wrong else problem}, so nothing was changed: "
-            "check the work's name, and give its download with the whole class"
+            f"{count} can be graded as {assignment.name}{'' if wrong else problem}, so nothing was changed: check the "
+            "assignment name and pass its download for the whole class"
         )

@@ -17,7 +17,7 @@ from dslab.services import confined
 from dslab.services.java.installed import PRODUCTS
 from dslab.terminal import command_line
 
-PYTHON_ANSWERS = "Python answers (every assignment that is not named below)"
+PYTHON_ANSWERS = "Python answers (every assignment not listed below)"
 PROGRAMS = "Programs (any-language; whole-quorum and the design project, if the answer is a program)"
 ASSIGNMENTS = {"haproxy": "04-fault-tolerance", "browser": "05-security", "zookeeper": "06-lab-zookeeper",
                "kafka": "07-lab-kafka"}  # by the service that they need
@@ -37,7 +37,7 @@ def why_no_answer() -> str | None:
             _, result, printed, *_ = wire_format.Decoder().decode(channel.receive())
     except (OSError, RuntimeError, ClosedError) as error:
         return str(error)
-    return None if printed == "42\n" else f"a right answer fails in the sandbox: {result}"
+    return None if printed == "42\n" else f"a correct answer fails in the sandbox: {result}"
 
 
 def program_lines(layers: tuple[str, ...]) -> list[str]:
@@ -49,7 +49,7 @@ def program_lines(layers: tuple[str, ...]) -> list[str]:
         if language.tools[0] not in installed().commands:
             absent.append(language.title)
         elif language.title == "Go":
-            notes.append("  Go is installed, but was not tried, because its first build is slow")
+            notes.append("  Go is installed, but was not tested, because its first build is slow")
         else:
             try:
                 with tempfile.TemporaryDirectory(prefix="dslab-") as home:
@@ -88,7 +88,7 @@ def report(before_venv: bool) -> Iterator[str]:
     """
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     if why := confinement.why_too_reduced(layers) or why_no_answer():
-        yield from (f"{PYTHON_ANSWERS}: no, and so no other assignment either", f"  {why}")
+        yield from (f"{PYTHON_ANSWERS}: no, so no other assignment can be graded either", f"  {why}")
         return
     why = confinement.why_reduced(confinement.probe())
     verdict = _REDUCED if why else "yes"

@@ -10,8 +10,8 @@ from dslab.limits import MB
 from dslab.marks.results import Check
 from dslab.services.idle import describe_stopped, make_room
 
-ADVICE = "For more room, end other kernels: in JupyterLab, choose 'Shut Down All Kernels' in the Kernel menu"
-NO_ROOM = "your server has too little free memory"
+ADVICE = "To free memory, shut down other kernels: in JupyterLab, choose 'Shut Down All Kernels' in the Kernel menu"
+NO_ROOM = "your server does not have enough free memory"
 
 _GRADER_BYTES = 150 * MB  # its kernel, and the processes of the answers
 _SERVICE_BYTES = {"kafka": 600 * MB, "zookeeper": 250 * MB, "browser": 400 * MB}

@@ -142,14 +142,14 @@ def _leak(
     found += [(f'the file "{name}" beside it', text) for name, text in texts_beside]
     for place, text in found:
         if regions.has_mark(text):
-            return f"{place} still has a mark of a solution or a hidden test: take out what belongs to it"
+            return f"{place} still contains a solution or hidden-test marker: remove the marked region"
     places = [(place, _squeezed(text)) for place, text in found]
     for index, line in _secrets(cells, texts):
         for place, shown in places:
             if _squeezed(line) in shown:
                 secret = "solution" if _is_answer(cells[index]) else "hidden check"
                 owner = f'the {secret} of "{_name(cells[index], index + 1)}"'
-                return f"{place} shows a line of {owner}, {line.strip()!r}: take it out there, or out of the {secret}"
+                return f"{place} reveals a line of {owner}, {line.strip()!r}: remove it from there or from the {secret}"
     return ""
 
 
@@ -170,12 +170,12 @@ def student_version(notebook: dict[str, Any], files: Sequence[tuple[str, bytes]]
     metadata = copy.deepcopy(hand_in.metadata)
     ours = metadata.get("dslab")
     if isinstance(ours, dict) and ours.get("kind") == "student":
-        raise ReleaseError("this is the students' version already: give the instructor's")
+        raise ReleaseError("this is already the student version: pass the instructor version")
     texts: list[str | None] = []
     for number, cell in enumerate(cells, start=1):
         try:
             if not _is_answer(cell) and regions.has_solution(cell["source"]):
-                words = "has a solution but is no answer cell: mark it as one, or take the marks out"
+                words = "contains a solution but is not an answer cell: make it one, or remove the markers"
                 raise ReleaseError(f'the cell "{_name(cell, number)}" {words}')
             texts.append(None if _is_kept_out(cell) else _given_out(cell))
         except regions.RegionError as error:
@@ -196,7 +196,7 @@ def changes(before: dict[str, Any], after: dict[str, Any]) -> list[str]:
     old, new = ({_name(cell, number): cell["source"] for number, cell in enumerate(one["cells"], start=1)}
                 for one in (before, after))  # fmt: skip
     found = [f'the cell "{name}" is new' for name in new if name not in old]
-    found += [f'the cell "{name}" is gone' for name in old if name not in new]
+    found += [f'the cell "{name}" was removed' for name in old if name not in new]
     found += [f'the cell "{name}" has changed' for name in new if name in old and new[name] != old[name]]
     return found
 
@@ -229,7 +229,7 @@ def release(path: Path, folder: Path) -> list[str]:
     made = student_version(notebook, beside.files[: beside.given])
     target = folder / path.name
     if target.resolve() == path.resolve():
-        raise ReleaseError("--out is the folder of the instructor's notebook: name another one")
+        raise ReleaseError("--out is the folder that contains the instructor notebook: choose a different one")
     lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
     text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
     files = dict(beside.files[: beside.given])
@@ -248,11 +248,13 @@ def release(path: Path, folder: Path) -> list[str]:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Releases assignments; returns 0, or 1 if one of them could not be, or 2 after a mistake in the arguments."""
-    parser = Parser(prog="python -m dslab release", description=__doc__.split("\n")[0])
-    parser.epilog = ("`release --course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]` makes the whole"
-                     " course as students receive it.")
-    parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb", help="with the solutions")
-    parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="where the students' version goes")
+    parser = Parser(prog="python -m dslab release",
+                    description="Create the student version of a dslab or nbgrader assignment.")
+    parser.epilog = ("`release --course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]` creates the "
+                     "whole course as students receive it.")
+    parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebooks with the "
+        "solutions")
+    parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the folder for the student version")
     options: argparse.Namespace = parser.parse_args(sys.argv[1:] if argv is None else list(argv))
     names = [path.name for path in options.notebooks]
     if len(set(names)) < len(names):

@@ -105,7 +105,7 @@ def _limits_warning(layers: Collection[str]) -> str:
     if not loose:
         return ""
     subjects = f"{', '.join(loose[:-1])} and {loose[-1]}" if len(loose) > 1 else loose[0]
-    return f"The grader may give fewer points, because it has stricter limits on {subjects}."
+    return f"The grader may award fewer points, because it has stricter limits on {subjects}."
 
 
 class OwnNotebook:
@@ -118,7 +118,7 @@ class OwnNotebook:
     def __init__(self, path: Path, snapshot: Path | None = None) -> None:
         self.path, self.notebook = path, read_notebook(snapshot or path)
         if isinstance(about := self.notebook.metadata.get("dslab"), dict) and "exam" in about:
-            raise HandInError("this is an exam, and only your lecturer has its keys: hand it in as it is")
+            raise HandInError("this is an exam, and only your lecturer has the answer key: hand it in as it is")
         self.assignment = own_assignment(self.notebook, path)
         self.beside, self.modules = _files(self.assignment, self.notebook, path)
         self.folders = _folders(self.assignment, path)
@@ -183,12 +183,13 @@ class OwnNotebook:
         sentences = [python_warning(self.assignment, merge(self.assignment, self.notebook), self.modules)]
         if any(why not in (NO_ROOM, ENDLESS) and exercise not in self.assignment.electives
                for exercise, why in self.not_run.items()):
-            sentences.append("What was not run here still counts when your work is graded. "
-                             "To try such an answer, run its check cells in the notebook.")
+            sentences.append("Answers that were not run here still count when your work is graded. To test one, run "
+                             "its check cells in the notebook.")
         if self.stopped:
             sentences.append(describe_stopped(self.stopped))
         if NO_ROOM in self.not_run.values():
-            sentences.append(f"Checks that had no room here still count when your work is graded. {ADVICE}.")
+            sentences.append("Checks that could not run here for lack of memory still count when your work is graded. "
+                             f"{ADVICE}.")
         return " ".join(filter(None, sentences))
 
     def score(self, run: Callable[..., worker.Ran], timeout: float = 0, layers: tuple[str, ...] = ()) -> list[Check]:
@@ -199,9 +200,9 @@ class OwnNotebook:
                                     seconds=timeout, layers=layers, run=run, modules=self.modules)["json"]
         except MachineError as error:
             if real := {cell.exercise for cell in cells if cell.service or cell.program} - self.not_run.keys():
-                self.not_run |= dict.fromkeys(real, f"this machine can't judge it ({error})")
+                self.not_run |= dict.fromkeys(real, f"this machine cannot judge it ({error})")
                 return self.score(run, timeout, layers)
-            raise HandInError(f"this machine can't judge it ({error}): run the checks in the notebook") from None
+            raise HandInError(f"this machine cannot judge it ({error}): run the checks in the notebook") from None
         if "problem" in result:
             raise HandInError(result["problem"])
         for check in result["checks"]:
@@ -224,7 +225,7 @@ class OwnNotebook:
             check = judged.get(cell.id)
             status = check["status"] if check else "missing" if cell.exercise in merged.untouched else "not run"
             if cell.page:
-                part, title = "What you write", cell.page
+                part, title = "Written answers", cell.page
                 status, text = (status, "not written yet") if status == "missing" else ("by hand", "marked by hand")
             elif status == "missing" and cell.exercise in merged.untouched:
                 text = "not answered yet"
@@ -254,23 +255,23 @@ class OwnNotebook:
     def summary(self, checks: list[Check]) -> str:
         """Says how many points the visible checks give, and what can give more. What was not run comes first."""
         if all(check.elective for check in self.assignment.checks) and not self.assignment.total:
-            return "All exercises of this notebook are elective, so it counts in no mark."
+            return "All the exercises in this notebook are elective, so it does not count towards your mark."
         seen = total(check["max_points"] for check in checks if "page" not in check)
         read = total(check["max_points"] for check in checks if "page" in check)
         earned, unchecked = total(check["points"] for check in checks), self.unchecked_points(checks)
         if unchecked and not seen:
             return "Nothing could be checked here, so your visible points are not known."
         if unchecked:
-            sentences = [f"Only a part could be checked here: the checks for {unchecked:g} of the "
-                         f"{seen + unchecked:g} visible points were not run. The others give you {earned:g} "
-                         f"of their {seen:g}."]
+            sentences = [f"Only part of your work could be checked here: checks worth {unchecked:g} of the "
+                         f"{seen + unchecked:g} visible points were not run. On the others, you scored {earned:g} of "
+                         f"{seen:g}."]
         else:
             sentences = [f"You have {earned:g} of the {seen:g} visible points."]
         if (more := round(self.assignment.total - seen - unchecked - read, 6)) > 0:
             others = " and those not run here" if _lost_checks(self.assignment) else ""
-            sentences.append(f"Hidden checks{others} can give {more:g} more.")
+            sentences.append(f"Hidden checks{others} are worth {more:g} more.")
         if read:
-            sentences.append(f"What you write can give {read:g} more.")
+            sentences.append(f"Your written answers are worth {read:g} more.")
         if warning := _limits_warning(working_layers()):
             sentences.append(warning)
         return " ".join(sentences)
@@ -297,5 +298,5 @@ def standing(path: Path, timeout: float = ANSWER_SECONDS) -> list[str]:
     if note := own.remark():
         lines.append(note)
     if waiting := sorted({check["exercise"] for check in counted if check["status"] == "missing"}):
-        lines.append(f"not answered yet: {', '.join(waiting)}; write the answer into the cell with that name")
+        lines.append(f"not answered yet: {', '.join(waiting)}; write each answer in the cell with that name")
     return [*lines, f"hand in together with the notebook: {', '.join(own.files())}"] if own.files() else lines

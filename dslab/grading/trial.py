@@ -36,7 +36,7 @@ def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
     with Here(1) as machine:
         missing = lacking(assignment, machine.missing())
         for name in sorted(missing.keys() & exercises):
-            yield f'the model answer of "{name}" was not tried in the grader, because {missing[name]} is not installed'
+            yield f'the model answer to "{name}" was not tested in the grader, because {missing[name]} is not installed'
         if not (exercises := [name for name in exercises if name not in missing]):
             return
         layers = tuple(layer.name for layer in machine.layers() if layer.works)
@@ -46,7 +46,7 @@ def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
             task = Task(part_for(assignment, exercises), "", data, ANSWER_SECONDS, layers, beside.key, own=True)
             result, problem, *_ = machine.submit(task).result()
     if problem or result is None:
-        yield f"the model answers were not tried in the grader: {problem}"
+        yield f"the model answers were not tested in the grader: {problem}"
         return
     yield from cannot_be_graded(result.get("ungradable", {}))
     yield from result.get("empty_tests", [])

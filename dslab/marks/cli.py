@@ -39,7 +39,8 @@ __all__ = ["FIRST", "KINDS", "LAST", "GradebookError", "Record", "add_marks", "f
 # The headings of columns that say who somebody is.
 KINDS = tuple(tuple(WORDS[kind].split(", ")) for kind in ("id", "login", "mail", "name"))
 FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
-_DOWNLOAD_AGAIN = "If anybody has typed marks since you downloaded the table, download it again and repeat this first."
+_DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, download it again and rerun this "
+                   "command first.")
 
 Data = dict[str, Any]
 
@@ -107,16 +108,17 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
         return result_for(one) if one.get("problem") else kept_result(out.path / FOLDER, files[name], name)
 
     if own := [visible(one["name"], 120) for one in apart if "excused" not in one]:
-        settled.notes.append(f"{some(own, 100)}: these points are a team member's own, or given without a hand-in. "
-                             "They have their own row in grades.csv, but no feedback page shows them or their remarks.")
+        settled.notes.append(f"{some(own, 100)}: these points were awarded to an individual team member or without a "
+                             "hand-in. They have their own row in grades.csv, but no feedback page shows them or their "
+                             "remarks.")
     if lost := has_pages and next((one["name"] for one in hand_ins if kept(one) is None), ""):
-        settled.notes.append(f"the students' pages are as they were, because {out.path / FOLDER} lacks "
-                             f"{visible(lost, 120)}; grade again to get marks and lateness onto them.")
+        settled.notes.append(f"the students' pages were not updated, because {visible(lost, 120)} is missing from "
+                             f"{out.path / FOLDER}; grade again to add marks and late penalties to them.")
     if lost or not has_pages:
         try:
             out.write("grades.csv", grades_table(assignment, hand_ins, apart))
         except OutputError as error:
-            settled.notes.append(f"grades.csv does not have the points of this export ({error}).")
+            settled.notes.append(f"grades.csv does not contain the points from this export ({error}).")
         return []
     out.check(["grades.csv"])
     results = ((kept(one) or result_for(one)) | {"json": one} for one in hand_ins)
@@ -125,7 +127,7 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
 
 def _time(text: str) -> datetime:
     if (time := time_of(text)) is None:
-        raise argparse.ArgumentTypeError(f'{text!r} is no clear time; write it as "2026-03-31 23:59"')
+        raise argparse.ArgumentTypeError(f'{text!r} is not a recognised date and time; write it as "2026-03-31 23:59"')
     return time
 
 
@@ -143,20 +145,23 @@ def _percent(text: str) -> float:
 
 def _minutes(text: str) -> float:
     if (span := duration_of(text, "minutes")) is None:
-        raise argparse.ArgumentTypeError(f'{text!r} is no length of time; write minutes, such as 15, or "2 hours"')
+        raise argparse.ArgumentTypeError(f"{text!r} is not a duration; write a number of minutes, such as 15, or "
+                                         'include the unit, as in "2 hours"')
     return span.total_seconds() / 60
 
 
 def _parser(files_per_option: int | str = "+") -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
-        description="Fills the points of graded hand-ins into the gradebook that a learning platform exported.",
-        epilog="The rules of an export stay with the reports, so a later one needs only what is new.",
+        description="Enter the points for graded hand-ins into a gradebook exported from a learning platform.",
+        epilog="The rules for an export are saved with the reports, so next time you need to pass only what is new.",
     )
-    parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the --out of grade")
-    parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv", help="as your platform exported it")
-    parser.add_argument("--column", required=True, metavar="NAME", help="where the points go")
-    parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="the filled gradebook")
+    parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
+    parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv", help="the gradebook, as exported from your "
+        "platform")
+    parser.add_argument("--column", required=True, metavar="NAME", help="the column for the points")
+    parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="where to write the filled "
+        "gradebook")
     add_rule_options(parser, files_per_option)
     parser.set_defaults(semester=None, is_weekly=False, notes=())
     return parser
@@ -165,21 +170,27 @@ def _parser(files_per_option: int | str = "+") -> Parser:
 def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
     """Adds the options for marks, attempts, lateness and struck-out questions."""
     parser.add_argument("--marks", type=Path, action="extend", nargs=files_per_option, default=[], metavar="MARKS.csv",
-                        help='saved marks, or students with a "bonus", a "deduction" or a "new total"; one or more')
-    parser.add_argument("--attempt", choices=("last", "best"), help="which one counts (default: last)")
-    parser.add_argument("--due", type=_time, metavar="TIME", help='after which a hand-in is late: "2026-03-31 23:59"')
-    parser.add_argument("--time-zone", type=_zone, metavar="ZONE", help="for times that name none: America/New_York")
-    parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="of all points, for each day begun")
-    parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="by which every deadline is moved")
+                        help='files of saved marks, or tables of students with a "bonus", "deduction" or "new total"')
+    parser.add_argument("--attempt", choices=("last", "best"), help="which attempt counts (default: last)")
+    parser.add_argument("--due", type=_time, metavar="TIME", help='the deadline, such as "2026-03-31 23:59"')
+    parser.add_argument("--time-zone", type=_zone, metavar="ZONE", help="the zone for times that do not specify one, "
+                                                                        "such as America/New_York")
+    parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="percentage of the maximum deducted "
+        "per day or part of a day")
+    parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="grace period added to every deadline")
     parser.add_argument("--extensions", type=Path, action="extend", nargs=files_per_option, default=[],
-                        metavar="FILE.csv", help='students with a time "until", or "extra days"; one or more')
-    parser.add_argument("--rows-for", metavar="NAME", help='what a column "assignment" in your tables calls this one')
+                        metavar="FILE.csv", help='tables of students with an "until" time or "extra days"')
+    parser.add_argument("--rows-for", metavar="NAME", help="this assignment's name in the \"assignment\" column of "
+                                                           "your tables")
     parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
-                        help="strike out 3, 3b, a template, TEMPLATE:b from parts.csv, or a check; several times")
+                        help="strike out a question (3), a part (3b), a template, TEMPLATE:b from parts.csv, or a "
+                             "check; can be repeated")
     parser.add_argument("--struck", choices=("full", "average"),
-                        help="what that gets: all its points (default), or the student's share of the other points")
+                        help="what a struck-out question earns: full points (default), or the student's percentage on "
+                             "the rest")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
-                        help="forget a table or a struck-out question; or marks, extensions, strike, grace, due or all")
+                        help="remove a saved rule: a table, a struck-out question, or one of marks, extensions, "
+                             "strike, grace, due and all")
 
 
 def read_options(arguments: Sequence[str]) -> argparse.Namespace:
@@ -210,7 +221,7 @@ def prepare_export(options: argparse.Namespace) -> Export:
         try:
             export.drop(what)
         except GradebookError as error:
-            hint = ". A rule of the semester file ends when you delete it there" if options.semester else ""
+            hint = ". To remove a rule set in the semester file, delete it there" if options.semester else ""
             raise GradebookError(f"{error}{hint}") from None
     rules = export.rules
     given = {"due": options.due and time_text(options.due), "late_penalty": options.late_penalty,
@@ -228,19 +239,19 @@ def prepare_export(options: argparse.Namespace) -> Export:
     if options.semester:
         options.semester.join(export)
     if not export.rules.due and (options.late_penalty is not None or options.grace is not None or options.extensions):
-        raise GradebookError("--late-penalty, --grace and --extensions need --due TIME, after which a hand-in is late")
+        raise GradebookError("--late-penalty, --grace and --extensions require a deadline: pass --due TIME")
     return export
 
 
 def _account(export: Export, settled: Settled, results: Sequence[Data], changes: list[str] | None) -> list[str]:
     """Returns lines on the rules, on how the tables were read, and on whose points have changed."""
-    lines = [f"the rules and decisions of {export.semester['semester']} count"] if export.semester else []
+    lines = [f"applying the rules and decisions in {export.semester['semester']}"] if export.semester else []
     if rules := (export.flags if export.semester else export.rules).options():
-        lines.append(f"rules, kept in {export.folder / FILE}: {rules}")
+        lines.append(f"rules, saved in {export.folder / FILE}: {rules}")
     lines += [line for line in settled.lines if line not in settled.routine]
     if settled.routine:
         written, left = sum(map(count_unmarked, results)), sum(map(count_unmarked, settled.hand_ins.values()))
-        lines.append(f"written answers with a mark: {written - left}")
+        lines.append(f"written answers marked: {written - left}")
     if changes:
         lines.append("\n  ".join(["changed since the last export:", *changes]))
     elif changes is not None:
@@ -306,7 +317,7 @@ def run(options: argparse.Namespace) -> Exported:
     """Fills a gradebook, and prints nothing. Raises GradebookError or OutputError."""
     inputs = [options.reports / "results.json", options.gradebook, *options.marks, *options.extensions]
     if not inputs[0].is_file():
-        raise GradebookError(f"{inputs[0]}: there is no such file; give the folder of the reports")
+        raise GradebookError(f"{inputs[0]}: there is no such file; pass the reports folder")
     with reports_folder(options.reports, None, inputs=inputs) as out:
         return _export(options, out, inputs)
 
@@ -325,7 +336,7 @@ def main(argv: Sequence[str] | None = None, semester_of: Callable[[Path], Semest
         print(note, file=sys.stderr)
     if page:
         print(f"report: {page}")
-    print(f"filled: {options.out}" + (f" ({len(notes)} to look at)" if notes else ""))
+    print(f"filled: {options.out}" + (f" ({len(notes)} to review)" if notes else ""))
     for archive in archives:
         print(f"feedback to upload: {archive}" + f". {MOODLE_ORDER}" * archive.name.startswith("moodle"))
     return 0

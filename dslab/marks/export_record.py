@@ -114,8 +114,8 @@ class Export:
         except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError):
             self.rules, self.flags = Kept(), Kept()
             if not afresh:
-                raise GradebookError(f"{folder / FILE}: it is damaged, or from a newer version; put your copy back, or "
-                                     "give all rules again with --drop all") from None
+                raise GradebookError(f"{folder / FILE}: the file is damaged or from a newer version; restore your "
+                                     "backup, or pass all the rules again with --drop all") from None
         self.is_weekly = bool(self.last.get("weekly"))
 
     def _load(self) -> None:
@@ -164,7 +164,7 @@ class Export:
             try:
                 self._rows[copy] = read_rows(self.folder / copy)
             except GradebookError as error:
-                raise GradebookError(f"{error}; give {table['name']} again, or --drop it") from None
+                raise GradebookError(f"{error}; pass {table['name']} again, or --drop it") from None
         return self._rows[copy]
 
     def give(self, tables: list[dict[str, str]], path: Path) -> dict[str, str]:
@@ -183,8 +183,8 @@ class Export:
             tables.append(table | {"read": "strictly"})  # the tables of earlier versions lack this
             return tables[-1]
         if same[0]["copy"] != table["copy"]:
-            self.notes.append(f"{table['name']} takes the place of the earlier {same[0]['name']}, whose copy stays in "
-                              f"{self.folder / same[0]['copy']}.")
+            self.notes.append(f"{table['name']} takes the place of the earlier {same[0]['name']}, a copy of which is "
+                              f"kept in {self.folder / same[0]['copy']}.")
             table["read"] = "strictly"
         same[0].update(table)
         return same[0]
@@ -200,8 +200,8 @@ class Export:
         if self.is_weekly and "followed" in table and table["copy"] not in self._new and self._is_blank_sheet(table):
             for rules in (self.rules, self.flags):
                 rules.marks = [kept for kept in rules.marks if kept != table]
-            self.notes.append(f"{table['name']} has no marks now, so its earlier ones no longer count; their copy "
-                              f"stays in {self.folder / table['copy']}.")
+            self.notes.append(f"{table['name']} no longer contains any marks, so its earlier ones no longer count; a "
+                              f"copy is kept in {self.folder / table['copy']}.")
 
     def _take_new_rows(self, table: dict[str, str]) -> None:
         """Follows a remembered table that has only grown. Any other change may be its reuse for another work."""
@@ -217,11 +217,11 @@ class Export:
             self._rows[table["copy"]] = rows
         elif self._is_blank_sheet(table) and is_begun(self._read(table)):
             self.notes.append(f"{table['name']} is blank, but its earlier marks still count. Copy "
-                              f"{self.folder / table['copy']} over it before you mark more, or take them back with "
-                              f"--drop {table['name']}.")
+                              f"{self.folder / table['copy']} over it before you continue marking, or discard them "
+                              f"with --drop {table['name']}.")
         else:
-            self.notes.append(f"{table['name']} has changed since the last export, and counts as it was then; "
-                              "give it again to use the changes.")
+            self.notes.append(f"{table['name']} has changed since the last export, but the earlier version still "
+                              "counts; pass it again to use the changes.")
 
     def _proven(self) -> set[str]:
         """The names of the tables of marks that have all their rows of the last export."""
@@ -246,10 +246,10 @@ class Export:
         named = [one for one in tables if self._source(Path(what)) in (one["source"], one["copy"])] or [
             one for one in tables if one["name"] == what]
         if len(named) > 1:
-            raise GradebookError(f"--drop {what}: several tables have this name; give one of "
+            raise GradebookError(f"--drop {what}: several tables have this name; choose one of "
                                  + some(str(self.folder / one["copy"]) for one in named))
         if not fields and not named and key(what) not in map(key, rules.strike):
-            raise GradebookError(f"--drop {what}: there is no such rule; the reports have {rules.options() or 'none'}")
+            raise GradebookError(f"--drop {what}: there is no such rule; saved rules: {rules.options() or 'none'}")
         rules.strike = [one for one in rules.strike if key(one) != key(what)]
         rules.marks, rules.extensions = ([one for one in ones if one not in named]
                                          for ones in (rules.marks, rules.extensions))
@@ -290,7 +290,8 @@ class Export:
             if found := [rows[0] for name in known if len(rows := settled.roster.find([name])) == 1]:
                 before[found[0]] = _shown(one)
             elif _shown(one) != _shown({}):
-                lines.append(f"{visible(''.join(known[-1:]), 120)}: {_shown(one)} before, and no clear row now")
+                lines.append(f"{visible(''.join(known[-1:]), 120)}: {_shown(one)} before, but no unique matching row "
+                             "now")
         return lines + [f"{visible(settled.roster.called(row), 120)}: {before[row]} before, {_shown(one)} now"
                         for row, one in now.items() if self.last and before[row] != _shown(one)]
 
@@ -306,8 +307,8 @@ class Export:
     def stale_marks(self, settled: Settled) -> list[str]:
         """Notes on totals and bonuses that are older than a new hand-in, a repaired check or a struck-out one."""
         return [f"{visible(settled.roster.display_name(row), 120)}: the {visible(mark, 200)} was decided when the "
-                f"checks gave {then[mark]}, and they give {now} now. It still counts; delete it, or change its reason "
-                "to confirm it." for row, then in self._grounds(settled).items() if row not in settled.excused
+                f"checks awarded {then[mark]}, but they now award {now}. It still counts; delete it, or change its "
+                "reason to confirm it." for row, then in self._grounds(settled).items() if row not in settled.excused
                 for mark, now in grounds(settled.counted[row]).items() if now != then[mark]]
 
     def is_outdated(self, settled: Settled) -> bool:
@@ -400,14 +401,14 @@ def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
     Args:
         hand_ins: as they will be written.
     """
-    notes = [f"{visible(name, 120)}: {points_text(score)} before, and other points now."
+    notes = [f"{visible(name, 120)}: {points_text(score)} before, but the points are different now."
              for name, score in lost_points(out.path, hand_ins).items()]
     if notes:
         data = read_bytes(out.path / "grades.csv")
         copy = out.write(_copy_name("grades.csv", data), data)
-        notes.append("The rules of the earlier export were not kept, so grades.csv, the students' pages and the "
-                     "feedback now lack marks or penalties that it had. Run gradebook with all its options once more "
-                     f"before you upload. Its points are in {copy}.")
+        notes.append("The earlier export's rules were not saved, so marks or penalties from it are now missing from "
+                     "grades.csv, the students' pages and the feedback. Run gradebook again with all the original "
+                     f"options before you upload. The earlier points are in {copy}.")
     return notes
 
 
@@ -426,8 +427,9 @@ def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry],
                 return settled
             changes = export.changes(settled)
             if changes and "semester" in export.last:
-                notes.append("Until then, they lack the semester file's teams, exercises, excuses and adjustments.")
-            print("grades.csv, the students' pages and the feedback keep the rules of the last export: "
+                notes.append("Until then, they do not reflect the semester file's teams, exercises, excused work and "
+                             "adjustments.")
+            print("grades.csv, the students' pages and the feedback still follow the rules of the last export: "
                   f"{export.rules.options() or 'it had none'}", *changes,
                   *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
                   *settled.on_zone, *notes, sep="\n", file=sys.stderr)
@@ -436,6 +438,6 @@ def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry],
             print(note, file=sys.stderr)
     except GradebookError as error:
         if not export_follows:
-            print("grades.csv, the students' pages and the feedback now lack the marks and penalties of the last "
-                  f"export ({error}). Run gradebook again before you upload.", file=sys.stderr)
+            print("grades.csv, the students' pages and the feedback no longer include the marks and penalties from the "
+                  f"last export ({error}). Run gradebook again before you upload.", file=sys.stderr)
     return None

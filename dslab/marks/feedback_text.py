@@ -17,26 +17,27 @@ _STATUS: dict[str, tuple[str, str, bool, str]] = {
     "wrong": ("✗", "wrong", True, ""),
     "error": (
         "✗", "stops with an error", True,
-        "Make the same call in your notebook: Python shows there, step by step, how it got to this line.",
+        "Make the same call in your notebook, where the traceback shows how Python reached this line.",
     ),
     "timeout": (
-        "✗", "did not end in time", True,
+        "✗", "did not finish in time", True,
         "Look for a loop whose condition never becomes false, or for work that grows much faster than the input. "
         "Try it in your notebook with a small input first.",
     ),
     "memory": (
         "✗", "needs too much memory", True,
-        "Look for a list, a string or a recursion that grows without end. Try it in your notebook with a small "
-        "input first.",
+        "Look for a list, a string or a recursion that grows without limit. Try it in your notebook with a small input "
+        "first.",
     ),
     "crashed": (
-        "✗", "ended Python", True,
-        "Something in your answer ended the whole process, such as exit() or os._exit(). Take it out; your other "
+        "✗", "terminated Python", True,
+        "Something in your answer, such as exit() or os._exit(), terminated the whole process. Remove it. Your other "
         "exercises were graded as usual.",
     ),
     "missing": (
         "–", "not answered", True,
-        "Write your answer into the cell of this exercise, and keep that cell: answers are found by it.",
+        "Write your answer in this exercise's cell, and do not delete that cell: the grader uses it to find your "
+        "answer.",
     ),
     "not run": ("–", "not run", True, ""),
     "not judged": ("–", "not judged", False, ""),  # these three are of a design project
@@ -44,12 +45,12 @@ _STATUS: dict[str, tuple[str, str, bool, str]] = {
     "not found": ("–", "not found", False, ""),
 }
 _PARTLY = (
-    "◐", "partly right", True,
-    "Run the cell of this check in your notebook: its last line says how many of the points your answer gets there.",
+    "◐", "partly correct", True,
+    "Run this check's cell in your notebook: its last line shows how many points your answer earns there.",
 )  # fmt: skip
 _HIDDEN = (
-    "This check looks at cases that are not shown, so that an answer must hold for all of them; what it looked at "
-    "stays closed, but it asks for nothing that the exercise does not ask for."
+    "This check uses hidden cases to test whether your answer works in general. The cases are not disclosed, but they "
+    "require nothing beyond what the exercise asks for."
 )
 
 
@@ -63,7 +64,7 @@ def shown(check: Check) -> Data:
     """A check as its reader may see it; of a hidden one that is its title and points."""
     sign, words, bad, todo = _STATUS.get(check["status"], ("–", str(check["status"]), True, ""))
     if check["status"] == "error" and "line" in check and "call" not in check:
-        todo = "Run the cell of your answer in your notebook: Python shows there which line it stops at, and why."
+        todo = "Run your answer cell in your notebook to see which line fails and why."
     if check["status"] == "error" and "Hand in " in check.get("message", ""):
         todo = "Ask your lecturer whether you may hand in your notebook again, with its files."
     if partly(check):
@@ -103,10 +104,10 @@ def _without_steps(message: str, steps: Sequence[str]) -> str:
 def first_thing(result: Entry) -> Data:
     """What to do first: a heading, a sentence, and the check to go to, if any."""
     if waiting_for_python(result):
-        text = f"These points are not final, because {result['problem']}. You need not do anything."
+        text = f"These points are not final, because {result['problem']}. You do not need to do anything."
         return {"heading": "Not graded yet", "text": text, "check": ""}
     if any("needs_python" in check for check in result.get("checks", ())):
-        text = "The grader's Python was too old for an answer, so your lecturer has decided on its points."
+        text = "The grader's Python was too old for one of your answers, so your lecturer set its points."
         return {"heading": "Marked by hand", "text": text, "check": ""}
     if result.get("problem"):
         return {"heading": "This could not be graded", "text": f"{result['problem']}.", "check": ""}
@@ -114,13 +115,14 @@ def first_thing(result: Entry) -> Data:
     if not failed and result.get("warnings"):
         return {"heading": "What to do first", "text": "No check has failed, but read the warning above.", "check": ""}
     if not failed and "run_counts" in result:  # a project can always be faster, and may have a rarer bug
-        return {"heading": "No stated guarantee broke", "text": "Your figures and their points are below.", "check": ""}
+        return {"heading": "No stated guarantee was violated", "text": "Your measurements and the points they earn are "
+                                                                "below.", "check": ""}
     if not failed:
         rest = " The rest is marked by hand." if any(map(by_hand, result["checks"])) else ""
         text = "Every check has passed."
         if any(check.get("elective") and check["status"] != "passed" for check in result["checks"]):
-            text = "Only elective exercises are open, and they count in no mark."
-        return {"heading": "Nothing is left to do", "text": text + rest, "check": ""}
+            text = "Only elective exercises remain, and they do not count towards your mark."
+        return {"heading": "Nothing left to do", "text": text + rest, "check": ""}
     electives = {check["exercise"] for check in result["checks"] if check.get("elective")}
     causes = [name for check in result["checks"] if check.get("carried_forward") for name in check["builds_on"]]
     if cause := next((name for name in causes if name not in electives), ""):
@@ -129,9 +131,8 @@ def first_thing(result: Entry) -> Data:
     tried = [check for check in open_ones if check["status"] not in ("missing", "not run")]
     if not open_ones:
         text = (
-            "Every check that you can see has passed; what is left are cases that are not shown. Try your answer on "
-            "inputs that the visible checks leave out: nothing at all, equal values, very large and negative ones, "
-            "the same call twice."
+            "Every visible check has passed, so only hidden cases remain. Try your answer on inputs that the visible "
+            "checks leave out: empty input, equal values, very large or negative values, or the same call twice."
         )
         return {"heading": "What to do first", "text": text, "check": failed[0]["id"]}
     check = (tried or open_ones)[0]
@@ -146,8 +147,8 @@ def first_thing(result: Entry) -> Data:
 def _repair_first(exercise: str, failed: Sequence[Check]) -> Data:
     """What to do first, where later answers fail only because of this one."""
     check = next((check for check in failed if not check["hidden"]), failed[0])
-    why = "It fails in cases that are not shown." if check["hidden"] else f"In it, {_reason(check)}"
-    text = f'Repair "{exercise_title(exercise, failed)}" first, because later answers build on it. {why}'
+    why = "It fails on hidden cases." if check["hidden"] else f"In that exercise, {_reason(check)}"
+    text = f'Fix "{exercise_title(exercise, failed)}" first, because later answers build on it. {why}'
     return {"heading": "What to do first", "text": text, "check": check["id"]}
 
 
@@ -165,11 +166,12 @@ def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
     if not again:
         return ""
     earlier = " and ".join(f'"{exercise_title(one, everything)}"' for one in again[0]["builds_on"])
-    said = f"This exercise builds on {earlier}, where a check fails. So we also graded it on top of our own solution."
+    said = f"This exercise builds on {earlier}, where a check fails, so we also graded it on top of our own solution."
     if not any(check["carried_forward"] for check in again):
-        return f"{said} It failed then too, so it has a mistake of its own."
-    rest = "" if all(check["status"] == "passed" for check in again) else " What still fails is a mistake of its own."
-    return f"{said} It got more points then, and these count.{rest}"
+        return f"{said} It still failed, so it contains a mistake of its own."
+    rest = "" if all(check["status"] == "passed" for check in again) else (" The remaining failures come from this "
+                                                                           "exercise itself.")
+    return f"{said} It earned more points that way, and the higher score counts.{rest}"
 
 
 def adjustments(result: Entry) -> list[str]:
@@ -177,10 +179,10 @@ def adjustments(result: Entry) -> list[str]:
     lines = list(result.get("findings", ()))
     if waiting := [one for one in result.get("checks", ()) if "written" in one and one["id"] in unmarked(result)]:
         numbers = ", ".join(one["id"].removeprefix("question-") for one in waiting)
-        lines.append(f"Not marked yet: question{'s' * (len(waiting) > 1)} {numbers}. So up to "
+        lines.append(f"Not marked yet: question{'s' * (len(waiting) > 1)} {numbers}. Up to "
                      f"{points_text(sum(one['max_points'] for one in waiting))} points are still to come.")
     lines += [f"{one['title']} is struck out. You get {points_text(one['points'])} of {points_text(one['most'])} "
-              f"points for it, in place of {points_text(one['before'])}." for one in result.get("struck", ())]
+              f"points for it instead of {points_text(one['before'])}." for one in result.get("struck", ())]
     added = result.get("added", [])
     if is_accepted := any("accepted" in mark for mark in added):
         added = [mark for mark in added if "accepted" in mark or "title" in mark]
@@ -188,33 +190,33 @@ def adjustments(result: Entry) -> list[str]:
     if result.get("excused"):
         lines.append("You are excused from this assignment, so these points do not count.")
     if result.get("members_differ"):
-        lines.append("These are the team's points. Where a member has other points, the gradebook shows them.")
+        lines.append("These are the team's points. If a member's points differ, the gradebook shows them.")
     if (late := result.get("late")) and not is_accepted:
         days = f"{late['days']} day{'s' * (late['days'] > 1)}"
-        lines.append(f"This hand-in was {days} late. Points taken off: {points_text(late['penalty'])}.")
+        lines.append(f"This hand-in was {days} late. Points deducted: {points_text(late['penalty'])}.")
     if "replaced_by" in result:
-        lines.append(f"Another hand-in of yours counts in place of this one: {result['replaced_by']}.")
+        lines.append(f"Another of your hand-ins counts instead of this one: {result['replaced_by']}.")
     return lines
 
 
 def _by_a_person(mark: Data) -> str:
     if "title" in mark:
         now, before = points_text(mark["now"]), points_text(mark["before"])
-        return f"{mark['title']} was marked by hand: {now} in place of {before}."
+        return f"{mark['title']} was marked by hand: {now} instead of {before}."
     if "now" in mark:
         return f"The total was set by hand: {points_text(mark['now'])}."
-    return f"Points {'taken off' if mark['points'] < 0 else 'added'} by hand: {points_text(abs(mark['points']))}."
+    return f"Points {'deducted' if mark['points'] < 0 else 'added'} by hand: {points_text(abs(mark['points']))}."
 
 
 def _reason(check: Check) -> str:
     """One sentence on what became of a visible check."""
     if check["status"] == "wrong" and "got" in check and "wanted" in check:
         got, wanted = visible(check["got"], 120), visible(check["wanted"], 120)
-        call = f"{visible(check['call'], 120)} gave" if "call" in check else "your answer gave"
-        return f"{call} {got}, and {wanted} is right."
+        call = f"{visible(check['call'], 120)} returned" if "call" in check else "your answer returned"
+        return f"{call} {got}, but the check expected {wanted}."
     if "property" in check:
         broken = visible(check["property"], 120)
-        return f'your answer breaks the property "{broken}"; a run that does it is below.'
+        return f'your answer violates the property "{broken}"; the failing run is shown below.'
     message = visible(_without_steps(check.get("message", ""), check.get("schedule", [])), 300).strip()
     if message:
         return message if message.endswith((".", "!", "?", "…")) else f"{message}."

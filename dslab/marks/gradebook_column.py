@@ -39,8 +39,8 @@ class Book:
         if (heading := heading_row(rows)) is None:
             listed = ", ".join(visible(cell, 40) for cell in rows[0][:8])
             raise GradebookError(
-                f"no column of the gradebook says who somebody is ({listed}): it needs a row of headings, with e-mail "
-                "addresses below or a column named student_id, ID number, Username or Name"
+                f"no gradebook column identifies the students ({listed}): it needs a row of headings, and either "
+                "e-mail addresses or a column named student_id, ID number, Username or Name"
             )
         self.heading, self.roster = heading, Roster(rows, heading)
 
@@ -53,13 +53,13 @@ class Book:
         place = column_of(self.rows[self.heading], column)
         if any(place in places for way, places in self.roster.columns.items() if way != "other"):
             shown = visible(column, 80)
-            raise GradebookError(f'the column "{shown}" says who somebody is: give the one for the points')
+            raise GradebookError(f'the column "{shown}" identifies the students: specify the column for the points')
         return place
 
     def place_to_fill(self, column: str) -> int | None:
         """As `place_of`, but a worksheet's grades go by any name."""
         if not column.strip():
-            raise GradebookError("the column has no name: give the one that the learning platform uses")
+            raise GradebookError("the column name is empty: specify the name used on the learning platform")
         place = self.place_of(column)
         return self.roster.worksheet.grade if place is None else place
 
@@ -87,11 +87,11 @@ class Book:
         """A sentence if the platform's import takes nothing from a column."""
         headings, grade = self.rows[self.heading], self.roster.worksheet.grade
         if grade is not None and place != grade:
-            return [f"Moodle takes no grades from the column {column_name(headings, place)} of a worksheet; fill "
-                    f"{column_name(headings, grade)}, or an export of the course's gradebook."]
+            return [f"Moodle does not import grades from the column {column_name(headings, place)} of a worksheet; "
+                    f"fill {column_name(headings, grade)}, or an export of the course gradebook."]
         if is_calculated(self.rows[self.heading:], place):
-            return [f"the platform ignores the column {column_name(headings, place)} in an import, as one that it "
-                    "calculates itself; fill a column with another name."]
+            return [f"the platform ignores the column {column_name(headings, place)} on import, because it calculates "
+                    "that column itself; use a different column."]
         return []
 
     def _skipped(self, place: int, points: Mapping[int, float]) -> list[str]:
@@ -101,9 +101,10 @@ class Book:
         for row, given in sorted(points.items()):
             reason = self.roster.worksheet.refusal(row, given)
             if cell_of(self.rows[row], place) == "N/A" and "section" in self.roster.headings:
-                reason = "Canvas will skip these rows, since the work is not assigned to them; assign it there"
+                reason = ("Canvas will skip these rows, since the work is not assigned to these students; assign it "
+                          "there")
             elif limit and given > float(limit[1]):
-                reason = f'Brightspace will cut these points to {limit[1]}, unless you set the item to "Can Exceed"'
+                reason = f'Brightspace will cap these points at {limit[1]}, unless you set the item to "Can Exceed"'
             if reason:
                 students[reason].append(f"{visible(self.roster.called(row), 120)} ({points_text(given)})")
         return [f"{', '.join(names)}: {reason}." for reason, names in students.items()]
@@ -112,15 +113,15 @@ class Book:
         """A sentence if a worksheet has lost Moodle's commas, or letters of its names."""
         has_lost_letters = any("?" in self.roster.label(row) for row in self.roster.participants)
         if self.roster.worksheet.grade is not None and (self.table.delimiter != "," or has_lost_letters):
-            return [f"{self.name}: a spreadsheet program seems to have changed its commas or letters, so names may not "
-                    "match, and Moodle may refuse it; download the worksheet again, and use it as it is."]
+            return [f"{self.name}: a spreadsheet program seems to have changed its delimiter or encoding, so names may "
+                    "not match, and Moodle may reject it; download the worksheet again and use it unchanged."]
         return []
 
     def unread_decisions(self) -> list[str]:
         """Sentences on columns of extensions or excuses that somebody has added to the gradebook."""
         headings, options = self.rows[self.heading], {"until": "extensions", "days": "extensions", "excused": "marks"}
-        return [f"the gradebook's column {column_name(headings, at)} changes no mark; if it should, give it in a table "
-                f"of --{options[kind]}." for at, kind in enumerate(map(kind_of, headings))
+        return [f"the gradebook's column {column_name(headings, at)} does not affect any mark; if it should, put it in "
+                f"a table passed with --{options[kind]}." for at, kind in enumerate(map(kind_of, headings))
                 if kind in options and any(cell_of(self.rows[row], at) for row in self.roster.students)]
 
     def put_points(self, place: int, points: Mapping[int, float]) -> None:
@@ -132,7 +133,8 @@ class Book:
         headings = self.rows[self.heading]
         if long := [str(row + 1) for row in points if any(self.rows[row][len(headings):])]:
             raise GradebookError(f"{self.name}: row {some(long)} has more cells than there are headings, so "
-                                 f"{column_name(headings, place)} may be another cell there; export it again")
+                                 f"{column_name(headings, place)} may point to the wrong cell in that row; export it "
+                                 "again")
         comma = self.table.delimiter != "," and _decimal_comma(self.rows)
         for row, one in points.items():
             self.table.put(row, place, points_text(one).replace(".", "," if comma else "."))
@@ -185,9 +187,9 @@ def fill(book: Book, column: str, settled: Settled, uploaded: Collection[int] | 
     for row in entered:
         book.table.put(row, place, "" if roster.participants else "EX")
     if entered:
-        how = ("Moodle's worksheet has no sign for that, so the cell is empty; exclude the grade in Moodle's gradebook"
-               if roster.participants else "the cell says EX, which Canvas takes; on other platforms, enter it there "
-               "(Moodle refuses the whole file until you delete that row)")
+        how = ("Moodle's worksheet cannot express this, so the cell is empty; exclude the grade in Moodle's gradebook"
+               if roster.participants else "the cell says EX, which Canvas accepts; on other platforms, enter it by "
+                                           "hand (Moodle rejects the whole file until you delete that row)")
         settled.notes.append(f"{some(visible(roster.called(row), 120) for row in entered)}: excused; {how}.")
         settled.notes += [f"{visible(roster.display_name(row), 120)}: excused, but Moodle still shows {shown:g}."
                           for row in entered if roster.participants
@@ -201,7 +203,8 @@ def _capped(settled: Settled, most: float | None) -> dict[int, int | float]:
     if most and settled.most and most >= settled.most:
         for row in sorted(row for row in points if points[row] > most):
             settled.notes.append(f"{visible(settled.roster.called(row), 120)}: Moodle skips a grade above its maximum, "
-                                 f"so the cell has {most:g}; the feedback and the final marks keep {points[row]:g}.")
+                                 f"so the cell contains {most:g}; the feedback and the final marks keep "
+                                 f"{points[row]:g}.")
             points[row] = most
     return points
 

@@ -334,8 +334,8 @@ class Settled:
             if is_of_sheet and not mark.target.hand_ins:
                 if not mark.points and mark.kind != "excused":
                     continue
-                raise GradebookError(f"{mark.where}: this marks an answer, but the student is typed as absent or has "
-                                     "no hand-in; empty the row, or add the student's answers and grade again")
+                raise GradebookError(f"{mark.where}: this row marks an answer, but the student was entered as absent "
+                                     "or has no hand-in; clear the row, or add the student's answers and grade again")
             for hand_in in [self.hand_ins[name] for name in mark.target.hand_ins] or [{"max_points": self.most}]:
                 check_maximum(hand_in, mark)
             yield mark
@@ -391,7 +391,7 @@ class Settled:
             self._leave_out(mark, error)
             return hand_in
         if said.endswith(WAITS):
-            note = f'{mark.where}: {said}; if it is the whole mark, head it "points" or "new total".'
+            note = f'{mark.where}: {said}; if it is the whole mark, name its column "points" or "new total".'
         elif before.get("total_by_hand") and mark.kind in ("add", "deduct"):
             note = f"{mark.where}: this counts on top of the new total; remove it if the total includes it."
         elif mark.kind == "total" and not (note or mark.question) and before.get("added"):
@@ -416,13 +416,14 @@ class Settled:
         for table, mark in marks:
             trouble = ""
             if unclear and mark.kind not in ("total", "excused"):
-                trouble = 'it is not clear which hand-in is this student\'s; give the points in a column "new total"'
+                trouble = ('it is not clear which hand-in belongs to this student; enter the points in a "new total" '
+                           "column")
             elif not team and mark.points < 0 and not one["points"]:
-                trouble = "this student has no hand-in to take points off; remove the row"
+                trouble = "this student has no hand-in to deduct points from; remove the row"
             if trouble:
                 self._leave_out(mark, GradebookError(f"{mark.where}: {trouble}"))
                 return
-            one = self._marked(row, one, table, mark, ", for this member alone" if team else ", without a hand-in")
+            one = self._marked(row, one, table, mark, ", for this member only" if team else ", without a hand-in")
         if team:
             self.hand_ins[team["name"]] = self.hand_ins[team["name"]] | {"members_differ": True}
             if "late" in team and self._rules.deadline:
@@ -433,8 +434,9 @@ class Settled:
         for row in self.excused & set(self.counted):
             one = self.counted[row]
             if row in in_the_gradebook and not one.get("excused"):
-                self.notes.append(f"{visible(self.roster.called(row), 120)}: the gradebook says excused, which stays; "
-                                  f"empty the cell to give the {points_text(one['points'])} points.")
+                self.notes.append(f"{visible(self.roster.called(row), 120)}: the gradebook lists this student as "
+                                  "excused, which was left unchanged; clear the cell to award the "
+                                  f"{points_text(one['points'])} points.")
             if one["name"] and len(self.matches[one["name"]].rows) == 1:
                 self.hand_ins[one["name"]] = self.hand_ins[one["name"]] | {"excused": True}
 
@@ -443,24 +445,25 @@ class Settled:
         for name, one in self.hand_ins.items():
             shown, (rows, student, clear) = visible(name, 120), self.matches[name]
             if not has_points(one) and "on_paper" in one:
-                self._note_state(f"{shown}: there is no hand-in and no mark for an answer on paper, and the cell is "
-                                 "as it was.")
+                self._note_state(f"{shown}: there is no hand-in and no mark for an answer on paper, so the cell is "
+                                 "unchanged.")
             elif not has_points(one) and waiting_for_python(one):
                 self._note_state(f"{shown}: no points were filled in ({visible(one['problem'], 400)}).")
             elif not has_points(one):
-                instead = "another file of this student counts" if student in graded else "no points were filled in"
+                instead = "another file from this student counts" if student in graded else "no points were filled in"
                 self._note_state(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
             elif not rows and self.roster.participants and self.roster.find(self.origins[name].names, ["words"]):
-                self.notes.append(f"{shown}: the gradebook has this name with another participant's number, so it "
-                                  "seems to be another assignment's worksheet; download the one of this assignment.")
+                self.notes.append(f"{shown}: the gradebook lists this name with a different participant number, so it "
+                                  "seems to be another assignment's worksheet; download the worksheet for this "
+                                  "assignment.")
             elif not rows:
-                self._note_state(f"{shown}: no row of the gradebook has this id, login, e-mail address or name.")
+                self._note_state(f"{shown}: no gradebook row matches this id, login, e-mail address or name.")
             elif not clear:
                 where = " and ".join(str(row + 1) for row in rows)
-                self.notes.append(f"{shown}: rows {where} of the gradebook both match, and neither was filled.")
+                self.notes.append(f"{shown}: rows {where} of the gradebook both match, so neither was filled.")
             elif missing := [known[2] for known in one.get("submitters", ()) if not self.roster.submitter(known)]:
                 who = some(visible(member, 120) for member in missing)
-                self.notes.append(f"{shown}: no row of the gradebook was found for {who} of this group.")
+                self.notes.append(f"{shown}: no gradebook row was found for {who} in this group.")
 
     def _late(self, called: str, one: Data, days: int, deadline: Deadline) -> Data:
         late = with_penalty(one, days, deadline.penalty)
@@ -468,7 +471,7 @@ class Settled:
             self.lines.append(f"{called}: {sum_text(one['points'], -late['late']['penalty'], late['points'])} "
                               f"({days} day{'s' * (days > 1)} late)")
         elif days and one.get("total_by_hand"):
-            self.notes.append(f"{called}: the hand-in was late, but nothing is taken off a new total.")
+            self.notes.append(f"{called}: the hand-in was late, but no penalty is deducted from a new total.")
         return late
 
     def _read_granted(self, deadline: Deadline) -> None:
@@ -520,19 +523,20 @@ class Settled:
                     if not hand_in.get("problem") and not hand_in.get("total_by_hand")
                     and (words := self._disputed_lateness(name, deadline))]
         if disputed:
-            todo = (f"Ours counts, from {deadline.due:%Y-%m-%d %H:%M}; correct --due, or give an extension" if deadline
-                    else "Nothing was taken off, because the work has no --due; add it")
-            self._note_on_rules(f"the platform sees lateness differently: {some(disputed)}. {todo}.")
+            todo = (f"The deadline set here, {deadline.due:%Y-%m-%d %H:%M}, applies; correct --due or grant an "
+                    "extension" if deadline
+                    else "Nothing was deducted, because this work has no deadline; set one with --due")
+            self._note_on_rules(f"the platform disagrees about lateness: {some(disputed)}. {todo}.")
 
     def _on_later_time(self, name: str, before: datetime, time: datetime, deadline: Deadline) -> list[str]:
         """Returns a note if a later time came without a new file, or a new file has made a punctual student late."""
-        said = (f"{self._called(name)}: the submission's time was {before:%Y-%m-%d %H:%M} at the last export, and is "
+        said = (f"{self._called(name)}: the submission time was {before:%Y-%m-%d %H:%M} at the last export, and is "
                 f"{time:%Y-%m-%d %H:%M} now")
         if not self._rules.history.has_new_file(self.hand_ins[name]):
             return [f"{said}; make sure that the newer file was graded."]
         until = self.extended.get(name)
         if deadline.days_late(time, until) and not deadline.days_late(before, until):
-            return [f"{said}, which is late; if you allowed a second attempt, give an extension."]
+            return [f"{said}, which is late; if you allowed a second attempt, grant an extension."]
         return []
 
     def _take_off(self, deadline: Deadline) -> None:
@@ -546,7 +550,7 @@ class Settled:
             known += map(self.times.get, [name, *reversed(one.get("earlier_names", []))])
             time = origin.time or next(filter(None, known), None)
             if time and not origin.time and self._rules.history.has_old_time(one, time):
-                notes.append(f"{self._called(name)}: the file has changed, but its time is still "
+                notes.append(f"{self._called(name)}: the file has changed, but its submission time is still "
                              f"{time:%Y-%m-%d %H:%M}, so its lateness may be wrong; unless you changed it yourself, "
                              "download the worksheet and the hand-ins again.")
             if time and (before := self.times.get(name)) and days_late(time, before):
@@ -557,30 +561,31 @@ class Settled:
             if days and name in self.granted and not self.granted[name] and name not in own:
                 days = 0
                 notes.append(f"{self._called(name)}: Moodle has an extension or an override without a clear date, so "
-                             "nothing was taken off for lateness; give the date in a table of --extensions.")
+                             "no late penalty was applied; put the date in a table passed with --extensions.")
             lateness += [days] if time else []
             self.hand_ins[name] = one = self._late(self._called(name), one, days, deadline)
             if "late" in one:
                 how = f"{days} day{'s' * (days > 1)} late" if time else "marked as late, which counts as one day"
                 taken = points_text(one["late"]["penalty"])
-                self._note_state(f"{visible(name, 120)}: {how}; points taken off: {taken}.")
+                self._note_state(f"{visible(name, 120)}: {how}; points deducted: {taken}.")
             elif not time and origin.platform != "canvas" and not one.get("problem") and match.rows:
                 unknown.append(name)
         self._note_on_rules(*notes, *deadline_slips(deadline, lateness, list(self.times.values())))
         penalised = {self.origins[name].platform for name, hand_in in self.hand_ins.items() if "late" in hand_in}
         if penalised - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
-            self._note_on_rules("extensions that were granted on the platform are not read from its download; if there "
-                                "are any, give them in a table of --extensions.")
+            self._note_on_rules("extensions granted on the platform are not read from its download; if there are any, "
+                                "put them in a table passed with --extensions.")
         if unknown:
-            todo = ("the worksheet has no clear time for it, so download it again and do not save it in a spreadsheet"
-                    if self.roster.participants else "from Moodle, give the grading worksheet as the gradebook")
-            self.notes.append(f"{_some(unknown)}: the time is not known, so nothing counts as late; {todo}.")
+            todo = ("the worksheet has no readable time for it, so download the worksheet again and do not save it "
+                    "from a spreadsheet program"
+                    if self.roster.participants else "if you use Moodle, pass the grading worksheet as the gradebook")
+            self.notes.append(f"{_some(unknown)}: the submission time is unknown, so nothing counts as late; {todo}.")
 
     def _count(self, row: int, names: list[str], best: bool) -> None:
         """Fills a row. Of the files of one attempt, the best counts."""
         if len({self.matches[name].student for name in names}) > 1:
             both = " and ".join(visible(name, 120) for name in names)
-            self.notes.append(f"{both}: these hand-ins match the same row {row + 1}, and it was not filled.")
+            self.notes.append(f"{both}: these hand-ins match the same row ({row + 1}), so it was not filled.")
         elif names:
             def rank(name: str) -> tuple[float, float]:
                 time, points = self.origins[name].time, self.hand_ins[name]["points"]
@@ -594,7 +599,7 @@ class Settled:
                     self.hand_ins[name] = self.hand_ins[name] | {"replaced_by": counted}
             if len(names) > 1:
                 which = "last" if not best and len({self.origins[name].time for name in names}) > 1 else "best"
-                self._note_state(f"{visible(counted, 120)}: it counts as the {which} of {len(names)} hand-ins.")
+                self._note_state(f"{visible(counted, 120)}: this one counts, as the {which} of {len(names)} hand-ins.")
 
     def _note_submissions(self) -> None:
         """Names the hand-ins that count although they were not submitted, or perhaps not for the right students."""
@@ -602,15 +607,15 @@ class Settled:
             origin, match, shown = self.origins[name], self.matches[name], visible(name, 120)
             worksheet, rows = self.roster.in_worksheet(name, match)
             if any(map(worksheet.is_draft, rows)):
-                self._note_on_rules(f"{self._called(name)}: Moodle has this as a draft that was not submitted, and it "
-                                    'counts; if it should not, give a "new total" of 0.')
+                self._note_on_rules(f"{self._called(name)}: Moodle lists this as an unsubmitted draft, but it still "
+                                    'counts; if it should not, set a "new total" of 0.')
             if origin.platform == "moodle" and not origin.number:
                 members = ", ".join(visible(self.roster.called(row), 120) for row in match.rows)
                 self._note_on_rules(f"{shown}: Moodle's default group pools the students without a team, so this "
-                                    f'counts for {members}; give a "new total" to whoever had no part in it. Send its '
-                                    "feedback page yourself, since no zip reaches that group.")
+                                    f'counts for {members}; set a "new total" for anyone who did not contribute. Send '
+                                    "its feedback page yourself, since the feedback zip does not reach that group.")
             if len(match.rows) == 1 and self.is_canvas_group(name):
-                self.notes.append(f"{shown}: this seems to be a group's, but Canvas names only one member, "
+                self.notes.append(f"{shown}: this seems to be a group hand-in, but Canvas names only one member, "
                                   f'{self._called(name)}; give the others a "new total".')
 
     def is_canvas_group(self, name: str) -> bool:
@@ -628,24 +633,26 @@ class Settled:
 
         counted = [one for one in self.hand_ins.values() if "replaced_by" not in one]
         concerns: dict[str, Callable[[Data], object]] = {
-            "the row that was taken has the words of this name in another order; make sure that it is the same person":
+            "the matched row has the parts of this name in a different order; make sure that it is the same person":
                 lambda one: self.matches[one["name"]].rows and not self.roster.participants
                 and self.roster.is_turned(self.origins[one["name"]].names or one["name"].split("/")),
             "a mark was not used, because the answer has changed since it was given":
                 lambda one: one.get("outdated_marks") and is_unread(one),
-            "an answer that is marked by hand has no mark yet; give by-hand.html's file or by-hand.csv as --marks":
+            "an answer still needs to be marked by hand; pass by-hand.csv or the file saved from by-hand.html with "
+            "--marks":
                 is_unread,
             "only marks for answers on paper count, since there is no notebook; enter the short questions too":
                 lambda one: lacks_short_answers(one) and not one.get("problem"),
-            "with the marks, there are more points than the assignment has":
+            "with the manual marks, the points exceed the assignment's maximum":
                 lambda one: one["points"] > one.get("max_points", math.inf),
         }
         for words, applies in concerns.items():
             if names := [one["name"] for one in counted if applies(one)]:
                 add_note = self._note_state if applies is is_unread else self.notes.append
                 add_note(f"{_some(names)}: {words}.")
-        self.notes += [f"{visible(self.roster.called(row), 120)}: with the marks, there are more points than the "
-                       "assignment has." for row, one in self.counted.items() if one["points"] > (self.most or math.inf)
+        self.notes += [f"{visible(self.roster.called(row), 120)}: with the manual marks, the points exceed the "
+                       "assignment's "
+                       "maximum." for row, one in self.counted.items() if one["points"] > (self.most or math.inf)
                        and one["points"] != self.hand_ins.get(one["name"], {}).get("points")]
         told = {*self.counted, *self.excused, *(row for match in self.matches.values() for row in match.rows)}
         if self.roster.participants:  # the hand-ins of another assignment's worksheet have their own note
@@ -654,10 +661,10 @@ class Settled:
         self.notes += [self._no_hand_in(row) for row in self.roster.students if row not in told]
 
     def _no_hand_in(self, row: int) -> str:
-        note = f"row {row + 1}, {visible(self.roster.label(row), 120)}: there is no hand-in, and the cell is as it was."
+        note = f"row {row + 1}, {visible(self.roster.label(row), 120)}: there is no hand-in, so the cell is unchanged."
         if self.roster.worksheet.has_submission(row):
-            note = (f"{visible(self.roster.display_name(row), 120)}: there is no hand-in, and the cell is as it was. "
-                    "Moodle lists a submission; if it came after your download, download and grade again.")
+            note = (f"{visible(self.roster.display_name(row), 120)}: there is no hand-in, so the cell is unchanged. "
+                    "Moodle lists a submission; if it arrived after your download, download and grade again.")
         else:
             self.on_states.add(note)
         return note

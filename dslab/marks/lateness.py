@@ -76,15 +76,18 @@ def _take_columns(table: Listing, due: datetime) -> None:
         times = [at for at in table.unknown() if 2 * sum(map(_is_time, table.cells(at))) > len(table.cells(at))]
         table.take("until", [*table.places("due"), *times] or [at for at in table.unknown() if not table.headings][:1])
     if not {"until", *_UNITS} & set(table.taken.values()):
-        raise GradebookError(f'{table.name}: no column has a later time; head one "until" or "extra days"')
+        raise GradebookError(f'{table.name}: no column contains the extended deadlines; name one "until" or "extra '
+                             'days"')
     other_dates = [at for at in range(len(table.kinds))
                    if at not in table.taken and any(map(_is_time, table.cells(at)))]
     table.take("clock", [at for at in clocks if at - 1 not in other_dates])
     usual = [at for at in other_dates
              if all((time := time_of(cell)) and time.date() <= due.date() for cell in table.cells(at))]
-    table.notes += [f'{table.name}: "{row_text([table.headings[at]])}" has a later date, which was not read; if it is '
-                    'the deadline, head it "until".' for at in table.places("due") if at in {*other_dates} - {*usual}]
-    check_unread(table, 'head a later time "until" or "extra days", and give a table with points as marks too', usual)
+    table.notes += [f'{table.name}: "{row_text([table.headings[at]])}" contains a later date, which was not read; if '
+                    "it is the deadline, name the column "
+                    '"until".' for at in table.places("due") if at in {*other_dates} - {*usual}]
+    check_unread(table, 'name a column of extensions "until" or "extra days", and if the table contains points, also '
+                        "pass it as marks", usual)
 
 
 def _until(table: Listing, row: int) -> str:
@@ -94,7 +97,7 @@ def _until(table: Listing, row: int) -> str:
         return date
     date = date.removesuffix(" 00:00:00")  # as a workbook may store a day
     if not _CLOCK.fullmatch(clock) or not _DATE.search(date) or ":" in date:
-        raise GradebookError(f"{table.where(row)}: its date and its time of day do not make one clear time; write "
+        raise GradebookError(f"{table.where(row)}: the date and time of day cannot be combined unambiguously; write "
                              "them as 2026-03-31 and 23:59")
     clock = re.sub(r"(?i) ?(uhr|h)$", "", clock).replace(".", ":")
     return f"{date} " + (clock if ":" in clock else re.sub(r"\d+", r"\g<0>:00", clock))
@@ -107,23 +110,24 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
     texts = {unit: text for unit in _UNITS if (text := table.text(row, unit))}
     spans = [duration_of(text, unit) for unit, text in texts.items()]
     if None in spans:
-        raise GradebookError(f"{table.where(row)}: it has no clear number of {' or '.join(texts)}; write one from 0 up")
+        raise GradebookError(f"{table.where(row)}: the number of {' or '.join(texts)} is not valid; write a number "
+                             "that is 0 or more")
     later = due + sum(filter(None, spans), timedelta()) if spans else None
     if not (text := _until(table, row)):
         return later
     if number_of(text) is not None:
-        raise GradebookError(f'{table.where(row)}: {text} may be days or hours; head its column "extra days" or "extra '
-                             'hours", or write a time such as 2026-03-31 23:59')
+        raise GradebookError(f'{table.where(row)}: {text} could mean days or hours; name its column "extra days" or '
+                             '"extra hours", or write a time such as 2026-03-31 23:59')
     time = due + span if (span := duration_of(text)) else time_of(text)
     if time is None:
-        raise GradebookError(f"{table.where(row)}: it has no clear time; write it as 2026-03-31 23:59")
+        raise GradebookError(f"{table.where(row)}: the time is not recognised; write it as 2026-03-31 23:59")
     if zone.is_trial:
         return time
     if later and later.timestamp() != zone.timestamp(time):
-        raise GradebookError(f"{table.where(row)}: this may mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
+        raise GradebookError(f"{table.where(row)}: this could mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
                              "keep one")
     if zone.timestamp(time) < due.timestamp():
-        raise GradebookError(f"{table.where(row)}: it has a time before --due; write a later one")
+        raise GradebookError(f"{table.where(row)}: the time is before --due; write a later one")
     return time
 
 
@@ -138,7 +142,7 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
     for name, rows in deadline.extensions:
         table = Listing(name, rows, scope, _is_time)
         if not table.rows and not table.headings and table.left_out:
-            raise GradebookError(f"{name}: no row has a student and a time; write one such row for each student")
+            raise GradebookError(f"{name}: no row contains both a student and a time; write one such row per student")
         if table.rows:
             _take_columns(table, deadline.due)
         times = {row: _time_in(table, row, deadline) for row in table.rows}
@@ -153,11 +157,11 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
                 if days > 60:
                     notes.append(f"{table.where(row)}: this extends the deadline by {days} days; check the date.")
                 if any(timestamp(found.get(one, time)) != timestamp(time) for one in target.hand_ins):
-                    notes.append(f"{student}: there are several extensions, and the latest time counts.")
+                    notes.append(f"{student}: there are several extensions, so the latest deadline applies.")
                 found |= {one: max(time, found.get(one, time), key=timestamp) for one in target.hand_ins}
         notes += table.notes or [f"{name}: this table of extensions has no rows; fill it in."] * (not table.rows)
         if empty := [str(row + 1) for row, time in times.items() if not time]:
-            notes.append(f"{name}: rows without a time, which extend nothing: {some(empty, 100)}.")
+            notes.append(f"{name}: rows ignored because they have no time: {some(empty, 100)}.")
     return found, lines, notes
 
 
@@ -213,11 +217,11 @@ def deadline_slips(deadline: Deadline, days: Sequence[int], times: Sequence[date
     late, notes = [count for count in days if count], []
     check = f"make sure that --due is {deadline.due:%Y-%m-%d %H:%M}."
     if 2 * len(late) > len(days) or max(late, default=0) > 60:
-        notes.append(f"{len(late)} of {len(days)} hand-ins are late (days: up to {max(late)}); {check}")
+        notes.append(f"{len(late)} of {len(days)} hand-ins are late (most days late: {max(late)}); {check}")
     if times and all(days_late(deadline.due, time) > 60 for time in times):
-        notes.append(f"all hand-ins came more than 60 days early; {check}")
+        notes.append(f"all hand-ins arrived more than 60 days early; {check}")
     if 0 < deadline.penalty < 1:
-        notes.append(f"a day of lateness costs only {deadline.penalty:g}% of the points; for a tenth, write 10.")
+        notes.append(f"each day late costs only {deadline.penalty:g}% of the points; for 10%, write 10.")
     return notes
 
 

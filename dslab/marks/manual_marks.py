@@ -15,7 +15,7 @@ from dslab.moved import keep_names
 Data = dict[str, Any]
 COLUMNS = ("question", "student", "points", "max_points", "remark", "answer", "version")  # of the sheet
 WITH_RUBRIC = (*COLUMNS[:5], "rubric", *COLUMNS[5:])
-SAY_WHICH = 'head its column "bonus", "deduction" or "new total"'
+SAY_WHICH = 'name its column "bonus", "deduction" or "new total"'
 
 
 class Mark(NamedTuple):

@@ -45,8 +45,8 @@ def _listing(name: str, rows: Rows, scope: Scope, most: float | None = None) -> 
     table = Listing(name, rows, scope, _is_mark, by_work=most is not None)
     for number, row in table.left_out.items():  # only a note, because a title may also give the work's weight
         if most != 100 and _PERCENT.search(" ".join(row)) and not any(map(scope.find, filter(None, row))):
-            table.notes.append(f"{name}: row {number + 1} speaks of per cent, but all numbers count as points; if "
-                               "they are per cent, write points instead.")
+            table.notes.append(f"{name}: row {number + 1} mentions percentages, but all numbers are read as points; if "
+                               "they are percentages, convert them to points.")
     for number, row in list(table.rows.items()):
         if _MAXIMUM.fullmatch(plain(label := next(filter(None, row)))) and not scope.find(label) and not any(
                 scope.find(cell) for cell in (*row, " ".join(row[:2])) if not _is_mark(cell)):
@@ -84,8 +84,8 @@ def _check_bare_number(table: Listing, number: int) -> None:
         texts += [cell for cell in table.rows[number] if kind_of(cell)]
         doubts.add("total")
     if text := next((one for one in texts if doubts & kinds_in(one)), ""):
-        raise GradebookError(f'{table.where(number)}: with "{visible(text, 60)}", the number may be points to '
-                             f"add or something else; {SAY_WHICH}")
+        raise GradebookError(f'{table.where(number)}: with "{visible(text, 60)}", the number could be points to add or '
+                             f"something else; {SAY_WHICH}")
 
 
 def _take_plain(table: Listing) -> None:
@@ -113,17 +113,18 @@ def _take_columns(table: Listing, earned: str = "") -> None:
     if vague and not earned and len(both := [filled[kind] for kind in _VALUES if kind in filled]) > 1:
         raise table.either(*both[:2])
     if shares := [filled[kind] for kind in _VALUES if kind != earned and _PERCENT.search(filled.get(kind, ""))]:
-        raise GradebookError(f"{table.name}: a number under {shares[0]} may be per cent or points; write points, and "
-                             'take the "%" out of the heading')
+        raise GradebookError(f"{table.name}: a number under {shares[0]} could be a percentage or points; use points, "
+                             'and remove the "%" from the heading')
     if {*_VALUES, "excused"} & set(table.taken.values()):
         return
     if words := [at for at in table.unknown() if all(map(is_excused, table.cells(at)))]:
         table.take("excused", words)
     elif numbers := [at for at in table.unknown() if any(map(_is_mark, table.cells(at)))]:
-        raise GradebookError(f"{table.name}: a number under {column_name(table.headings, numbers[0])} may be points to "
-                             f"add, points to take off or a new total; {SAY_WHICH}")
+        raise GradebookError(f"{table.name}: a number under {column_name(table.headings, numbers[0])} could be a "
+                             f"bonus, a deduction or a new total; {SAY_WHICH}")
     else:
-        raise GradebookError(f'{table.name}: no column has points; add one headed "bonus", "deduction" or "new total"')
+        raise GradebookError(f'{table.name}: no column contains points; add one named "bonus", "deduction" or "new '
+                             'total"')
 
 
 def _decisions(table: Listing, number: int, are_earned: bool) -> Iterator[tuple[str, float]]:
@@ -131,7 +132,8 @@ def _decisions(table: Listing, number: int, are_earned: bool) -> Iterator[tuple[
     table.check_commas(number, _VALUES)
     if (said := table.text(number, "excused")) and plain(said) not in NO:
         if plain(said) not in YES and not is_excused(said):
-            raise GradebookError(f'{table.where(number)}: it is not clear who is excused; write "yes" or "no"')
+            raise GradebookError(f'{table.where(number)}: it is not clear whether this student is excused; write "yes" '
+                                 'or "no"')
         yield "excused", 0
     for kind in _VALUES:
         if is_excused(text := table.text(number, kind)):
@@ -140,17 +142,17 @@ def _decisions(table: Listing, number: int, are_earned: bool) -> Iterator[tuple[
             is_vague = kind in ("points", "grade") and not are_earned and not table.text(number, "version", "most")
             signed = is_vague and (points < 0 or text[0] == "+")
             if points < 0 and kind in _EARNED and not signed:
-                raise GradebookError(f"{table.where(number)}: a mark can't be {points:g}; write the points that were "
-                                     "earned, from 0 up")
+                raise GradebookError(f"{table.where(number)}: a mark cannot be {points:g}; enter the points earned (0 "
+                                     "or more)")
             if kind in ("points", "grade") and points and not signed and not are_earned:
                 _check_bare_number(table, number)
             yield ("add" if signed else kind), -abs(points) if kind == "deduct" else points
         elif "%" in text:
-            raise GradebookError(f'{table.where(number)}: "{visible(text, 40)}" is no number of points; write points, '
-                                 "in a cell that is not formatted as per cent")
+            raise GradebookError(f'{table.where(number)}: "{visible(text, 40)}" is not a number of points; enter '
+                                 "points in a cell that is not formatted as a percentage")
         elif text:
-            raise GradebookError(f'{table.where(number)}: "{visible(text, 40)}" is no number of points; write '
-                                 'one, or "excused"')
+            raise GradebookError(f'{table.where(number)}: "{visible(text, 40)}" is not a number of points; enter a '
+                                 'number or "excused"')
 
 
 def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
@@ -161,7 +163,7 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
     """
     table = _listing(name, rows, scope)
     if not table.rows and not table.headings and table.left_out:
-        raise GradebookError(f"{name}: no row is a student and points; write one such row for each student")
+        raise GradebookError(f"{name}: no row contains both a student and points; write one such row per student")
     questions = {at: found[1] for at, heading in enumerate(table.headings)
                  if (found := QUESTION_HEADING.fullmatch(plain(_OUT_OF.sub("", heading))))}
     others = [at for at in table.places(*_VALUES, "excused", "question") if at not in questions]
@@ -170,14 +172,14 @@ def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
     if questions and not are_changes and name not in scope.accepted:  # an earlier version's reading stands
         if not others:
             return _read_columns(table, questions)
-        problem = (f"{name}: the marks for single questions are not read beside "
+        problem = (f"{name}: marks for individual questions are not read when the table also has "
                    f"{column_name(table.headings, others[0])}")
         if {"code", "q1a"} <= set(map(plain, table.headings)):  # an exam's typed answers
             raise GradebookError(f"{problem}; remove that column")
         marked = {questions[at] for at in questions if table.cells(at)}
         if marked and "1" not in marked and others[0] in table.places("total"):  # the short questions would be lost
             raise GradebookError(f"{problem}, which replaces all of a student's points; if it is only their sum, "
-                                 "remove that column, and otherwise remove theirs")
+                                 "remove that column, and otherwise remove the question columns")
     if table.rows:
         (_take_columns if table.headings else _take_plain)(table)
     return _read(table)
@@ -187,7 +189,8 @@ def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
     """Reads a table with one row per student and one column per question. It may hold an exam's typed answers too."""
     for at, question in questions.items():
         if "%" in table.headings[at] or list(questions.values()).count(question) > 1:
-            raise GradebookError(f"{table.name}: give question {question} exactly one column, in points, not per cent")
+            raise GradebookError(f"{table.name}: question {question} must have exactly one column, with points rather "
+                                 "than percentages")
     table.taken |= dict.fromkeys(questions, "points")
     marks = []
     for number, row in table.rows.items():
@@ -197,15 +200,15 @@ def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
                 continue
             where = f"{table.name}, row {number + 1}, column {column_name(table.headings, at)}"
             if (points := number_of(text)) is None or text[0] == "+" or points < 0:
-                raise GradebookError(f'{where}: "{visible(text, 40)}" is not a mark; write the points that were '
-                                     "earned, or leave the cell empty")
+                raise GradebookError(f'{where}: "{visible(text, 40)}" is not a mark; enter the points earned, or leave '
+                                     "the cell empty")
             most = next(map(number_of, _OUT_OF.findall(table.headings[at])), None)
             marks.append(Mark(table.name, where, *table.whom(number), "points", points, question, "", "", most))
     of_answers = [at for at, heading in enumerate(map(plain, table.headings))
                   if heading in ("code", "version") or PART_HEADING.fullmatch(heading)]
     for at in table.places("remark"):  # it belongs to no single question, so it is reported as unread
         table.kinds[at] = ""
-    check_unread(table, 'head it with its question, such as "Q8"', of_answers)
+    check_unread(table, 'name it after its question, such as "Q8"', of_answers)
     return marks, table.how_read(), table.notes
 
 
@@ -219,7 +222,7 @@ def read_points(name: str, rows: Rows, scope: Scope, most: float, column: str = 
     place = _place_of_points(table, column)
     shown, is_general = column_name(table.headings, place), table.kinds[place] in ("points", "grade")
     if _PERCENT.search(shown) and not (column and most == 100):
-        raise GradebookError(f"{name}: {shown} may be per cent; name it under `column`, with max_points = 100")
+        raise GradebookError(f"{name}: {shown} may contain percentages; name it under `column`, with max_points = 100")
     kind = "total" if table.kinds[place] == "total" else "points"
     passed_over = [at for at in table.places(*_EARNED, "note") if "new" not in kinds_in(table.headings[at])]
     table.kinds = ["" if known in (*_EARNED, "question") else known for known in table.kinds]
@@ -227,15 +230,15 @@ def read_points(name: str, rows: Rows, scope: Scope, most: float, column: str = 
     _take_columns(table, earned=kind)
     others = [at for at in table.unknown() if column and not is_general and any(map(_is_mark, table.cells(at)))]
     if others and (changes := [at for at in table.places("add", "deduct", "excused") if table.cells(at)]):
-        raise GradebookError(f"{name}: {column_name(table.headings, changes[0])} may be for {shown} or for "
-                             f"{column_name(table.headings, others[0])}; give each work a table of its own")
+        raise GradebookError(f"{name}: {column_name(table.headings, changes[0])} could apply to {shown} or to "
+                             f"{column_name(table.headings, others[0])}; use a separate table for each piece of work")
     marks, lines, notes = _read(table, [*others, *passed_over], are_earned=True)
     for mark in marks:
         if mark.most is not None and mark.most != most:
-            raise GradebookError(f"{mark.where}: the table's points are out of {mark.most:g}, and `max_points` is "
-                                 f"{most:g}; correct one")
+            raise GradebookError(f"{mark.where}: the table's points are out of {mark.most:g}, but `max_points` is "
+                                 f"{most:g}; correct one of them")
     if most >= 5 and 0 < max((mark.points for mark in marks if mark.kind == kind), default=0) <= 1:
-        notes.append(f"{name}: nobody has more than 1 of {most:g} points; if these are shares, write max_points = 1.")
+        notes.append(f"{name}: nobody has more than 1 of {most:g} points; if these are fractions, set max_points = 1.")
     return [mark._replace(kind="total") if mark.kind == kind else mark for mark in marks], lines, notes
 
 
@@ -247,8 +250,8 @@ def _place_of_points(table: Listing, column: str) -> int:
     place = column_of(table.headings, column) if column else likely[0] if len(likely) == 1 else None
     if place is None or place not in free:
         listed = some(column_name(table.headings, at) for at in free)
-        raise GradebookError(f'{table.name}: it is not clear which column has the points that were earned; head it '
-                             f'"points", or name it under `column`: {listed}')
+        raise GradebookError(f"{table.name}: it is not clear which column contains the points earned; rename it "
+                             f'"points", or specify it under `column`: {listed}')
     return place
 
 
@@ -268,22 +271,23 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
     empty: list[str] = []
     taken_off = [points for number in table.rows if (points := number_of(table.text(number, "deduct")))]
     if taken_off and min(taken_off) < 0 < max(taken_off):
-        raise GradebookError(f"{name}: among the deductions, {min(taken_off):g} may take points off or give them back; "
-                             'write all with one sign, and points to add into a column "bonus"')
+        raise GradebookError(f"{name}: among the deductions, {min(taken_off):g} could either deduct or restore points; "
+                             'use the same sign throughout, and put points to add in a "bonus" column')
     for number, row in table.rows.items():
         decisions, remark = list(_decisions(table, number, are_earned)), table.text(number, "remark")
         if table.headings and table.taken.get(len(table.headings) - 1) == "remark":  # its commas have no quotes
             remark = ", ".join(filter(None, [remark, *row[len(table.headings):]]))
             table.rows[number] = row[: len(table.headings)]
         if not decisions and remark and not table.text(number, "excused") and name not in table.scope.shared:
-            raise GradebookError(f"{table.where(number)}: it has a remark but no points; write them, or 0")
+            raise GradebookError(f"{table.where(number)}: the row has a remark but no points; enter the points, or 0")
         if ("excused", 0) in decisions and not any(points for _, points in decisions):
             decisions = [("excused", 0)]
         elif is_excused(remark):
-            table.notes.append(f'{table.where(number)}: a remark excuses nobody; for that, write EX as the points.')
+            table.notes.append(f"{table.where(number)}: a remark does not excuse a student; to do that, enter EX as "
+                               "the points.")
         if len(decisions) > 1 and {"total", "excused"} & {kind for kind, _ in decisions}:
-            what = "total" if table.text(number, "total") else "excuse"
-            raise GradebookError(f"{table.where(number)}: either its {what} or its other points may be meant; keep one")
+            what = "total" if table.text(number, "total") else "excused status"
+            raise GradebookError(f"{table.where(number)}: its {what} conflicts with its other points; keep only one")
         is_marking = are_earned or table.text(number, "version")  # there, "rejected" may be about a message
         if any(kind == "excused" or (points > 0 and (kind == "add" or not is_marking)) for kind, points in decisions):
             table.note_refusal(number)
@@ -295,13 +299,13 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
                               table.text(number, "question"), remark, table.text(number, "version"),
                               most=next(iter(stated), None) if kind in _EARNED else None))
             remark = ""  # the student reads it once
-    check_unread(table, 'head it "bonus", "deduction" or "excused", or give later times as extensions',
+    check_unread(table, 'name it "bonus", "deduction" or "excused", or pass new deadlines as extensions',
                  [*other_work, *_parts_of_the_sum(table)])
     for at in table.places("remark"):
         if table.cells(at) and not plain(table.headings[at]).startswith(("remark", "feedback")):
-            table.notes.append(f'{name}: students read what is under {column_name(table.headings, at)}; head it '
-                               '"remark" if they should, or "ignore" if not.')
+            table.notes.append(f"{name}: students will see the text under {column_name(table.headings, at)}; name the "
+                               'column "remark" if they should, or "ignore" if not.')
     lines = table.how_read() + [f"{name}: rows without points: {some(empty, 100)}."] * bool(empty)
     if not marks and not table.notes:
-        table.notes.append(f"{name}: this table of marks has no points in it; fill them in, or leave it out.")
+        table.notes.append(f"{name}: this table of marks contains no points; fill them in, or omit the table.")
     return marks, lines, table.notes

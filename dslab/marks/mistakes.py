@@ -32,9 +32,9 @@ def diagnosis(check: Check) -> tuple[str, str]:
     facts, _, question = check.get("message", "").partition(f"\n\n{QUESTION}")
     question = " ".join(question.partition("\n\n")[0].split())
     if "property" in check:
-        return f"Breaks “{check['property']}”. {question}", ""
+        return f"Violates “{check['property']}”. {question}", ""
     if not question and (error := re.search(r"\b[A-Z]\w*(?:Error|Exception)\b", facts)):
-        return f"Stops with {error[0]}", ""
+        return f"Raises {error[0]}", ""
     story = " ".join(re.split(r"\n\n|\n +[A-Z][\w ]*:", facts)[0].split()).removeprefix(f"{check['exercise']}: ")
     call = re.search(r"The call: +(.*)", facts)
     return question or check.get("hint") or story or shown(check)["words"], call[1] if call else check.get("call", "")

@@ -17,7 +17,7 @@ from dslab.marks.results import by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
-WAITS = "does not count yet, because there is no mark that it could change"
+WAITS = "does not count yet, because there is no mark for it to adjust"
 _NUMBERED = re.compile(r"(?:question|q)?[ -]?(\d+)")
 _PART = re.compile(r"(.*\d|.+(?=:))[:. ]?([a-z])")  # "3b", "quorums.smallest:b"
 
@@ -61,7 +61,8 @@ def _struck_in(hand_in: Data, name: str) -> list[tuple[Data, str]]:
     part = _PART.fullmatch(key(name))
     checks = [check for check in checks_named(hand_in, part[1]) if "template" in check] if part else []
     if checks and "parts" not in checks[0]:
-        raise GradebookError(f"--strike {name}: these reports do not have the points of parts; grade the exams again")
+        raise GradebookError(f"--strike {name}: these reports do not contain points for individual parts; grade the "
+                             "exams again")
     return [(check, printed) for check in checks for place, printed in enumerate(ascii_lowercase[:len(check["parts"])])
             if part and part[2] == (check["tasks"][place]["letter"] if check.get("tasks") else printed)]
 
@@ -79,7 +80,7 @@ def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> 
         problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
         if is_new:
             raise GradebookError(f"{problem}; {way_out}")
-        yield f"{problem}, so the strike goes by position and the marks are provisional; {way_out}."
+        yield f"{problem}, so the part is struck out by position and the marks are provisional; {way_out}."
     tasks = {check["template"]: check["tasks"][ord(part) - ord("a")] for check, part in struck
              if part and check.get("tasks")}
     for template, task in sorted(tasks.items()):
@@ -99,15 +100,16 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collec
     for name in names:
         had = [found for one in graded if (found := _struck_in(one, name))]
         if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):
-            raise GradebookError(f"--strike {name}: no hand-in has such a question; give its number, such as 3 or 3b, "
-                                 "a template of questions.csv, or the id of a check")
+            raise GradebookError(f"--strike {name}: no hand-in has such a question; specify its number, such as 3 or "
+                                 "3b, a template from questions.csv, or the id of a check")
         notes += _task_notes(name, [piece for found in had for piece in found], key(name) not in map(key, earlier))
         templates = sorted({check.get("template", "") for found in had for check, _ in found})
         if len(templates) > 1:
             notes.append(f"--strike {name}: students had different templates there ({some(templates)}), and all are "
-                         "struck out; to strike out only one, give its name.")
+                         "struck out; to strike out only one, specify its name.")
         elif len(had) < len(graded):
-            notes.append(f"--strike {name}: {len(had)} of {len(graded)} hand-ins have it, and only these change.")
+            notes.append(f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are "
+                         "affected.")
     return notes
 
 
@@ -185,7 +187,8 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
     """
     if mark.kind == "excused":
         if mark.question:
-            raise GradebookError(f"{mark.where}: nobody can be excused from one question; give points for it")
+            raise GradebookError(f"{mark.where}: a student cannot be excused from a single question; award points for "
+                                 "it instead")
         return hand_in | {"excused": True}, "excused"
     if mark.kind in ("add", "deduct"):
         named = {check["id"] for check in checks_named(hand_in, mark.question)} if mark.question else set()
@@ -199,7 +202,8 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
             return hand_in | {"outdated_marks": True}, "not used, because the answer has changed"
         if not checks or (by_hand(checks[0]) and len(checks) > 1):
             known = some(visible(check["id"], 40) for check in hand_in.get("checks", ())) or "none, so leave it out"
-            raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; it has {known}')
+            raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; the hand-in has '
+                                 f"{known}")
         if "on_paper" in hand_in:  # so the student has sat the exam
             hand_in = {name: value for name, value in hand_in.items() if name != "problem"}
         elif hand_in.get("problem") and "written" in checks[0]:
@@ -210,7 +214,7 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
         if len(unread) == 1 and not {"remark", "written"} & {*unread[0]} and mark.points <= unread[0]["max_points"]:
             return _for_question(hand_in, mark, unread)
         if before and (mark.kind == "grade" or (before + mark.points > most and mark.points > most / 4)):
-            raise GradebookError(f"{mark.where}: this may mean {sum_text(before, mark.points, before + mark.points)} "
+            raise GradebookError(f"{mark.where}: this could mean {sum_text(before, mark.points, before + mark.points)} "
                                  f"or a new total of {mark.points:g}; {SAY_WHICH}")
     entry: Data = {"points": mark.points, "remark": mark.remark, "given": mark.points}
     if mark.kind == "total":
@@ -261,7 +265,7 @@ def _for_question(hand_in: Data, mark: Mark, checks: list[Data]) -> tuple[Data, 
     if set(ids) & set(struck):  # an appeal that was granted before the question was struck out
         now = min(most, now if mark.kind in ("add", "deduct") else max(now, before))
     if now > most:
-        raise GradebookError(f"{mark.where}: that gives {now:g} points for the question, and the most is {most:g}")
+        raise GradebookError(f"{mark.where}: that gives {now:g} points for the question, but the maximum is {most:g}")
     change, points = round(now - before, 9), hand_in["points"]
     if mark.kind not in ("add", "deduct"):
         hand_in = hand_in | {"entered": [*hand_in.get("entered", ()), *ids]}
@@ -277,8 +281,8 @@ def _for_question(hand_in: Data, mark: Mark, checks: list[Data]) -> tuple[Data, 
         hand_in = _with_entry(hand_in, {"points": change, "remark": mark.remark, "checks": ids, "title": _title(checks),
                                         "before": before, "now": now, "given": mark.points})
     title = checks[0]["id"] if "page" in checks[0] else _title(checks)  # a rubric's row is a whole sentence
-    return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(title, 80)}: "
-                     f"{points_text(now)} in place of {points_text(before)})")
+    return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(title, 80)}: {points_text(now)} instead "
+                     f"of {points_text(before)})")
 
 
 class Ledger:
@@ -302,16 +306,16 @@ class Ledger:
             sets = [one.kind == "total" or bool(checks and one.kind in ("points", "grade")) for one in (mark, other)]
             same = (mark.points, key(mark.remark), sets[0]) == (other.points, key(other.remark), sets[1])
             if place == table and other.where != mark.where and (any(sets) or key(mark.remark) == key(other.remark)):
-                raise GradebookError(f"{mark.where}: this student is there twice, see {other.where}; keep one row"
+                raise GradebookError(f"{mark.where}: this student appears twice (see {other.where}); keep one row"
                                      + ("" if any(sets) else ", or give them different remarks if both count"))
             if place != table and "excused" not in (mark.kind, other.kind):
                 if same and (checks or not any(sets)):
-                    raise GradebookError(f"{mark.where}: the same mark is in another file too, see {other.where}; if "
-                                         f"this file takes its place, add --drop {other.table}"
+                    raise GradebookError(f"{mark.where}: the same mark also appears in another file (see "
+                                         f"{other.where}); if this file replaces that one, add --drop {other.table}"
                                          + ("" if any(sets) else ", and if both count, give them different remarks"))
                 if all(sets) and (checks or not (same or {mark.table, other.table} <= self._in_order)):
                     raise GradebookError(f"{mark.where}: there is another mark for this in {other.where}; change it "
-                                         'there, or give the difference in a column "bonus"')
+                                         'there, or enter the difference in a "bonus" column')
                 if sets[0] and not checks:
                     note = f"{mark.student}: the new total in {mark.table} replaces the mark in {other.table}."
                 elif not (checks and any(sets)):  # a mark and an appeal on it are nothing odd

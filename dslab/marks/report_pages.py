@@ -192,7 +192,7 @@ def with_points(page: str, data: Entry) -> str:
                 else f"not marked{' yet' * (check['id'] in unmarked(data))}, {most} points")
         remark = html.escape(visible(check.get("remark", "")))
         page = _with_rows(page, check).replace(MARK_HERE % check["id"], mark).replace(
-            REMARK_HERE % check["id"], remark and f'<p class="remark"><b>The marker says:</b> {remark}</p>')
+            REMARK_HERE % check["id"], remark and f"<p class=\"remark\"><b>Marker's remark:</b> {remark}</p>")
     return page.replace(POINTS_HERE, f'<p class="big">{points}</p>{lines}', 1)
 
 
@@ -278,7 +278,7 @@ def _drop_largest(sketches: Sequence[Data]) -> None:
     for sketch in sorted(sketches, key=lambda sketch: len(sketch["uri"])):
         room -= len(sketch["uri"])
         if room < 0:
-            sketch.update(uri="", problem=f"the pictures of the class have more than {PAGE_SKETCH_BYTES // MB} MB")
+            sketch.update(uri="", problem=f"the pictures for the whole class exceed {PAGE_SKETCH_BYTES // MB} MB")
 
 
 def _take_run_pages(answers: Sequence[Data]) -> dict[str, str]:

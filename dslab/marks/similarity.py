@@ -81,10 +81,10 @@ def copy_flags(assignment: Assignment, answers: Mapping[str, Mapping[str, str]])
     for cell in (one for one in assignment.answers if one.exercise in _COURSE):
         texts = {name: own.get(cell.exercise, "") for name, own in answers.items()}
         alike: dict[str, list[tuple[float, str]]] = {name: [] for name in answers}
-        about = f"apart from names, the answer to {cell.exercise} is like"
+        about = f"apart from names, the answer to {cell.exercise} resembles"
         for one, other, share in likenesses(cell.exercise, texts, cell.text):
             if other is None:
-                text = f"{about} the course's {_COURSE[cell.exercise][0]} ({share:.0%}): read both"
+                text = f"{about} the course's {_COURSE[cell.exercise][0]} ({share:.0%}): compare the two"
                 flags[one].append(flag("similar-code", text, cell.id))
             else:
                 alike[one].append((-share, other))

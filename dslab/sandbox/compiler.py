@@ -67,7 +67,7 @@ def run_walled(command: Sequence[str], folder: Path, layers: Sequence[str],
             if status == 0:
                 _unpack(result, folder)
         except EOFError:
-            return 1, "What it has left can't be read."
+            return 1, "The files it produced cannot be read."
     return status, said.replace(f"Picked up JAVA_TOOL_OPTIONS: {_JAVA_OPTIONS}\n", "").replace(f"{FOLDER}/", "")
 
 
@@ -93,12 +93,12 @@ class _Build:
         try:
             os.execvp(self.words[0], self.words)
         except OSError as error:
-            os.write(2, f"{self.words[0]} can't be started: {error.strerror}".encode(errors="replace"))
+            os.write(2, f"{self.words[0]} cannot be started: {error.strerror}".encode(errors="replace"))
 
     def finish(self, status: int) -> None:
         said = os.pread(self.said, MOST_SAID, 0).decode(errors="replace")
         if status == 0 and (much := self._excess()):
-            status, said = 1, f"It has left {much}."
+            status, said = 1, f"It produced {much}."
         marshal.dump((status, said), self.result)
         for path, about, above in _files_in(".", self.folder) if status == 0 else ():
             with os.fdopen(os.open(Path(path).name, os.O_RDONLY | os.O_NOFOLLOW, dir_fd=above), "rb") as file:
@@ -117,7 +117,7 @@ class _Build:
 def excess(sizes: Mapping[str, int]) -> str:
     """What is too much in files of these paths and sizes, as in "more than 200 MB"; "" if nothing is."""
     if any(path.count("/") > DEEPEST or len(os.fsencode(path)) > LONGEST_PATH for path in sizes):
-        return f"a path of more than {DEEPEST} folders or {LONGEST_PATH} bytes"
+        return f"a path more than {DEEPEST} folders deep or {LONGEST_PATH} bytes long"
     if len(sizes) + len({above for path in sizes for above in Path(path).parents}) > MOST_FILES:
         return f"more than {MOST_FILES:,} files and folders"
     return f"more than {MOST_BYTES // MB} MB" if sum(sizes.values()) > MOST_BYTES else ""

@@ -136,7 +136,7 @@ def probe() -> tuple[Layer, ...]:
     It starts a small interpreter for that (about 0.1 s, once), so the caller may have threads.
     """
     if not ABI:
-        why = f"It is made for Linux on x86_64 and aarch64; this is {platform.system()} on {platform.machine()}."
+        why = f"It requires Linux on x86_64 or aarch64; this is {platform.system()} on {platform.machine()}."
         return tuple(Layer(name, False, why) for name in LAYERS)
     variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")}
     variables["PYTHONPATH"] = str(ROOT)  # the package need not be installed
@@ -201,7 +201,7 @@ def start(
     wanted = frozenset(layers)
     _check_possible(wanted)
     if doors and "net" not in wanted:
-        raise RuntimeError("Doors need a network namespace: without one, they would be ports of the machine.")
+        raise RuntimeError("Doors need a network namespace: without one, they would be ports on the host.")
     plan = _plan(scratch, readable, limits, wanted, serves, program, with_proc, doors)
     return _fork(run, keep, plan)
 
@@ -244,13 +244,15 @@ def _fork(run: Callable[[], None], keep: Sequence[int], plan: _Plan) -> int:
 def _check_possible(wanted: frozenset[str]) -> None:
     """Raises unless this process can fork a child behind these layers."""
     if wanted - set(LAYERS):
-        raise ValueError(f"No such layer: {', '.join(sorted(wanted - set(LAYERS)))}. There are: {', '.join(LAYERS)}.")
+        raise ValueError(f"No such layer: {', '.join(sorted(wanted - set(LAYERS)))}. Available layers: "
+                         f"{', '.join(LAYERS)}.")
     if not hasattr(os, "fork"):
         raise RuntimeError(f"{platform.system()} cannot fork a process; grade on Linux or in WSL 2.")
     if not ABI and wanted - {"rlimits"}:
         raise RuntimeError(probe()[0].why)
     if ABI and len(os.listdir("/proc/self/task")) > 1:
-        raise RuntimeError("Several threads run here; fork from a process with one (set OPENBLAS_NUM_THREADS=1).")
+        raise RuntimeError("Several threads are running; fork from a single-threaded process (set "
+                           "OPENBLAS_NUM_THREADS=1).")
 
 
 def _await_layers(pid: int, here: socket.socket, wanted: frozenset[str], outside: int) -> None:
@@ -270,7 +272,7 @@ def _await_layers(pid: int, here: socket.socket, wanted: frozenset[str], outside
             os.kill(pid, signal.SIGKILL)
             os.waitpid(pid, 0)
     if answer != "ok":
-        raise OSError(f"The sandbox could not be built: {answer}")
+        raise OSError(f"The sandbox could not be set up: {answer}")
 
 
 def _plan(scratch: Path, readable: Sequence[Path], limits: Limits, layers: frozenset[str], serves: bool,

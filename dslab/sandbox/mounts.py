@@ -60,8 +60,8 @@ def add_proc() -> None:
     try:
         libc("mount", b"proc", b"proc", b"proc", 0x0E, None)
     except PermissionError:
-        raise PermissionError("Linux refuses a new /proc, as it does where parts of the present one are masked; "
-                              f"{remedies.IN_DOCKER} (see {remedies.MANUAL})") from None
+        raise PermissionError("Linux refuses to mount a new /proc, which happens when parts of the current one are "
+                              f"masked; {remedies.IN_DOCKER} (see {remedies.MANUAL})") from None
 
 
 def open_trees(paths: Iterable[str]) -> dict[str, int]:

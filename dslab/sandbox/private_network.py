@@ -70,7 +70,8 @@ class Network:
             self._control.sendall(b"s")
             return socket.socket(fileno=socket.recv_fds(self._control, 1, 1)[1][0])
         except (OSError, IndexError):
-            raise RuntimeError("this machine gives no network to a student's server; grade on another one") from None
+            raise RuntimeError("this machine cannot provide a network for a student's server; grade on another "
+                               "machine") from None
 
     def listen(self) -> socket.socket:
         """A socket that listens at a free port."""

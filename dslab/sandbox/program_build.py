@@ -100,9 +100,9 @@ def build_walled(source: Source, home: Path, layers: Sequence[str] | None = None
     if why := why_not_walled(layers):
         raise MachineError(why)
     if shutil.disk_usage(home).free < 3 * MOST_BYTES:
-        raise MachineError(f"the disk of {home.parent} is too full to build a program")
+        raise MachineError(f"the disk containing {home.parent} is too full to build a program")
     if much := excess({path: len(data) for path, data in source.files.items()}):
-        raise BuildError(f"{source.name} has {much}.")
+        raise BuildError(f"{source.name} contains {much}.")
     how = recipe(source)
     with unbounded_address_space():
         _check_commands(source, how)
@@ -133,8 +133,8 @@ def _check_commands(source: Source, how: Recipe) -> None:
     for tool in how.tools:
         if tools.find(tool) is None:
             if tool in KNOWN:
-                raise MachineError(f"{source.name} needs `{tool}`, which is not installed on the machine that grades")
-            raise BuildError(f"{source.name} needs the command `{tool}`, which the grader does not offer.")
+                raise MachineError(f"{source.name} needs `{tool}`, which is not installed on the grading machine")
+            raise BuildError(f"{source.name} needs the command `{tool}`, which the grader does not provide.")
     for path in (path for word in how.run for path in word.split(":")):
         if ".." in Path(path).parts or (path.startswith("/") and not tools.holds(path)):
             raise BuildError(f"{source.name} is started with {path}, which is outside its folder.")
@@ -170,5 +170,5 @@ def try_language(language: Language, home: Path, layers: tuple[str, ...]) -> Non
         with os.fdopen(tell, "wb"), closing(Enclosure(job, built.wall.room, home)) as enclosure:
             enclosure.wait()
         if status.read() != b"0":
-            raise MachineError(f"{language.title} does not work in the sandbox: a program that does nothing fails")
+            raise MachineError(f"{language.title} does not work in the sandbox: even an empty program fails")
     _working.add((language.title, layers))

@@ -13,9 +13,9 @@ MANUAL = "dslab/docs/preparing-a-grading-machine.md"
 DOCKER_OPTIONS = ("--cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined"
                   " --security-opt systempaths=unconfined")
 IN_DOCKER = f"in Docker, start the container with `{DOCKER_OPTIONS}`"
-NO_ISOLATION = "each can read and change all your files, and use your network"
+NO_ISOLATION = "each of them can read and change all your files and use your network"
 USE_LINUX = f'use Linux, WSL 2 or the course\'s container in .devcontainer (see "In a container" in {MANUAL})'
-_CLOSED = "root's sandbox can't read"
+_CLOSED = "root's sandbox cannot read"
 # Settings of Linux: the value that forbids user namespaces, and one that allows them.
 _SETTINGS = {
     "kernel.apparmor_restrict_unprivileged_userns": ("1", "0"),  # as Ubuntu has it from 24.04 on
@@ -31,7 +31,8 @@ def for_closed_paths(paths: Iterable[str], as_nobody: bool) -> str:
         as_nobody: they are closed to others, as after `umask 077`. Otherwise they are another user's, such as a home.
     """
     if as_nobody:
-        return f"{_CLOSED} all that it needs, because it runs as nobody: run `chmod -R a+rX {shlex.join(paths)}`"
+        return (f"{_CLOSED} everything it needs, because it runs as the user nobody: run `chmod -R a+rX "
+                f"{shlex.join(paths)}`")
     return f"{_CLOSED} {', '.join(paths)}, which belongs to another user: grade as that user, without sudo"
 
 
@@ -42,7 +43,7 @@ def with_remedy(layer: str, problem: str, root: Path = Path("/")) -> str:
     if lack := why_python_lacks(problem):
         return lack
     if layer == "landlock":
-        return f"{problem}; use Linux 5.13 or later with Landlock switched on (see {MANUAL})"
+        return f"{problem}; use Linux 5.13 or later with Landlock enabled (see {MANUAL})"
     steps = [f"run `sudo sysctl -w {name}={allowing}`" for name, (forbidding, allowing) in _SETTINGS.items()
              if _read(root / "proc/sys" / name.replace(".", "/")) == forbidding]
     if _may_be_container(root):

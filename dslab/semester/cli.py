@@ -31,14 +31,16 @@ MARKS, BOOK, SUMMARY, RECORD = "marks.csv", "gradebook.csv", "summary.html", LAS
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab semester", epilog="dslab/docs/final-marks.md explains the file.",
-                    description="Joins all reports of a semester into one mark for each student.")
+    parser = Parser(prog="python -m dslab semester", epilog="dslab/docs/final-marks.md explains the semester file.",
+                    description="Combine all of a semester's reports into one mark per student.")
     parser.add_argument("file", type=Path, nargs="?", default=Path("semester.toml"), metavar="FILE.toml",
-                        help="the class, the work and its weights (default: semester.toml)")
+                        help="the file that defines the class, the work and its weights (default: semester.toml)")
     what = parser.add_mutually_exclusive_group(required=True)
-    what.add_argument("--out", type=Path, metavar="FOLDER", help="for the marks, the gradebook and the pages")
-    what.add_argument("--new", action="store_true", help="write a commented file with the course's work and weights")
-    parser.add_argument("--notebooks", type=Path, metavar="FOLDER", help="with --new: the notebooks of another course")
+    what.add_argument("--out", type=Path, metavar="FOLDER", help="the folder for the marks, the gradebook and the "
+                                                                 "pages")
+    what.add_argument("--new", action="store_true", help="create a commented semester file with the course's work and "
+                                                         "weights")
+    parser.add_argument("--notebooks", type=Path, metavar="FOLDER", help="with --new: use another course's notebooks")
     return parser
 
 
@@ -49,7 +51,8 @@ def _inputs(plan: Plan, file: Path, out: Path) -> list[Path]:
         paths += work.section.paths("teams") if isinstance(work.section.values.get("teams"), str) else []
         for source in work.sources:
             if out.resolve().is_relative_to(source.path.resolve()):
-                raise OutputError(f"{out}: the command reads from {source.path}; give the marks a folder of their own")
+                raise OutputError(f"{out}: the command reads from {source.path}; choose a separate folder for the "
+                                  "marks")
             paths += [source.path, *(one for name in ("worksheet", "marks", "extensions")
                                      for one in source.section.paths(name))]
     return paths
@@ -58,12 +61,12 @@ def _inputs(plan: Plan, file: Path, out: Path) -> list[Path]:
 def _write_new(file: Path, notebooks: Path | None) -> None:
     """Write the commented file, and make the folders that it names."""
     if file.exists():
-        raise OutputError(f"{file} is there already, and stays as it is; give another name")
+        raise OutputError(f"{file} already exists and was left unchanged; choose a different name")
     text = new_file(notebooks)
     write_file(file, text.encode())
     for folder in re.findall(r'(?m)^reports = "(.*)"', text):
         (file.parent / folder).mkdir(parents=True, exist_ok=True)
-    print(f"written: {file}, and its folders in {file.parent / 'reports'}; put the class list beside it")
+    print(f"created {file} and its folders in {file.parent / 'reports'}; put the class list next to the file")
 
 
 def _run(file: Path, folder: Path) -> None:
@@ -104,8 +107,8 @@ def _run(file: Path, folder: Path) -> None:
     final = sum(mark.is_final for mark in marks.values())
     print(f"marks: {folder / MARKS} ({final} final, {len(marks) - final} provisional)")
     print("no gradebook was filled; name your platform's export under `gradebook`" if book is None
-          else f"gradebook, with the final marks alone: {folder / BOOK}")
-    print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to look at)" * bool(notes))
+          else f"gradebook (final marks only): {folder / BOOK}")
+    print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to review)" * bool(notes))
 
 
 def _with_pasted_hint(message: str, file: Path) -> str:
@@ -125,7 +128,8 @@ def main(argv: Sequence[str] | None = None) -> int:
         if options.new:
             _write_new(options.file, options.notebooks)
         elif options.notebooks:
-            raise OutputError(f"--notebooks goes only with --new, since {options.file} names the work; leave it out")
+            raise OutputError(f"--notebooks can only be used with --new, since {options.file} already lists the work; "
+                              "omit it")
         else:
             _run(options.file, options.out)
     except (GradebookError, OutputError) as error:

@@ -61,7 +61,7 @@ def join_pieces(pieces: Sequence[Settled]) -> Settled:
     for row in sorted(set.union(*(piece.excused for piece in pieces)) - excused):
         first.notes.append(
             f"{visible(first.roster.display_name(row), 120)}: excused from only some of this notebook's work, so the "
-            "cell has the points of the rest."
+            "cell contains the points for the rest."
         )
     rows = sorted({row for piece in pieces for row in piece.counted})
     first.counted = {row: _sum([piece.counted[row] for piece in pieces if row in piece.counted]) for row in rows}

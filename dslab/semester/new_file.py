@@ -13,10 +13,10 @@ from dslab.outputs import OutputError
 MODULE = Path(__file__).with_name("module.toml")
 _GROUPS = {"exercises": "its notebooks count equally", "builds": "its builds count equally; the parts of each add up"}
 _OPTIONS = {  # shown for the first piece of work of each kind
-    "exercises": ['# due = "2026-10-30 23:59"', '# worksheet = "worksheets/01.csv"   # from Moodle: it has the times, '
-                  "and tells two students of one name apart"],
+    "exercises": ['# due = "2026-10-30 23:59"', '# worksheet = "worksheets/01.csv"   # from Moodle: has the submission '
+                                                "times, and distinguishes students who share a name"],
     "project": ['# teams = "teams.csv"               # columns "student" and "team", unless the class list has a '
-                'column "Team"'],
+                '"Team" column'],
     "midterm": ['# strike = ["3b"]'],
 }
 
@@ -31,14 +31,15 @@ def new_file(folder: Path | None) -> str:
         raise OutputError(reason)
     schedule = read_contents(folder).schedule
     if not schedule or (folder and not _is_schedule_of(folder, schedule)):
-        raise OutputError(f"{folder or 'notebooks'} has no built course: give --notebooks a folder in which "
-                          f'"python -m dslab build" has written {COURSE_DATA.as_posix()}')
+        raise OutputError(f"{folder or 'notebooks'} does not contain a built course: pass --notebooks a folder in "
+                          f'which "python -m dslab build" has written {COURSE_DATA.as_posix()}')
     if not schedule["weights"]:
-        raise OutputError("this course marks nothing: in course.toml, require some work and give it a weight")
+        raise OutputError("this course has no marked work: in course.toml, make some work required and give it a "
+                          "weight")
     marked = [work for kind in schedule["weights"] for work in schedule["work"] if work["kind"] == kind]
     lines = []
     if schedule["rescaled"]:
-        lines += ["# The weights that course.toml gives this work were scaled to a sum of 100, and rounded.", ""]
+        lines += ["# The weights from course.toml were scaled to add up to 100, and then rounded.", ""]
     for kind, weight in schedule["weights"].items():
         pieces = [work for work in marked if work["kind"] == kind]
         lines += _kind_of_work(kind, weight, pieces, schedule.get("minimum", {}).get(kind))
@@ -68,9 +69,10 @@ def _kind_of_work(kind: str, weight: float, pieces: list[dict[str, Any]], minimu
         lines.append(f'group = "{title}"' if kind in _GROUPS else f"weight = {weight:g}")
         lines += _reports(work)
         if minimum:
-            lines.append(_commented(f"minimum = {minimum:g}", "per cent; a student with less fails, as the plan says"))
+            lines.append(_commented(f"minimum = {minimum:g}", "per cent; a student below this fails, as the plan "
+                                                              "states"))
         elif kind == "final":
-            lines.append(_commented("# minimum = 40", "per cent; without it, work at home alone may pass the course"))
+            lines.append(_commented("# minimum = 40", "per cent; without it, students might pass on homework alone"))
         if work is pieces[0]:
             lines += _OPTIONS.get(kind, [])
         lines.append("")
@@ -88,7 +90,7 @@ def _reports(work: dict[str, Any]) -> list[str]:
         if exercises := work["only"].get(name):
             lines.append(_commented(f"exercises = {_toml(exercises)}", "the rest of this notebook does not count"))
     marks = f'# marks = "reports/{work["notebooks"][-1]}/by-hand.csv"'
-    return [*lines, _commented(marks, "written pages, unless `gradebook` has had this file")]
+    return [*lines, _commented(marks, "written pages, unless already passed to `gradebook`")]
 
 
 def _commented(line: str, comment: str) -> str:

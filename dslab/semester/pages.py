@@ -66,7 +66,7 @@ def waiting(marks: Marks) -> list[tuple[str, str, list[int]]]:
                 found[work.name if source == work.name else f"{work.name}, {source}", WHY[why][1]].append(row)
     for row, mark in marks.items():
         if mark.high is None:
-            found["All work", "they are excused from all that has a weight, so there is no total"].append(row)
+            found["All work", "they are excused from all weighted work, so there is no total"].append(row)
     return [(work, todo, rows) for (work, todo), rows in found.items()]
 
 
@@ -125,7 +125,7 @@ def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, fil
     final = [mark for mark in marks.values() if mark.is_final]
     totals = [mark.total for mark in final or marks.values() if mark.total is not None]
     tens, grades = Counter(min(9, total // 10) for total in totals), Counter(mark.grade for mark in final)
-    steps = [(f"{10 * ten} to under {10 * ten + 10}" if ten < 9 else "90 and more", tens[ten])
+    steps = [(f"{10 * ten} to under {10 * ten + 10}" if ten < 9 else "90 or more", tens[ten])
              for ten in range(9, -1, -1)]
     lists = {state: _having(state, plan, marks) for state in (ABSENT, EXCUSED)}
     return _page(

@@ -152,11 +152,11 @@ class People(Roster):
         """The student whom the file means."""
         rows = [row for row in self.find([name]) if row <= self.size]
         if len(rows) > 1:
-            raise section.error(f"{len(rows)} students are called {quoted(name)}; write one of "
+            raise section.error(f"{len(rows)} students are called {quoted(name)}; use one of "
                                 + some(quoted(self.called(row)) for row in rows))
         if not rows:
-            raise section.error(f"the class has no student {quoted(name)}; write a login, an e-mail address, an id or "
-                                "a name as the class list has it")
+            raise section.error(f"the class has no student {quoted(name)}; use a login, an e-mail address, an id or a "
+                                "name as it appears in the class list")
         return rows[0]
 
 
@@ -227,7 +227,7 @@ class Class:
         if len(rows) == 1:
             return list(rows)
         self.notes[name] = (f"{quoted(name)} is no longer in the class, so entries and rows with this name are "
-                            "skipped; delete them, or write the student's new address.")
+                            "skipped; delete them, or use the student's new address.")
         return []
 
     def table(self, path: Path) -> Roster | None:
@@ -325,7 +325,7 @@ class Class:
         self.left_teams |= {key(team) for _, team in pairs} - {key(team) for row, team in pairs if row}
         for row, team in pairs:
             if row and key(teams.setdefault(row, team)) != key(team):
-                raise work.error(f"{quoted(self.shown(row))} is in the teams {quoted(teams[row])} and {quoted(team)}; "
+                raise work.error(f"{quoted(self.shown(row))} is in two teams, {quoted(teams[row])} and {quoted(team)}; "
                                  "keep one")
         return teams
 
@@ -334,6 +334,6 @@ class Class:
         assert path is not None
         table = Listing(str(path), read_rows(path, fit_of_headings), self.scope(self.people), lambda _: False)
         if not table.places("group") or len(table.taken) < 2:
-            raise GradebookError(f'{path}: it needs a column "student" and a column "team"')
+            raise GradebookError(f'{path}: it needs a "student" column and a "team" column')
         members = [(table.whom(row)[1].row, table.text(row, "group")) for row in table.rows if table.text(row, "group")]
         return [(row or 0, team) for row, team in members]

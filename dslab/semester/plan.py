@@ -47,7 +47,7 @@ def quoted(text: object) -> str:
 def nearest(word: str, words: Collection[str]) -> str:
     """How a message about an unknown word ends."""
     close = get_close_matches(word, words, 1)
-    return f"did you mean {quoted(close[0])}?" if close else f"write one of {some(map(quoted, words), 30)}"
+    return f"did you mean {quoted(close[0])}?" if close else f"choose one of {some(map(quoted, words), 30)}"
 
 
 class Section:
@@ -61,12 +61,12 @@ class Section:
         self.values, self.where, self.folder = values, where, folder
         for name in values:
             if name not in KEYS[kind]:
-                todo = ("move it above the first line with brackets" if kind and name in KEYS[""]
+                todo = ("move it above the first header in square brackets" if kind and name in KEYS[""]
                         else nearest(name, KEYS[kind]))
                 if (name not in KEYS[""] or name in _RULINGS) and (
                         homes := [f"[[{home}]]" for home in KEYS if home and name in KEYS[home]]):
                     todo = f"it belongs below {' or '.join(homes).replace('[part', '[work.part')}"
-                raise self.error(f"there is no key {quoted(name)} here; {todo}")
+                raise self.error(f"{quoted(name)} is not a valid key here; {todo}")
 
     def __contains__(self, name: str) -> bool:
         return name in self.values
@@ -83,14 +83,15 @@ class Section:
     def one_of(self, *names: str) -> str:
         """The one of these keys that is there."""
         if len(given := [name for name in names if name in self]) != 1:
-            raise self.error("give exactly one of " + " and ".join(f"`{name}`" for name in given or names))
+            raise self.error("specify exactly one of " + " and ".join(f"`{name}`" for name in given or names))
         return given[0]
 
     def sections(self, kind: str) -> list[Section]:
         """The tables [[kind]]."""
         tables = self.values.get(kind, [])
         if not isinstance(tables, list) or not all(isinstance(one, dict) for one in tables):
-            raise self.error(f"begin each {kind} with a line [[{'work.' * (kind == 'part')}{kind}]], in two brackets")
+            raise self.error(f"begin each {kind} with the line [[{'work.' * (kind == 'part')}{kind}]], in double "
+                             "brackets")
         names = (one.get("name") or one.get("student") or one.get("team") for one in tables)
         return [Section(one, kind, f"{self.where}, {kind} {count}" + f" ({quoted(name)})" * isinstance(name, str),
                         self.folder) for count, (one, name) in enumerate(zip(tables, names, strict=True), 1)]
@@ -99,9 +100,9 @@ class Section:
         """One text; with `choices`, one of these."""
         value = self.values.get(name, "")
         if not isinstance(value, str):
-            raise self.error(f"`{name}` is no text; put it into quotes")
+            raise self.error(f"`{name}` must be a string; put it in quotes")
         if choices and name in self and value not in choices:
-            raise self.error(f"`{name}` can't be {quoted(value)}; {nearest(value, choices)}")
+            raise self.error(f"`{name}` cannot be {quoted(value)}; {nearest(value, choices)}")
         return value.strip()
 
     def texts(self, name: str) -> list[str]:
@@ -112,7 +113,8 @@ class Section:
         """As `texts`. A whole number counts as one, since an id or a question may be written without quotes."""
         values = value if isinstance(value, list) else [value]
         if not all(type(one) in (str, int) and str(one).strip() for one in values):
-            raise self.error(f'`{visible(name, 80)}` is no text; write "one", or a list such as ["one", "two"]')
+            raise self.error(f'`{visible(name, 80)}` must be a non-empty string or a list of them; write "one" or '
+                             '["one", "two"]')
         return [str(one).strip() for one in values]
 
     def number(self, name: str, least: int = 0, most: int = _MOST, whole: bool = False) -> Fraction | None:
@@ -123,7 +125,7 @@ class Section:
         """As `number`."""
         is_decimal = isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 20 and not whole
         if not (type(value) is int or is_decimal) or not least <= value <= most:
-            raise self.error(f"`{visible(name, 80)}` can't be {quoted(value)}; write a {'whole ' * whole}number from "
+            raise self.error(f"`{visible(name, 80)}` cannot be {quoted(value)}; write a {'whole ' * whole}number from "
                              f"{least:,} to {most:,}, without quotes")
         return Fraction(value)
 
@@ -133,7 +135,7 @@ class Section:
             return None
         value = self.values[name]
         if not isinstance(value, str | date) or (time := time_of(str(value))) is None:
-            raise self.error(f'`{name}` is no clear time; write it as "2026-03-31 23:59"')
+            raise self.error(f'`{name}` is not a recognised date and time; write it as "2026-03-31 23:59"')
         return time
 
     def zone(self, name: str) -> str:
@@ -147,7 +149,7 @@ class Section:
     def paths(self, name: str) -> list[Path]:
         """Files or folders, from the folder of semester.toml. They need not be there."""
         if any(sign < " " for text in self.texts(name) for sign in text):
-            raise self.error(f'`{name}` has a control character; write a path with "/", not with a backslash')
+            raise self.error(f'`{name}` contains a control character; write paths with "/", not with backslashes')
         return [self.folder / text for text in self.texts(name)]
 
     def path(self, name: str) -> Path | None:
@@ -264,7 +266,7 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     try:
         values = parse_toml(text, parse_float=Decimal)
     except (ValueError, ArithmeticError, RecursionError) as error:
-        raise GradebookError(f"{path}: this is no valid TOML ({visible(str(error), 200)}); put texts into straight "
+        raise GradebookError(f"{path}: this is not valid TOML ({visible(str(error), 200)}); put strings in straight "
                              'quotes, and write paths with "/" and numbers with a decimal point'
                              + pasted_hint(text, error)) from None
     top = Section(values, "", str(path), path.parent)
@@ -274,7 +276,7 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     plan = Plan(top, top.text("title") or "The semester", groups, [], 2 if decimals is None else int(decimals),
                 top.number("pass", 0, 100), _scale(top), Fraction(1) if close is None else close)
     if plan.scale and plan.pass_mark is not None and plan.pass_mark not in dict(plan.scale).values():
-        raise top.error("no grade of [scale] begins at `pass`, so one grade would both pass and fail; make them agree")
+        raise top.error("no grade in [scale] begins at `pass`, so one grade would both pass and fail; make them agree")
     if "grade_column" in top and not plan.scale:
         raise top.error("`grade_column` needs grades; add a [scale]")
     _add_resits(plan)
@@ -292,7 +294,7 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
 def _weight(section: Section) -> Fraction:
     section.need("weight", "15")
     if not (weight := section.number("weight")) and "minimum" not in section:
-        raise section.error("with `weight` 0 it counts for nothing; give a weight above 0, or a `minimum`")
+        raise section.error("with `weight` 0 it counts for nothing; set a weight above 0, or a `minimum`")
     return weight or Fraction(0)
 
 
@@ -300,11 +302,11 @@ def _groups(top: Section) -> list[Group]:
     """The terms of the total, in the order of their first pieces of work."""
     sections, works, names = top.sections("group"), top.sections("work"), set()
     if not works:
-        raise top.error("there is no work in it; add a [[work]] with `name`, `reports` and `weight`")
+        raise top.error("it does not define any work; add a [[work]] with `name`, `reports` and `weight`")
     for section in (*sections, *works):
         section.need("name", '"Midterm"')
         if (name := key(section.text("name"))) in names:
-            raise section.error("another work or group has this name; rename one")
+            raise section.error("another piece of work or group has this name; rename one")
         names.add(name)
     declared = {key(one.text("name")): Group(one.text("name"), _weight(one), minimum=one.number("minimum", 0, 100))
                 for one in sections}
@@ -313,7 +315,7 @@ def _groups(top: Section) -> list[Group]:
         if "resit_of" in section:
             continue
         if misplaced := [name for name in _OF_RESIT if name in section]:
-            raise section.error(f"`{misplaced[0]}` is for a resit; name the first sitting under `resit_of`")
+            raise section.error(f"`{misplaced[0]}` applies only to a resit; name the first sitting under `resit_of`")
         weight = Fraction(1) if "group" in section and "weight" not in section else _weight(section)
         work = Work(section.text("name"), section, weight, section.number("minimum", 0, 100), _sources(section, top))
         group = declared.get(key(name := section.text("group")))
@@ -327,7 +329,7 @@ def _groups(top: Section) -> list[Group]:
     for section, group in zip(sections, declared.values(), strict=True):
         _check_group(section, group)
     if groups and not any(group.weight for group in groups):
-        raise top.error("all weights are 0; give at least one above 0")
+        raise top.error("all weights are 0; set at least one above 0")
     return list(groups)
 
 
@@ -339,30 +341,33 @@ def _add_resits(plan: Plan) -> None:
     for resit in resits:
         section, name = resit.section, resit.section.text("resit_of")
         if misplaced := [word for word in ("weight", "group", "minimum") if word in section]:
-            raise section.error(f"a resit has the `{misplaced[0]}` of the first sitting; remove it here")
+            raise section.error(f"a resit inherits the `{misplaced[0]}` of the first sitting; remove it here")
         if not (earlier := named.get(key(name))):
             known = [work.name for work in named.values()]
-            raise section.error(f"there is no work {quoted(name)}; {nearest(name, known)}")
+            raise section.error(f"there is no work called {quoted(name)}; {nearest(name, known)}")
         if earlier in resit.sittings:
-            raise section.error("it is a resit of itself; name the sitting before it under `resit_of`")
+            raise section.error("it is a resit of itself; name the previous sitting under `resit_of`")
         if earlier.resit:
-            raise section.error(f"{quoted(name)} has a resit; for a third sitting, name that one under `resit_of`")
+            raise section.error(f"{quoted(name)} already has a resit; for a third sitting, name that resit under "
+                                "`resit_of`")
         if (cap := section.number("cap", 0, 100)) is not None and cap < (earlier.minimum or 0):
-            raise section.error("`cap` is below the `minimum`, so nobody could pass; write it in per cent")
+            raise section.error("`cap` is below the `minimum`, so nobody could pass; write it as a percentage")
         section.text("counts", "best", "last")
         earlier.resit = resit
 
 
 def _check_group(section: Section, group: Group) -> None:
     if not group.works:
-        raise section.error(f"no work belongs to it; write group = {quoted(group.name)} in a [[work]], or remove it")
+        raise section.error(f"no work belongs to it; write group = {quoted(group.name)} in a [[work]], or remove the "
+                            "group")
     if len({"weight" in work.section for work in group.works}) > 1:
         raise section.error("only some of its pieces of work have a `weight`; give one to all of them, or to none")
     if not any(work.weight for work in group.works):
-        raise section.error("all its pieces of work have the `weight` 0; give at least one above 0")
+        raise section.error("all its pieces of work have `weight` 0; set at least one above 0")
     if best := section.number("best", 1, len(group.works), whole=True):
         if len({work.weight for work in group.works}) > 1:
-            raise section.error("`best` needs pieces of work of the same weight; remove their weights, or `best`")
+            raise section.error("`best` requires equally weighted pieces of work; remove either their weights or "
+                                "`best`")
         group.best = int(best)
 
 
@@ -370,7 +375,7 @@ def _sources(work: Section, top: Section) -> list[Source]:
     if work.one_of("reports", "table", "part") != "part":
         return [_source(work, [work], top)]
     if misplaced := [name for name in _SOURCE if name in work and name not in _LATE]:
-        raise work.error(f"it has parts, so move `{misplaced[0]}` into the [[work.part]] that it is for")
+        raise work.error(f"it has parts, so move `{misplaced[0]}` into the [[work.part]] that it applies to")
     work.need("part", '[{ reports = "reports/build-raft" }]')
     return [_source(part, [part, work], top) for part in work.sections("part")]
 
@@ -379,13 +384,13 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
     """A rule on lateness comes from the nearest section that has it; from the top only if the file has the deadline."""
     kind = section.one_of("reports", "table")
     if misplaced := [name for name in (_OF_TABLE if kind == "reports" else _OF_REPORTS) if name in section]:
-        raise section.error(f"`{misplaced[0]}` does not go with `{kind}`; remove it")
+        raise section.error(f"`{misplaced[0]}` cannot be used with `{kind}`; remove it")
     due = next((one.time("due") for one in above if "due" in one), None)
     penalty, grace = (next((found for one in above + [top] * bool(due) if (found := one.number(name, 0, most))
                             is not None), None) for name, most in (("late_penalty", 100), ("grace", 10_000)))
     (path,) = section.paths(kind) if section.text(kind) else [None]
     if path is None:
-        raise section.error(f"`{kind}` is empty; write a path")
+        raise section.error(f"`{kind}` is empty; specify a path")
     if kind == "table":
         section.need("max_points", "20")
     return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"))
@@ -399,8 +404,8 @@ def _check_paths(works: list[Work]) -> None:
     folders = [source for work in works for source in work.sources if "reports" in source.section]
     if missing := [source for source in folders if not source.path.is_dir()]:
         paths = ", nor ".join(dict.fromkeys(str(source.path) for source in missing))
-        raise missing[0].section.error(f"there is no folder {paths}; correct `reports`, or make an empty folder if "
-                                       "nothing is graded yet")
+        raise missing[0].section.error(f"there is no folder {paths}; correct `reports`, or create an empty folder if "
+                                       "nothing has been graded yet")
 
 
 def _check_sources(works: list[Work]) -> None:
@@ -423,7 +428,8 @@ def _share_rulings(plan: Plan) -> None:
         rulings = {name: first.section.values[name] for name in _OF_COLUMN if name in first.section}
         for _, source in others:
             if misplaced := [name for name in _OF_COLUMN if name in source.section]:
-                raise source.section.error(f"its column is that of {quoted(first.name)}; move `{misplaced[0]}` there")
+                raise source.section.error(f"it shares its column with {quoted(first.name)}; move `{misplaced[0]}` "
+                                           "there")
             source.section.values = {**source.section.values, **rulings}
 
 
@@ -438,14 +444,15 @@ def _scale(top: Section) -> list[tuple[str, Fraction]]:
         return []
     section = Section({}, "", f"{top.where}, [scale]", top.folder)
     if not isinstance(top.values["scale"], dict):
-        raise section.error('below a line [scale], write each grade with its lowest total, such as "A" = 90')
+        raise section.error('under [scale], list each grade with its minimum total, such as "A" = 90')
     grades = dict(_grades(top.values["scale"]))
     keys = {name for names in KEYS.values() for name in names}
     if "pass" in top or len(grades) == 2 or any("fail" in key(name) for name in grades):
         keys.remove("pass")  # in such a scale it is the name of a grade
     if misplaced := [name for name in grades if name in keys]:
-        place = "above the first line with brackets" if misplaced[0] in KEYS[""] else "to the work that it is for"
-        raise section.error(f"`{misplaced[0]}` is no grade; move it {place}")
+        place = ("above the first header in square "
+                 "brackets") if misplaced[0] in KEYS[""] else "to the work that it applies to"
+        raise section.error(f"`{misplaced[0]}` is not a grade; move it {place}")
     scale = sorted(((name, section.as_number(name, value, 0, 100)) for name, value in grades.items()),
                    key=lambda one: -one[1])
     counts = Counter(least for _, least in scale)
@@ -463,11 +470,11 @@ def _decision(section: Section, table: str, named: Mapping[str, list[Work]], nam
     if kind != "percent":
         section.need("work", quoted(names[0]))
     elif "work" in section or "team" in section:
-        raise section.error("`percent` changes one student's total; for a `work` or a `team`, give `points`")
+        raise section.error("`percent` changes one student's total; for a `work` or a `team`, use `points`")
     if table == "adjustment":
         section.need("reason", '"Appeal granted"')
     if unknown := [name for name in section.texts("work") if key(name) not in named]:
-        raise section.error(f"there is no work {quoted(unknown[0])}; {nearest(unknown[0], names)}")
+        raise section.error(f"there is no work called {quoted(unknown[0])}; {nearest(unknown[0], names)}")
     works = list(dict.fromkeys(work for name in section.texts("work") for work in named[key(name)]))
     if table == "adjustment" and len(works) > 1:
         raise section.error("`work` names several pieces of work; write an adjustment for each")

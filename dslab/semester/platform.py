@@ -28,7 +28,9 @@ def read_rulings(section: Section, course: Class, people: People, where: str) ->
     for kind, by_row in marks.items():
         given = section.values.get(kind, {})
         if not isinstance(given, dict) or any(isinstance(value, dict | list | bool) for value in given.values()):
-            raise section.error(f'write `{kind}` with the student in quotes and the mark, as {kind}."anna.ek" = 8')
+            raise section.error(
+                f'write `{kind}` with the student in quotes followed by the mark, as in {kind}."anna.ek" = 8'
+            )
         for name, value in given.items():
             if kind == "accept":
                 section.as_number(f"accept.{name}", value, 0, 100_000)
@@ -36,7 +38,9 @@ def read_rulings(section: Section, course: Class, people: People, where: str) ->
             by_row |= dict.fromkeys(rows if len(rows) == 1 else course.named([name], section), mark_in(str(value)))
     for row, mark in marks["accept"].items():
         if marks["overrule"].get(row) == mark:
-            raise section.error(f"the {mark} of {course.shown(row)} is under `accept` and `overrule`; delete one")
+            raise section.error(
+                f"the mark {mark} for {course.shown(row)} appears under both `accept` and `overrule`; delete one"
+            )
     if not isinstance(accept_all := section.values.get("accept_all", False), bool):
         raise section.error("write `accept_all = true`, without quotes, or delete that line")
     return Rulings(marks["accept"], marks["overrule"], accept_all, where)
@@ -86,12 +90,12 @@ def not_compared(source: Source, course: Class, comparison: Comparison) -> list[
             if platform_of(book) not in ("", "worksheet"):
                 title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
                 return [
-                    f"not compared with {path.name}, which has no column of this work's name, so marks that were typed "
-                    f"there are not seen. Below its `reports` line, name the column, perhaps as `column = {title}`, or "
-                    "give it an empty name if the platform has none."
+                    f"not compared with {path.name}, which has no column named after this work, so marks entered there "
+                    "are not detected. Name the column below the work's `reports` line, for example `column = "
+                    f"{title}`, or use an empty name if the platform has no such column."
                 ]
     if comparison.uploads.platform and not (newest.latest or newest.locked):
-        return ["not compared with the platform, since no download has its column; download the table again."]
+        return ["not compared with the platform, since no download contains its column; download the table again."]
     return []
 
 
@@ -109,7 +113,7 @@ def table_beside_platform(name: str, course: Class, points: Mapping[int, str]) -
         for cell in newest.filled(row)
         if not is_same_mark(cell.mark, ours)
     ]
-    return [f"{some(others)}: the platform has other points; those of your `table` count."] if others else []
+    return [f"{some(others)}: the platform shows different points; the ones in your `table` count."] if others else []
 
 
 def _likeliest_column(download: Download, name: str, comparison: Comparison) -> str:

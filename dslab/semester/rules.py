@@ -51,16 +51,18 @@ def join_rules(source: Source, export: Export) -> list[str]:
     for what in section.texts("drop"):
         export.drop(what)
     if source.due and source.late_penalty is None and rules.late_penalty is None:
-        raise section.error("`due` needs a `late_penalty`, in per cent of the points for each day begun; add one")
+        raise section.error(
+            "`due` requires a `late_penalty`, the percentage deducted per day or part of a day; add one"
+        )
     for name, value in _values(source).items():
         if (given := getattr(rules, name)) not in (value, getattr(Kept, name)):
             notes.append(
-                f"`{name.removesuffix('_minutes')}` is {_shown(value)} in the file, and was {_shown(given)} in a flag "
-                "or an earlier export; the file counts."
+                f"`{name.removesuffix('_minutes')}` is {_shown(value)} in the file, but was {_shown(given)} in a flag "
+                "or an earlier export; the file takes precedence."
             )
         setattr(rules, name, value)
     if not rules.due and (source.late_penalty or source.grace or "extensions" in section):
-        raise section.error("`late_penalty`, `grace` and `extensions` need a `due`; add one")
+        raise section.error("`late_penalty`, `grace` and `extensions` require a `due` date; add one")
     if export.may_hide_deleted_rules:
         notes += _perhaps_deleted(source, export)
     rules.strike = list({key(question): question for question in (*rules.strike, *section.texts("strike"))}.values())
@@ -80,8 +82,8 @@ def _perhaps_deleted(source: Source, export: Export) -> list[str]:
     if not rest.options():
         return []
     return [
-        f"an earlier version kept rules that the file lacks, and they count: {rest.options()}; if you have deleted "
-        "one from the file, name it under `drop`."
+        f"an earlier version saved rules that are not in the file, and they still apply: {rest.options()}; if you have "
+        "deleted one from the file, name it under `drop`."
     ]
 
 

@@ -19,7 +19,7 @@ from dslab.semester.platform import close_comparison, not_compared, table_beside
 from dslab.semester.sources import ABSENT, DOUBTS, EXCUSED, GRADED, OPEN, WHY, Filling, Points, Read, exact, read_source
 
 DIFFERS = "differs on the platform"
-_TWICE = "an adjustment of the same size as a mark or a late penalty, and both count"
+_TWICE = "an adjustment is the same size as a mark or a late penalty, and both count"
 
 
 def text_of(number: Fraction) -> str:
@@ -102,10 +102,12 @@ def read_scores(plan: Plan, course: Class) -> Scores:
             for row, later in sittings[resit].items():
                 if later.state in (GRADED, OPEN):
                     if results[row].state == EXCUSED and "cap" in resit.section:
-                        odd["excused before, so this is a first attempt, without the `cap`"].append(course.shown(row))
+                        odd["excused from the earlier sitting, so this is a first attempt and `cap` does not "
+                            "apply"].append(course.shown(row))
                     results[row] = _with_resit(results[row], later, resit)
                 elif results[row].state == EXCUSED and not resit.resit:
-                    odd[f"excused from {work.name} and without a resit, so neither counts"].append(course.shown(row))
+                    odd[f"excused from {work.name} and did not take the resit, so neither "
+                        "counts"].append(course.shown(row))
             scores.notes += [f"{resit.name}: {some(who, 40)}: {words}." for words, who in odd.items()]
     return scores
 
@@ -175,7 +177,7 @@ def _read_work(plan: Plan, work: Work, course: Class, scores: Scores,
         notes += [f"{source.name}: " * (len(reads) > 1) + note for note in read.notes]
         scores.sources.append((work, source, read.rules, read.lines))
     if not any(read.has_deadline for read in reads):
-        notes += [f"{decision.section.where}: this work has no `due`, so the extension changes nothing."
+        notes += [f"{decision.section.where}: this work has no `due` date, so the extension has no effect."
                   for decision in decisions if decision.kind in ("until", "days")]
     registered = set(course.named(work.section.texts("students"), work.section))
     results, odd = {}, defaultdict(list)
@@ -184,21 +186,22 @@ def _read_work(plan: Plan, work: Work, course: Class, scores: Scores,
         if "resit_of" in work.section and not _may_have_sat(work, parts, theirs, row in registered):
             results[row] = Score(ABSENT)
             if row in registered or any(decision.kind == "points" for decision in theirs):
-                odd["named in the file, but without a result here, so the earlier one stays"].append(course.shown(row))
+                odd["named in the file, but with no result for this sitting, so the earlier result "
+                    "stands"].append(course.shown(row))
             continue
         results[row] = score = _score(work, parts, theirs)
         for words in _oddities(work, score, parts, theirs):
             odd[words].append(course.shown(row))
         if registered and row not in registered:
-            odd["not among its `students`, but the result counts"].append(course.shown(row))
+            odd["not listed under its `students`, but the result still counts"].append(course.shown(row))
         if score.state == ABSENT and any(read.is_exam for read in reads):
-            odd["no exam has come back, which counts as 0; make sure that none was lost"].append(course.shown(row))
+            odd["no exam was handed in, which counts as 0; make sure that none was lost"].append(course.shown(row))
         if teams and row not in teams and score.state == ABSENT:
-            odd["in none of the `teams` and without a hand-in, which counts as 0"].append(course.shown(row))
+            odd["not in any of the `teams` and no hand-in, which counts as 0"].append(course.shown(row))
     for row in sorted(course.excused(course.book, work.name)):
         is_compared = any(read.comparison and read.comparison.uploads.platform == "canvas" for read in reads)
         if results[row].state != EXCUSED and not is_compared:
-            odd["excused in the class list, which does not count; add an [[excused]]"].append(course.shown(row))
+            odd["excused in the class list, which has no effect; add an [[excused]] entry"].append(course.shown(row))
     sat = {row: theirs for row, theirs in by_student.items() if results[row].state != ABSENT}
     enter_decisions(reads, sat, {row for row in sat if results[row].state == OPEN})
     for read in reads:
@@ -229,7 +232,7 @@ def _with_resit(earlier: Score, later: Score, resit: Work) -> Score:
         return replace(later, said=said)
     if (cap := resit.section.number("cap")) is not None:
         later = replace(later, low=min(later.low, cap), high=min(later.high, cap))
-        said.append(f"{resit.name} counts for at most {text_of(cap)}%.")
+        said.append(f"{resit.name} is capped at {text_of(cap)}%.")
     is_last = resit.section.text("counts") == "last"
     said.append(f"The {'later' if is_last else 'better'} result counts.")
     candidates = [later] if is_last else [later, earlier]
@@ -246,13 +249,15 @@ def _by_student(decisions: Sequence[Decision], course: Class, reads: Sequence[Re
             members = [row for read in reads for row in read.teams[team]]
             is_known = members or key(team) in course.left_teams
             if not is_known and any(next(iter(read.points.values())).most for read in reads):
-                raise one.section.error(f"this work has no team {quoted(team)}; write its name as `teams` has it")
+                raise one.section.error(f"this work has no team {quoted(team)}; write its name as it appears in "
+                                        "`teams`")
             rows += members
         for row in dict.fromkeys(rows):
             for other in found[row]:
                 if one.kind == other.kind == "new_total" or one.kind in ("points", "percent") and (
                         (one.kind, one.amount, one.reason) == (other.kind, other.amount, other.reason)):
-                    raise one.section.error(f"{quoted(course.shown(row))} has this in {other.section.where} too; keep "
+                    raise one.section.error(f"{quoted(course.shown(row))} already has such an entry in "
+                                            f"{other.section.where}; keep "
                                             "one" + ", or give different reasons" * (one.kind != "new_total"))
             found[row].append(one)
     return dict(found)
@@ -285,7 +290,7 @@ def _score(work: Work, parts: Sequence[Points], decisions: Sequence[Decision]) -
     for one in adjustments:
         points = one.amount if one.kind == "new_total" else points + one.amount
         said.append((f"Points set to {text_of(one.amount)}" if one.kind == "new_total" else
-                     f"Points {'taken off' if one.amount < 0 else 'added'}: {text_of(abs(one.amount))}")
+                     f"Points {'deducted' if one.amount < 0 else 'added'}: {text_of(abs(one.amount))}")
                     + f". {one.reason}")
     points = max(Fraction(0), points)
     states = [(source.name, part.state) for source, part in zip(work.sources, parts, strict=True) if len(parts) > 1]
@@ -315,9 +320,9 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
     kinds, changes = {one.kind for one in decisions}, {change for part in parts for change in part.changes}
     is_excused = score.state == EXCUSED
     odd = {
-        "more points than the work has, and they count": score.low > 100 or any(
+        "the points exceed the maximum, but still count": score.low > 100 or any(
             part.most and part.points > part.most for part in parts) and not is_excused and "new_total" not in kinds,
-        "excused, so the points of the hand-in do not count": is_excused and any(part.points for part in parts),
+        "excused, so the points for the hand-in do not count": is_excused and any(part.points for part in parts),
         "excused, so an adjustment does not count": is_excused and bool(kinds & {"points", "new_total"}),
         "excused, so the minimum does not apply": is_excused and work.minimum is not None and not work.resit,
         "no hand-in, and not in the platform's table for this work; unless you excuse them for joining late, it counts "
@@ -325,10 +330,10 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
         "an extension but no hand-in, which counts as 0": score.state == ABSENT and bool(kinds & {"until", "days"}),
         _TWICE: not is_excused and any(
             one.kind == "points" and one.amount in changes for one in decisions),
-        "points without a hand-in, and they count": score.state == GRADED and score.points > 0
+        "points were awarded without a hand-in, and they count": score.state == GRADED and score.points > 0
         and "new_total" not in kinds and not any(part.took_part for part in parts),
     }
     ended = {why for part in parts for why in part.waits} - {why for _, why in score.waits}
     for why in sorted(ended):
-        odd[f"an adjustment has ended the wait, although {WHY[why][1].partition(';')[0]}"] = not is_excused
+        odd[f"an adjustment has settled the mark, although {WHY[why][1].partition(';')[0]}"] = not is_excused
     return [words for words, holds in odd.items() if holds]

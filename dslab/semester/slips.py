@@ -26,20 +26,22 @@ def find_slips(plan: Plan, course: Class, scores: Scores) -> Iterator[str]:
         if len(graded) >= _ENOUGH and max(graded) <= 50:
             yield f"{work.name}: nobody has more than half of the points; check the maximum and the marks."
         if absent >= _ENOUGH and 2 * absent > len(by_student):
-            yield f"{work.name}: {absent} of {len(by_student)} students have no hand-in, and get 0; check `reports`."
+            yield f"{work.name}: {absent} of {len(by_student)} students have no hand-in and get 0; check `reports`."
 
 
 def _in_numbers(plan: Plan) -> Iterator[str]:
     weight = sum((group.weight for group in plan.groups), Fraction(0))
     if len(plan.groups) > 1 and 80 <= weight <= 120 and weight != 100:
-        yield f"The weights add up to {text_of(weight)}, not to 100, so each counts as its share of that."
+        yield f"The weights add up to {text_of(weight)}, not 100, so each counts as a fraction of that sum."
     if "pass" in dict(plan.scale) and plan.pass_mark is None:
-        yield "`pass` below [scale] is only a grade's name; for a pass mark, write it above the first brackets too."
+        yield ("`pass` under [scale] is only the name of a grade; to set a pass mark, also write it above the first "
+               "header in square brackets.")
     if plan.scale and 0 < plan.scale[0][1] <= 1:
-        yield "The best grade of [scale] begins at 1% or less; write the totals in per cent."
+        yield "The top grade in [scale] begins at 1% or less; write the totals as percentages."
     for work in plan.sittings:
         if (cap := work.section.number("cap")) is not None and cap < (plan.pass_mark or 0):
-            yield f"{work.name}: `cap` is {text_of(cap)}%, which is below `pass`; it is in per cent, not in points."
+            yield (f"{work.name}: `cap` is {text_of(cap)}%, which is below `pass`; it is a percentage, not a number of "
+                   "points.")
     for section in (plan.section, *plan.section.sections("group"), *(work.section for work in plan.sittings)):
         for name in ("pass", "minimum", "cap", "late_penalty"):
             if (percent := section.number(name)) and percent < 1:
@@ -49,6 +51,7 @@ def _in_numbers(plan: Plan) -> Iterator[str]:
 def _in_sittings(group: Group, course: Class, scores: Scores) -> Iterator[str]:
     states = {row: {scores.of[work][row].state for work in group.works} for row in course.students}
     if any(theirs != {GRADED} for theirs in states.values()):
-        yield f"{group.name}: best = 1 expects everybody in each piece; for a second sitting, use `resit_of` instead."
+        yield (f"{group.name}: best = 1 expects everyone to attempt every piece of work; for a second sitting, use "
+               "`resit_of` instead.")
     if harmed := [course.shown(row) for row, theirs in states.items() if theirs == {EXCUSED, ABSENT}]:
         yield f"{group.name}: {some(harmed, 40)}: excused from one sitting, so another that they never sat counts as 0."

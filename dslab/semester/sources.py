@@ -41,52 +41,53 @@ Data = dict[str, Any]
 GRADED, ABSENT, EXCUSED, OPEN = "graded", "not handed in", "excused", "not graded yet"
 # Why points are not final: what the student reads, and what the instructor can do. An adjustment can end a doubt.
 _WAITS = {
-    "reports": ("It has not been graded yet.", "the folder has no results yet; grade the hand-ins, or for a resit "
-                "name its `students`"),
+    "reports": ("It has not been graded yet.", "the folder has no results yet; grade the hand-ins, or, for a resit, "
+                                               "list its `students`"),
     "machine": ("Your hand-in has not been graded yet.",
                 "grading failed or was stopped before this hand-in had a result; grade again"),
     "unread": ("A written answer has not been marked yet.",
-               "a written answer has no mark, or its markers differ; give it one mark, in the reports' sheet or in a "
-               "file under `marks`, and empty any other"),
+               "a written answer has no mark, or its markers disagree; give it one mark, in the reports' sheet or in a "
+               "file under `marks`, and clear any others"),
     "python": ("Your hand-in has not been graded yet.",
-               "an answer needs a newer Python; grade again with one, or give its points under `marks`"),
-    "typed": ("Your answers have not been entered yet.", "the answers are not typed yet; type them, and grade again"),
-    "unfit": ("A mark has to be entered again.", "a row of marks no longer fits the hand-in; correct or delete it"),
+               "an answer needs a newer Python; grade again with one, or enter its points under `marks`"),
+    "typed": ("Your answers have not been entered yet.", "the answers have not been typed in yet; enter them and grade "
+                                                         "again"),
+    "unfit": ("A mark has to be entered again.", "a row of marks no longer matches the hand-in; correct or delete it"),
     "strike": ("A struck-out part has to be checked.", "a struck-out part cannot be identified; see the note on it"),
-    "platform": ("The learning platform shows another mark, and your instructor has not decided which one counts.",
-                 "the platform has another mark; paste one of the lines in this student's note"),
-    "cell": ("No points have been entered yet.", "the table has no points; enter them, 0, or EX for excused"),
+    "platform": ("The learning platform shows a different mark, and your instructor has not decided which one counts.",
+                 "the platform shows a different mark; paste one of the lines suggested in the note on this student"),
+    "cell": ("No points have been entered yet.", "the table has no points; enter the points, 0, or EX for excused"),
 }
 DOUBTS = {
-    "problem": ("Your hand-in could not be graded, and your instructor has not decided on it yet.",
-                "the hand-in could not be graded; get another file, or give an adjustment of 0 points or a new_total"),
+    "problem": ("Your hand-in could not be graded, and your instructor has not yet decided how to handle it.",
+                "the hand-in could not be graded; ask for a new file, or add an adjustment of 0 points or a new_total"),
     "whose": ("It is not clear yet which hand-in is yours, if any.",
-              "a hand-in without a clear owner may be theirs; name its `owners`, or end anonymous grading and "
+              "a hand-in without a clear owner may be theirs; name its `owners`, or turn off anonymous grading and "
               "download Canvas's hand-ins or Moodle's `worksheet` again"),
     "unassigned": ("It is not clear yet whether this work was assigned to you.",
-                   "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]], "
-                   "give an adjustment of 0 points to count it as missing, or export the gradebook again"),
+                   "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]] "
+                   "entry, add an adjustment of 0 points to count it as missing, or export the gradebook again"),
     "group": ("It is not clear yet whether a group handed this in for you.",
               "Canvas names only one member of each group; list the members under `teams`, or write teams = {} if "
               "everybody worked alone"),
-    "paper": ("No answers of yours have been entered yet.",
-              "there is no notebook, and answers on paper may still lack marks; enter them, or give an adjustment with "
-              "new_total = 0 to whoever did not come, or for a resit name its `students`"),
-    "sheet": ("Your quiz lacked a question, and its points have not been entered yet.",
-              "the quiz had no full sheet; enter the points of the oral defence, or 0, in the reports' by-hand.csv and "
-              "name it under `marks`, or give an adjustment of 0 points or a new_total"),
+    "paper": ("None of your answers have been entered yet.",
+              "there is no notebook, and answers on paper may still be unmarked; enter their marks, add an adjustment "
+              "with new_total = 0 for anyone who was absent, or, for a resit, list its `students`"),
+    "sheet": ("Your quiz was missing a question, and its points have not been entered yet.",
+              "the quiz sheet was incomplete; enter the points for the oral defence, or 0, in the reports' by-hand.csv "
+              "and name it under `marks`, or add an adjustment of 0 points or a new_total"),
     "short": ("Your answers to the short questions have not been entered yet.",
-              "the short questions have no marks; enter them, or give an adjustment of 0 points or a new_total"),
+              "the short questions have no marks; enter them, or add an adjustment of 0 points or a new_total"),
     "time": ("It is not known yet whether your hand-in was on time.",
-             "the time of the hand-in is not known; give Moodle's `worksheet`, or late_penalty = 0"),
+             "the submission time is unknown; name Moodle's `worksheet`, or set late_penalty = 0"),
     "zone": ("Whether your hand-in was late, and by how much, depends on a time zone that is not confirmed yet.",
              "the late penalty depends on a guessed time zone; set `time_zone` at the top of the file, and write any "
              "other zone's name in full"),
     "whole": ("A mark for the whole notebook has not been assigned to its exercises yet.",
-              "a mark for the whole hand-in does not count for single `exercises`; give an adjustment of 0 points"),
+              "a mark for the whole hand-in does not apply to individual `exercises`; add an adjustment of 0 points"),
     "lost": ("Earlier marks or penalties have not been entered yet.",
-             "grades.csv has other points, from an export that kept no rules; give its `marks` and `due` here, or an "
-             "adjustment of 0 points"),
+             "grades.csv contains different points, from an export whose rules were not saved; specify its `marks` and "
+             "`due` here, or add an adjustment of 0 points"),
 }
 WHY = _WAITS | DOUBTS
 
@@ -186,14 +187,14 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
 
     most, name = source.section.number("max_points"), str(source.path)
     if not most:
-        raise source.section.error("`max_points` is 0; write the points of a perfect result")
+        raise source.section.error("`max_points` is 0; set it to the points for a perfect result")
     rows, scope = read_rows(source.path, fit_of_headings), course.scope(people, work.name)
     marks, lines, notes = read_points(name, rows, scope, float(most), source.section.text("column"))
     seen: dict[object, str] = {}
     by_student: dict[int, list[Mark]] = defaultdict(list)
     for mark in sorted(marks, key=lambda mark: (mark.target.row is not None, mark.kind != "total")):
         if seen.setdefault(mark.target.row or key(mark.student), mark.where) != mark.where:
-            raise GradebookError(f"{mark.where}: {quoted(mark.student)} has another row too; keep one")
+            raise GradebookError(f"{mark.where}: {quoted(mark.student)} appears in more than one row; keep one")
         for row in students(mark.target):
             if mark.kind == "total" and any(team.kind != "total" and team.points for team in by_student[row]):
                 notes.append(f"{mark.where}: the team's bonus or deduction does not count here; repeat it in this row.")
@@ -218,7 +219,7 @@ def _sum_of(marks: Sequence[Mark], most: Fraction) -> Points:
     if "total" not in kinds:
         return Points(OPEN, most=most, waits=("cell",))
     changes = tuple(exact(mark.points) for mark in marks[1:] if mark.points)
-    said += [f"Points {'taken off' if change < 0 else 'added'}: {float(abs(change)):g}." for change in changes]
+    said += [f"Points {'deducted' if change < 0 else 'added'}: {float(abs(change)):g}." for change in changes]
     points = max(Fraction(0), exact(marks[0].points) + sum(changes))
     return Points(GRADED, points, most, changes=changes, said=tuple(said), took_part=True)
 
@@ -251,7 +252,7 @@ class _Reports:
             self.book, excused = self._book(filling)
         self.raw = {one["name"]: one for one in results}
         if not all(map(_is_whole, results)):
-            raise self.section.error(f"the results in {source.path} are damaged, or have no points to give; grade the "
+            raise self.section.error(f"the results in {source.path} are damaged or are not worth any points; grade the "
                                      "hand-ins again, or remove this work if all of it is elective")
         self.chosen = self._chosen(results)
         results += [one | {"points": 0, "problem": MACHINE} for one in waiting]
@@ -301,7 +302,7 @@ class _Reports:
         if path := self.section.path("worksheet"):
             if not (filling.download.book.participants if filling else self.export.is_superseded(path)):
                 if not (named := roster_in(read_rows(path, fit_of_headings))):
-                    raise GradebookError(f"{path}: no column says who somebody is; download the grading worksheet "
+                    raise GradebookError(f"{path}: no column identifies the students; download the grading worksheet "
                                          "again")
                 book = book if book and book.rows == named.rows else named
             excused |= self.course.excused(book, None) if book and book.participants else set()
@@ -330,9 +331,10 @@ class _Reports:
             if key(name) in known:
                 owners[known[key(name)]] = self.course.named(self.section.as_texts(name, students or []), self.section)
             elif name in self.export.last.get("owners", ()):
-                self.notes.append(f"`owners` names {quoted(name)}, which is no longer a hand-in; delete that.")
+                self.notes.append(f"`owners` names {quoted(name)}, which is no longer a hand-in; delete that entry.")
             else:
-                raise self.section.error(f"`owners` names {quoted(name)}, which is no hand-in; {nearest(name, names)}")
+                raise self.section.error(f"`owners` names {quoted(name)}, which is not a hand-in; "
+                                         f"{nearest(name, names)}")
         return owners
 
     def _extended(self, rules: Rules, decisions: Sequence[Decision], is_part: bool) -> Rules:
@@ -346,7 +348,7 @@ class _Reports:
                 early = f"`until` is before the deadline, {rules.deadline.due:%Y-%m-%d %H:%M}"
                 if not is_part:
                     raise one.section.error(f"{early}; write a later time")
-                self.notes.append(f"{one.section.where}: {early}, so it changes nothing in this part.")
+                self.notes.append(f"{one.section.where}: {early}, so it has no effect on this part.")
                 continue
             rows = self.course.named(one.section.texts("student"), one.section)
             rows += [row for name in one.section.texts("team") for row in self.people.find([name], ["group"])]
@@ -363,7 +365,7 @@ class _Reports:
         if not self.raw:
             return Read(dict.fromkeys(self.course.students, Points(OPEN, waits=("reports",))))
         if not (most := self._most(next(iter(self.raw.values())))):
-            raise self.section.error("these `exercises` have no points; name others")
+            raise self.section.error("these `exercises` are not worth any points; choose others")
         stray, foreign = self._unclaimed()
         lost = {} if self.export.last or "all" in self.section.texts("drop") else self._lost()
         points, may_be_on_paper = {}, self._may_be_on_paper()
@@ -404,7 +406,7 @@ class _Reports:
         self._note_counted()
         if self.chosen:
             self._narrow(most, points)
-        notes = [*self.notes, *(note.replace("give it again", "name it in the file") for note in self.export.notes
+        notes = [*self.notes, *(note.replace("pass it again", "name it in the file") for note in self.export.notes
                                 if " takes the place of " not in note), *settled.on_rules]
         return Read(points, rules=self.export.rules.options(), lines=settled.lines, notes=[*map(in_our_words, notes)])
 
@@ -437,17 +439,18 @@ class _Reports:
                 self.notes.append(f"the hand-in {shown} is from somebody who has left the class, so it does not count.")
             elif not match.rows or not all(map(self.people.submitter, one.get("submitters", ()))):
                 stray = True
-                self.notes.append(f"the hand-in {shown} is from somebody who was not found; say under `owners` whose "
-                                  'it is, or "" if it is from nobody in the class.')
+                self.notes.append(f"the hand-in {shown} is from somebody who could not be identified; name the student "
+                                  'under `owners`, or use "" if they are not in the class.')
             elif not match.clear:
-                self.notes.append(f"the hand-in {shown} may be that of {some(map(self.people.called, match.rows))}.")
+                self.notes.append(f"the hand-in {shown} may belong to {some(map(self.people.called, match.rows))}.")
             elif all(row > self.people.size for row in match.rows):
                 foreign |= not self._has_left_canvas(name)
                 self.notes.append(f"the hand-in {shown} is from {self.people.called(match.rows[0])}, who is not in the "
                                   "class list, so it does not count.")
                 if not (self.book and self.book.is_blind):
                     self.settled.notes.append(f"{visible(self.people.display_name(match.rows[0]), 120)}: not in the "
-                                              "class list, so these points count in no final mark; renew that list.")
+                                              "class list, so these points do not count towards a final mark; update "
+                                              "the list.")
             elif "problem" in one and "on_paper" not in one and not one["problem"].startswith(MACHINE):
                 self.notes.append(f"the hand-in {shown} could not be graded ({visible(one['problem'], 200)}).")
         return stray, foreign
@@ -464,7 +467,7 @@ class _Reports:
         entries = [one for name, one in self.settled.entries.items() if name in self.raw]
         lost = {key(name): points for name, points in lost_points(self.source.path, entries).items()}
         names = {name: lost[key(called)] for name, called in student_ids(entries).items() if key(called) in lost}
-        self.notes += [f"the hand-in {quoted(name)} has {points_text(points)} points in grades.csv, and "
+        self.notes += [f"the hand-in {quoted(name)} has {points_text(points)} points in grades.csv, but "
                        f"{points_text(self.settled.hand_ins[name]['points'])} here." for name, points in names.items()]
         return set(names)
 
@@ -473,10 +476,11 @@ class _Reports:
         counted = {one["name"]: row for row, one in settled.counted.items() if one["name"] and row <= people.size}
         for name, row in counted.items():
             if (count := len(self.hand_ins[row])) > 1:
-                self.notes.append(f"of {count} hand-ins of {people.called(row)}, {quoted(name)} counts.")
+                self.notes.append(f"of the {count} hand-ins from {people.called(row)}, {quoted(name)} is the one that "
+                                  "counts.")
             if name not in people.owners and people.is_turned(settled.origins[name].names or name.split("/")):
-                self.notes.append(f"the hand-in {quoted(name)} counts for {people.called(row)}, whose name has these "
-                                  "words in another order; make sure that it is the same person.")
+                self.notes.append(f"the hand-in {quoted(name)} counts for {people.called(row)}, whose name has the "
+                                  "same parts in a different order; make sure that it is the same person.")
 
     def _counted(self, one: Data, most: Fraction) -> Points:
         """The points of a hand-in with its marks; `one` has no name if they were given without a hand-in."""
@@ -509,8 +513,8 @@ class _Reports:
         settled.hand_ins = {name: self._only_chosen(hand_in, most) for name, hand_in in settled.hand_ins.items()}
         settled.counted = {row: self._only_chosen(hand_in, most) for row, hand_in in settled.counted.items()}
         settled.lines.append(f"the sums above are for the whole notebook, of which {settled.most} points count")
-        settled.notes += [f"{visible(self.people.display_name(row), 120)}: a mark for the whole hand-in does not count "
-                          "for single `exercises`; make it an [[adjustment]]."
+        settled.notes += [f"{visible(self.people.display_name(row), 120)}: a mark for the whole hand-in does not apply "
+                          "to individual `exercises`; make it an [[adjustment]]."
                           for row, found in points.items() if "whole" in found.waits]
 
     def _only_chosen(self, one: Data, most: Fraction) -> Data:

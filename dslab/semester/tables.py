@@ -102,15 +102,15 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
             book = Book(book.table.text, path.name)
     place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
     if place is None or place == for_grades:
-        raise GradebookError("`column` and `grade_column` need a column each; give their whole headings")
+        raise GradebookError("`column` and `grade_column` must be separate columns; specify their full headings")
     found = course.rows_of(book.roster)
     notes += upload.compare(Download(path, book.roster, found, place), for_grades, marks)
     final = {at: marks[row] for at, row in found.items() if marks[row].is_final}
     totals = {at: float(mark.total or 0) for at, mark in final.items()}
     uploads = upload.comparisons[place].uploads
     if book.roster.worksheet.grade not in (None, place):
-        notes.append("Moodle takes no grades from a new column of an assignment's worksheet, so do not upload "
-                     "gradebook.csv; export the course's gradebook, and name that file with the key `gradebook`.")
+        notes.append("Moodle does not import grades from a new column of an assignment's worksheet, so do not upload "
+                     "gradebook.csv; export the course gradebook and name that file under `gradebook`.")
     else:
         notes += book.doubts(place, column, totals, 100, is_compared=bool(uploads.platform) or not uploads.is_new)
         if for_grades is not None:
@@ -126,12 +126,13 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
                 book.table.put(at, cell, no_formula(value))
     listed = set(found.values())
     concerns = {
-        "Moodle refuses a file with a total above 100, so it gets 100; marks.csv keeps the total": [
+        "Moodle rejects a file with a total above 100, so the cell is capped at 100; marks.csv keeps the actual "
+        "total": [
             found[at] for at in above],
-        "no clear row, so the mark is not in the gradebook": [row for row in marks if row not in listed],
-        "the mark is provisional, and the cell keeps what it had": [
+        "no unique matching row, so the mark is not in the gradebook": [row for row in marks if row not in listed],
+        "the mark is provisional, so the cell is unchanged": [
             row for at, row in found.items() if at not in final and cell_of(book.rows[at], place) not in ("", "-")],
-        "failed by a minimum, which the total in the gradebook does not show": [
+        "failed by missing a required minimum, which the total in the gradebook does not show": [
             found[at] for at, mark in final.items() if mark.missed and for_grades is None
             and (mark.total or 0) >= (plan.pass_mark or 0)],
     }
@@ -171,7 +172,7 @@ def changes(course: Class, now: list[dict[str, Any]], path: Path) -> list[str] |
     before, lines = {row: last[at] for at, row in found.items()}, []
     for row, one in zip(course.students, now, strict=True):
         if row not in before:
-            lines.append(f"{course.shown(row)}: new in the class, {one['mark']} now")
+            lines.append(f"{course.shown(row)}: new to the class, {one['mark']} now")
             continue
         _, mark, works = before[row]
         why = [f"{name}: {works.get(name, 'not listed')} to {cell}" for name, cell in one["work"].items()

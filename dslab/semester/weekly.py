@@ -58,7 +58,10 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     found = [(work, source) for work, source in sources if out and is_same(source.path, out)]
     found = found or [(work, source) for work, source in sources if _is_for(source, name)]
     if not found:
-        week.notes.append(f"{file} has no work or folder called {name}, so no deadline; --out can name a work's folder")
+        week.notes.append(
+            f"{file} has no work or folder called {name}, so no deadline applies; use --out to select the folder of a "
+            "piece of work"
+        )
         return week
     if len(folders := {str(source.path) for _, source in found}) > 1:
         raise plan.section.error(f"{name} has the folders {some(sorted(folders))}; choose one with --out")
@@ -66,7 +69,7 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     week.reports, week.worksheet = out or source.path, source.section.path("worksheet")
     week.assignment = source.section.path("assignment")
     if week.assignment and not _is_for(source, name):
-        raise source.section.error(f"{source.path} is for {week.assignment}, and not for {name}; give another --out")
+        raise source.section.error(f"{source.path} is for {week.assignment}, not {name}; pass a different --out")
     week.counted = plan.folders[source.path.resolve()]
     if len(week.counted) == 1:
         week.column = work.name if len(work.sources) == 1 else source.name
@@ -155,11 +158,11 @@ def semester_of(reports: Path) -> SemesterColumn | None:
         except GradebookError as error:
             if recorded:
                 raise
-            print(f"{error}. So that file was not used.", file=sys.stderr)
+            print(f"{error}. That file was therefore ignored.", file=sys.stderr)
     if recorded:
         print(
-            f"{files[0]} is gone or no longer names {reports}, so its teams, exercises, excuses and adjustments do not "
-            "count; its other rules count as in the last export.",
+            f"{files[0]} is missing or no longer names {reports}, so its teams, exercises, excused work and "
+            "adjustments do not apply; its other rules apply as in the last export.",
             file=sys.stderr,
         )
     return None

@@ -31,8 +31,8 @@ def find_absent(
     """
     if before and table and is_other_worksheet(table, now):
         raise OutputError(
-            "the worksheet and the hand-ins are from different assignments in Moodle, so nothing was changed: "
-            "download both from this one"
+            "the worksheet and the hand-ins are from different assignments in Moodle, so nothing was changed: download "
+            "both from this assignment"
         )
     rosters = [roster for roster in (table, course) if roster]
     for roster in rosters:

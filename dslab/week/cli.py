@@ -40,19 +40,40 @@ _OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final":
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab week",
-        description="Grades a class and fills the gradebook. Repeat it after a late hand-in, and after marking.",
+        description="Grade a class and fill in the gradebook. Run it again after a late hand-in and after marking.",
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, or a workshop")
     add("hand_ins", nargs="+", type=Path, metavar="HAND_INS", help="the platform's zip file, or a folder")
-    add("--semester", type=Path, metavar="FILE.toml", help="class and deadlines (default: semester.toml, if any)")
-    add("--out", type=Path, metavar="REPORTS", help="where the reports go (default: as in that file, or reports/NAME)")
-    add("--gradebook", type=Path, metavar="EXPORTED.csv", help="your platform's table (default: as in that file)")
-    add("--column", metavar="NAME", help="where the points go (default: the work's name)")
+    add(
+        "--semester",
+        type=Path,
+        metavar="FILE.toml",
+        help="the semester file, with the class and deadlines (default: semester.toml, if present)",
+    )
+    add(
+        "--out",
+        type=Path,
+        metavar="REPORTS",
+        help="the folder for the reports (default: from the semester file, or reports/NAME)",
+    )
+    add(
+        "--gradebook",
+        type=Path,
+        metavar="EXPORTED.csv",
+        help="the table exported from your platform (default: from the semester file)",
+    )
+    add("--column", metavar="NAME", help="the column for the points (default: the name of the work)")
     add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
-    add("--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="grade with this file, and not with the sources")
-    add("--notebooks", type=Path, default=NOTEBOOKS, metavar="FOLDER", help="another course's folder, with source/")
+    add("--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="grade with this notebook instead of the sources")
+    add(
+        "--notebooks",
+        type=Path,
+        default=NOTEBOOKS,
+        metavar="FOLDER",
+        help="another course's folder, containing source/",
+    )
     grade.add_grading_options(parser)
     return parser
 
@@ -61,17 +82,19 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
     """Return the instructor's notebook if one is named, or else the notebook's source."""
     given: Path | None = options.assignment
     if given and name != plain_name(given.name):
-        raise OutputError(f"{given} is not the notebook {quoted(options.name)}: correct the name, or --assignment")
+        raise OutputError(f"{given} is not the notebook {quoted(options.name)}: correct the name or --assignment")
     if notebook := given or week.assignment:
         return notebook
     sources = {plain_name(source.stem): source for source in all_sources_in(options.notebooks)}
     if not sources:
         raise OutputError(
-            f"{options.notebooks} has no sources, so it lacks the hidden checks: run `week` in the course's "
-            "repository, or give --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
+            f"{options.notebooks} has no sources, so the hidden checks are missing: run `week` in the course "
+            "repository, or pass --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
         )
     if command := _OTHER_COMMANDS.get(name.lstrip("0123456789-")):
-        raise OutputError(f"{name} is no weekly work: use {command}; see dslab/docs/exams.md and dslab/docs/project.md")
+        raise OutputError(
+            f"{name} is not a weekly assignment: use {command}; see dslab/docs/exams.md and dslab/docs/project.md"
+        )
     if name not in sources:
         similar = [known for known in sources if name in known]
         raise OutputError(f"there is no notebook {quoted(options.name)}; {nearest(name, similar or sources)}")
@@ -116,31 +139,40 @@ def _print_files(reports: Path, export: WeeklyExport, caution: str) -> None:
     archives = sorted(reports.glob("*-feedback.zip"))
     print(f"\n{caution}" if caution else "")
     if reports / "moodle-feedback.zip" in archives:
-        advice = "Moodle takes points in its grading worksheet: name that under `worksheet` in the semester file"
+        advice = (
+            "Moodle imports points from its grading worksheet: name that file under `worksheet` in the semester file"
+        )
         print(MOODLE_ORDER.replace("this zip", "the zip") if export.roster and export.roster.participants else advice)
     print(f"open: {front_page_in(reports)}")
     if export.table:
         print(f"upload: {reports / FILLED}")
     else:
         print(f"points: {reports / 'grades.csv'} (--gradebook fills your platform's table)")
-    print("\n".join(f"upload: {archive}" for archive in archives) or f"give back: the pages in {reports / 'students'}")
+    print(
+        "\n".join(f"upload: {archive}" for archive in archives)
+        or f"return to students: the pages in {reports / 'students'}"
+    )
 
 
 def _run(options: argparse.Namespace) -> int:
     name = plain_name(options.name)
     for path in options.hand_ins:
         if not (path.is_dir() or (path.is_file() and path.suffix.lower() == ".zip")):
-            raise OutputError(f"{path} is no folder or zip file: give the one with the hand-ins of the whole class")
+            raise OutputError(
+                f"{path} is not a folder or zip file: pass the folder or zip file that contains all the hand-ins"
+            )
     if not any(path.is_dir() or zipfile.is_zipfile(path) for path in options.hand_ins):
-        raise OutputError(f"{options.hand_ins[0]} is no zip file, or a broken one: download it again")
+        raise OutputError(f"{options.hand_ins[0]} is not a zip file, or it is corrupt: download it again")
     week = _find_week(options, name)
     source = _find_source(options, week, name)
     options.assignment = options.assignment or week.assignment
     refuse_handed_in([source, week.reports], options.hand_ins)
     if lies_in(week.reports, options.notebooks) or lies_in(week.reports, NOTEBOOKS):
-        raise OutputError(f"{week.reports} lies among the notebooks, which students get: choose a place with --out")
+        raise OutputError(
+            f"{week.reports} is inside the notebooks folder, which students receive: choose another location with --out"
+        )
     if week.reports.is_file():
-        raise OutputError(f"{week.reports} is a file: give a folder for the reports with --out")
+        raise OutputError(f"{week.reports} is a file: pass a folder for the reports with --out")
     export = WeeklyExport(week, options)
     options.out, options.download = week.reports, _download(week, export)
     if status := _grade(options, source):
@@ -149,7 +181,10 @@ def _run(options: argparse.Namespace) -> int:
     try:
         exported = export.run()
     except (GradebookError, OutputError) as error:
-        print(f"{error}\nUpload nothing yet: mend this and run `week` again. What is graded is kept.", file=sys.stderr)
+        print(
+            f"{error}\nDo not upload anything yet: fix this and run `week` again. The results so far have been kept.",
+            file=sys.stderr,
+        )
         return 2
     print_summary(name, _overview(week.reports, exported), week.notes)
     _print_files(week.reports, export, exported.caution if exported else "")

@@ -33,13 +33,15 @@ class WeeklyExport:
         saved = saved_marks(week.reports)
         for path in saved:
             if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
-                raise GradebookError(f"{path} counts while it lies there: move it elsewhere, and run this again")
+                raise GradebookError(
+                    f"{path} counts as long as it is in that folder: move it elsewhere and run this command again"
+                )
         marks = [*saved, *options.marks]
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet
         self.table = options.gradebook or worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks, *options.extensions]), options.hand_ins)
         if self.table and is_same(self.table, week.reports / FILLED):
-            raise GradebookError(f"`week` writes {self.table}: give your platform's table under another name")
+            raise GradebookError(f"`week` overwrites {self.table}: save your platform's table under a different name")
         self.roster: Roster | None = None
         if week.plan:
             course, top = Class(week.plan.section), week.plan.section
@@ -74,7 +76,9 @@ class WeeklyExport:
         if self.week.plan and is_same(path, self.week.plan.section.paths("class")[0]):
             return None
         if not path.is_file():
-            self.week.notes.append(f"{table['name']} is gone, so its copy was filled; give a new one with --gradebook")
+            self.week.notes.append(
+                f"{table['name']} is missing, so the saved copy was filled instead; pass a new one with --gradebook"
+            )
         return path if path.is_file() else self.week.reports / table["copy"]
 
     def run(self) -> gradebook.Exported | None:

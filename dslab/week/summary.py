@@ -40,14 +40,17 @@ def _concerns(overview: Overview) -> Iterator[str]:
     rows = overview.rows
     yield from overview.differences
     failed = [row for row in rows if row["state"] in ("not graded", "waiting")]
-    problems = [" ".join(row.get("problem", "grading was stopped: give the whole class").split()) for row in failed]
+    problems = [
+        " ".join(row.get("problem", "grading was stopped: run this again with all the hand-ins").split())
+        for row in failed
+    ]
     yield from _shortened(
         [f"{_who(row)}: not graded: {visible(problem, 300)}" for row, problem in zip(failed, problems, strict=True)]
     )
     if unknown := [row for row in rows if row.get("is_unknown")]:
         yield (
-            f"{_who(*unknown)}: no clear row in the gradebook, so the upload lacks these points; name each file "
-            "exactly as its student's id, list it under `owners`, or download the gradebook again"
+            f"{_who(*unknown)}: no unique matching gradebook row, so these points are missing from the upload; rename "
+            "each file to its student's exact id, list it under `owners`, or download the gradebook again"
         )
     if absent := [row for row in rows if row.get("absent")]:
         yield f"{_who(*absent)}: not in this download, so the earlier results are kept"

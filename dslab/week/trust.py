@@ -27,8 +27,8 @@ def refuse_handed_in(paths: Iterable[Path], hand_ins: Sequence[Path]) -> None:
     for path in paths:
         if any(lies_in(path, folder) for folder in hand_ins):
             raise OutputError(
-                f"{path} lies among the hand-ins, where a student may have written it: "
-                "give the hand-ins a folder of their own, and work outside that folder"
+                f"{path} is among the hand-ins, where a student may have written it: put the hand-ins in a separate "
+                "folder and work outside it"
             )
 
 
@@ -38,4 +38,6 @@ def refuse_unpacked(file: Path, hand_ins: Sequence[Path]) -> None:
     for path in hand_ins:
         with suppress(OSError, ValueError, NotImplementedError, zipfile.BadZipFile), zipfile.ZipFile(path) as archive:
             if any(entry.file_size and checksum == entry.CRC for entry in archive.infolist()):
-                raise OutputError(f"{file} is also in {path}, so it may be a student's: name yours with --semester")
+                raise OutputError(
+                    f"{file} is also in {path}, so it may have come from a student: pass your own with --semester"
+                )

@@ -29,7 +29,9 @@ def always_true(assignment: Assignment, beside: Beside) -> dict[str, str]:
     found = {}
     for check in assignment.checks:
         for call in _asserted_calls(syntax_tree(check.text), _with_names(check.text, known)):
-            found[check.id] = f"a result of `{call}` is true even if it has failed. Test {_INSTEAD[call]}"
+            found[check.id] = (
+                f"the result of `{call}` counts as true even when it reports a failure. Test {_INSTEAD[call]}"
+            )
     return found
 
 

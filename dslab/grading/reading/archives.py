@@ -29,7 +29,7 @@ class _Bounded(io.BufferedReader):
 
 
 def _too_many() -> HandInError:
-    return HandInError(f"the zip has more than {MAX_ENTRIES} files: give the hand-ins only")
+    return HandInError(f"the zip contains more than {MAX_ENTRIES} files: include only the hand-ins")
 
 
 def source_of(path: Path) -> Path | io.BytesIO:
@@ -55,7 +55,7 @@ def entries(path: Path | bytes) -> list[zipfile.ZipInfo]:
     try:
         source = source_of(path) if isinstance(path, Path) else io.BytesIO(path)
         if isinstance(source, Path) and not stat.S_ISREG(source.stat().st_mode):
-            raise HandInError("this is not an ordinary file: give the zip file itself, or the folder unpacked")
+            raise HandInError("this is not a regular file: pass the zip file itself or the unpacked folder")
         raw: Any = io.FileIO(source) if isinstance(source, Path) else source
         with _Bounded(raw) as file, zipfile.ZipFile(file) as archive:
             found = [entry for entry in archive.infolist() if not entry.filename.endswith(("/", "\\"))]
@@ -64,7 +64,7 @@ def entries(path: Path | bytes) -> list[zipfile.ZipInfo]:
     except OSError as error:
         raise HandInError(f"the file cannot be opened ({error.strerror or error})") from None
     except (zipfile.BadZipFile, ValueError, NotImplementedError, struct.error):
-        raise HandInError("this is no zip file, or a broken one: download it again") from None
+        raise HandInError("this is not a zip file, or it is corrupt: download it again") from None
     if len(found) > MAX_ENTRIES:
         raise _too_many()
     return found
@@ -91,7 +91,7 @@ def _unpack(path: Path | bytes, entry: zipfile.ZipInfo) -> bytes:
     if stat.S_ISLNK(entry.external_attr >> 16):
         raise HandInError("this is a link, not a file: hand in the notebook itself")
     if entry.compress_type not in _PLAIN:
-        raise HandInError("it is packed in a way that is not read here: hand in the file that the button Hand in makes")
+        raise HandInError("it uses an unsupported compression method: hand in the file created by the Hand in button")
     if entry.file_size > hand_in_file.LARGEST_FILE:
         raise hand_in_file.too_large(entry.file_size)
     try:
@@ -99,7 +99,7 @@ def _unpack(path: Path | bytes, entry: zipfile.ZipInfo) -> bytes:
         with zipfile.ZipFile(source) as archive, archive.open(entry) as file:
             data = file.read(hand_in_file.LARGEST_FILE + 1)
     except Exception:  # a broken zip raises a dozen kinds, and there is one thing to say
-        raise HandInError("it is broken in the zip: hand it in again") from None
+        raise HandInError("its copy in the zip is corrupt: hand it in again") from None
     if len(data) > hand_in_file.LARGEST_FILE:
         raise hand_in_file.too_large(len(data))
     return data

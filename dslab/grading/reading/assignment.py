@@ -41,7 +41,8 @@ def _points(cell: HandInCell, cell_id: str) -> Points:
     except (TypeError, ValueError):
         points = math.nan
     if not points < 1e6:
-        raise HandInError(f'its cell "{cell_id}" is worth {value!r:.40} points, and that is no number: write one')
+        raise HandInError(f'its cell "{cell_id}" is worth {value!r:.40} points, which is not a valid number: correct '
+                          "it")
     return number(max(points, 0.0))
 
 
@@ -64,8 +65,8 @@ def _check(cell: HandInCell, cell_id: str, exercise: str) -> Cell:
     if autotest is not None:
         call = autotest[1].strip("; ").split(";")[0] or "f(3)"
         raise HandInError(
-            f'its check "{cell_id}" has an AUTOTEST line, of which only nbgrader makes a test:'
-            f" write the test itself, assert {call:.60} == ..."
+            f'its check "{cell_id}" has an AUTOTEST line, which only nbgrader can expand: write out the test, as in '
+            f"assert {call:.60} == ..."
         )
     unseen = bool(cell.dslab.get("hidden"))
     return Cell(
@@ -103,7 +104,8 @@ def _rubric(cell: HandInCell, cell_id: str, above: HandInCell) -> list[Cell]:
                      guide=above.source)
                 for at, (words, points) in enumerate(cell.dslab["rubric"], start=1)]
     except (KeyError, TypeError, ValueError):
-        raise HandInError(f'its written page "{cell_id}" has lost its rubric: take a fresh copy of that cell') from None
+        raise HandInError(f'its written page "{cell_id}" has lost its rubric: replace that cell with a fresh '
+                          "copy") from None
 
 
 def _answer(cell: HandInCell, cell_id: str, own: bool) -> tuple[Cell, str]:
@@ -202,8 +204,8 @@ def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignme
     if not result.checks or not (result.answers or all(check.by_hand for check in result.checks)):
         what = "answer cell" if not result.answers else "check"
         raise HandInError(
-            f'it has no {what} (cell metadata "dslab" or "nbgrader"): give a notebook made by'
-            ' "python -m dslab build", or one made for nbgrader'
+            f'it has no {what} (cell metadata "dslab" or "nbgrader"): pass a notebook created by "python -m dslab '
+            'build", or one written for nbgrader'
         )
     total = number(ours.get("points")) or number(sum(check.points for check in result.checks))
     expected = ours.get("checks")

@@ -58,7 +58,7 @@ class NoShell:
 
     def system(self, command: str) -> list[str]:
         """Starts nothing, and says so; the lines that a program would have printed are none."""
-        print("the grader starts no programs for an answer")
+        print("the grader does not run shell commands in an answer")
         return []
 
     getoutput = system

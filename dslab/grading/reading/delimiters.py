@@ -45,7 +45,7 @@ def changed_marks(path: Path) -> dict[str, str]:
         text = config.read_text("utf-8")
         tree = ast.parse(text)
     except (OSError, ValueError, SyntaxError, RecursionError):
-        raise HandInError(f"{config} cannot be read, and it may change the marks of solutions: mend it") from None
+        raise HandInError(f"{config} cannot be read, but it may redefine the solution markers: fix that file") from None
     found: dict[str, str] = {}
     read = 0
     for node in ast.walk(tree):
@@ -56,7 +56,7 @@ def changed_marks(path: Path) -> dict[str, str]:
                 read += 1
     code = ast.unparse(tree)  # without comments, which nbgrader's own file is full of
     if read < sum(code.count(name) for name in _SETTINGS):
-        raise HandInError(f'{config} changes a mark in a way that is not read here: write ... = "THE MARK"')
+        raise HandInError(f'{config} redefines a marker in an unsupported way: write ... = "THE MARKER"')
     return {words: mark for words, mark in found.items() if regions.words_of(mark) != words}
 
 

@@ -29,12 +29,12 @@ _NOTEBOOK = re.compile(r"\.ipynb(\.txt|\.json)?$", re.IGNORECASE)
 # What students hand in by mistake. Platforms add an index.html, and receipts and tables of other kinds.
 _DOCUMENT = re.compile(r"(?!\.|index\.html$).*\.(pdf|html?|docx?|odt|pages|py|rar|7z|tar|t?gz)$", re.IGNORECASE)
 _PLUGIN = re.compile(r"(?<=\d_assignsubmission_).*")  # Moodle has a folder for files, another one for online text
-_ADVICE = "hand in the file that the button Hand in makes"
+_ADVICE = "hand in the file created by the Hand in button"
 _EMPTY = f"there is no .ipynb file in this folder: {_ADVICE}"
-_OUTSIDE = f"its place in the zip leads out of the zip: {_ADVICE}"
-_TOO_MUCH = (f"it holds more than {HAND_IN_ZIPS} zips, {HAND_IN_NOTEBOOKS} notebooks or {HAND_IN_BYTES // MB} MB of "
-             f"them: unpack it, or {_ADVICE}")
-_TWICE = "the zip has another file of this name, which was taken: hand in one .ipynb file"
+_OUTSIDE = f"its path points outside the zip: {_ADVICE}"
+_TOO_MUCH = (f"it contains more than {HAND_IN_ZIPS} zips, {HAND_IN_NOTEBOOKS} notebooks or {HAND_IN_BYTES // MB} MB of "
+             f"such files: unpack it, or {_ADVICE}")
+_TWICE = "the zip contains another file with this name, which was used instead: hand in a single .ipynb file"
 
 
 @dataclass(frozen=True)
@@ -231,7 +231,7 @@ def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
     """Finds the notebook in a student's zip. No name in the zip says whose it is. Raises HandInError."""
     candidates = _candidates(_packed_files(Path(upload.place), search))
     if not candidates:
-        raise HandInError(f"there is no .ipynb file in it: {_ADVICE}")
+        raise HandInError(f"it does not contain an .ipynb file: {_ADVICE}")
     top = _top_notebook(candidates)
     if len(candidates) > 1:
         rank = {place: _relevance(candidate.found, search, place == top) for place, candidate in candidates.items()}
@@ -243,8 +243,8 @@ def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
     elif len(places) == 1:
         chosen = places[0]
     else:
-        raise HandInError(f"it holds notebooks that differ ({some(names.values())}): unpack it, and keep the one "
-                          "that counts")
+        raise HandInError(f"it contains several different notebooks ({some(names.values())}): unpack it and keep the "
+                          "one that should count")
     ignored = tuple(names[place] for place in places if place != chosen)
     return candidates[chosen]._replace(found=replace(candidates[chosen].found, upload=upload, ignored=ignored))
 
@@ -413,10 +413,10 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
 def notes_on_unread(paths: Sequence[Path]) -> Iterator[str]:
     """Tells the lecturer of the files that `on_unread` got."""
     for path in filter(is_zip, paths):
-        yield (f"{path.as_posix()!r} is not graded, because no single notebook was found in it. If it is a hand-in, "
-               "unpack it.")
+        yield (f"{path.as_posix()!r} was not graded, because no single notebook could be identified in it. If it is a "
+               "hand-in, unpack it.")
     if documents := [repr(path.name) for path in paths if not is_zip(path)]:
-        yield f"{some(documents, 100)}: no notebook, so not graded. If it is a hand-in, ask for the .ipynb file."
+        yield f"{some(documents, 100)}: not a notebook, so not graded. If it is a hand-in, ask for the .ipynb file."
 
 
 def notes_on_versions(hand_ins: Iterable[Found]) -> Iterator[str]:
@@ -425,11 +425,11 @@ def notes_on_versions(hand_ins: Iterable[Found]) -> Iterator[str]:
     for found in hand_ins:
         names[found.owner].append(found.name)
         if found.ignored:
-            yield (f"{found.name}: the notebook at the top of the zip is graded, not {some(found.ignored)}. "
-                   "To choose another, unpack the zip.")
+            yield (f"{found.name}: the notebook at the top level of the zip is graded, not {some(found.ignored)}. To "
+                   "choose another, unpack the zip.")
     for owner, theirs in names.items():
         if owner and len(theirs) > 1:
-            yield f"{' and '.join(theirs)} seem to be one student's but differ, so each is graded"
+            yield f"{' and '.join(theirs)} seem to be from the same student, but they differ, so each is graded"
 
 
 keep_names(__name__, {"dslab.marks.file_names": "file_names"})

@@ -63,16 +63,16 @@ class HandIn:
 
 def too_large(size: int) -> HandInError:
     """What is said of more than LARGEST_FILE, or of less that is made of too many parts."""
-    most = "at most" if size > LARGEST_FILE else "of one with so many parts less than"
+    most = "the limit is" if size > LARGEST_FILE else "for a file with so many parts the limit is below"
     return HandInError(
-        f"the file has {size / 1e6:.0f} MB and {most} {LARGEST_FILE / 1e6:.0f} MB are read:"
-        " clear the outputs (Edit, Clear All Outputs), save and hand it in again"
+        f"the file is {size / 1e6:.0f} MB, but {most} {LARGEST_FILE / 1e6:.0f} MB: clear the outputs (Edit, Clear All "
+        "Outputs), save and hand it in again"
     )
 
 
 def too_deep() -> HandInError:
     """What is said of JSON that is nested more than MAX_DEPTH deep."""
-    return HandInError(f"its JSON is nested more than {MAX_DEPTH} deep: save it in Jupyter and hand it in again")
+    return HandInError(f"its JSON is nested more than {MAX_DEPTH} levels deep: save it in Jupyter and hand it in again")
 
 
 def lean(data: bytes) -> bytes:
@@ -107,17 +107,17 @@ def lean(data: bytes) -> bytes:
     if sum(map(len, kept)) > MAX_BYTES:
         size = sum(map(len, kept)) / 1e6
         raise HandInError(
-            f"without its outputs the file still has {size:.0f} MB and at most {MAX_BYTES / 1e6:.0f} MB are read:"
-            " take out what does not belong to the answers and hand it in again"
+            f"even without its outputs, the file is {size:.0f} MB, but the limit is {MAX_BYTES / 1e6:.0f} MB: remove "
+            "anything that is not part of your answers and hand it in again"
         )
     return b"".join(kept)
 
 
 def _refuse(status: os.stat_result) -> None:
     if stat.S_ISDIR(status.st_mode):
-        raise HandInError("this is a folder with a notebook's name: hand in the .ipynb file itself")
+        raise HandInError("this is a folder named like a notebook: hand in the .ipynb file itself")
     if not stat.S_ISREG(status.st_mode):
-        raise HandInError("this is not an ordinary file: hand in the .ipynb file itself")
+        raise HandInError("this is not a regular file: hand in the .ipynb file itself")
     if status.st_size > LARGEST_FILE:
         raise too_large(status.st_size)
 
@@ -140,7 +140,7 @@ def read_bytes(path: Path) -> bytes:
             data = file.read(LARGEST_FILE + 1)
     except FileNotFoundError:
         if path.is_symlink():
-            raise HandInError("this is a link that leads nowhere: hand in the notebook itself") from None
+            raise HandInError("this is a broken link: hand in the notebook itself") from None
         raise HandInError("there is no such file: check the path") from None
     except OSError as error:
         raise HandInError(f"the file cannot be opened ({error.strerror}): hand it in again") from None
@@ -175,15 +175,15 @@ def json_of(data: bytes) -> dict[str, Any]:
         notebook = json.loads(data.decode("utf-8-sig"))
     except UnicodeDecodeError:
         raise HandInError(
-            "the file is not UTF-8 text, so it is no notebook: hand in the .ipynb file"
+            "the file is not UTF-8 text, so it is not a notebook: hand in the .ipynb file"
         ) from None
     except (ValueError, RecursionError) as error:
         where = f" (line {error.lineno})" if isinstance(error, json.JSONDecodeError) else ""
         raise HandInError(
-            f"the file is not JSON{where}, so it is no notebook: hand in the .ipynb file"
+            f"the file is not valid JSON{where}, so it is not a notebook: hand in the .ipynb file"
         ) from None
     if not isinstance(notebook, dict) or "nbformat" not in notebook:
-        raise HandInError("the file is JSON but no notebook: hand in the .ipynb file")
+        raise HandInError("the file is JSON but not a notebook: hand in the .ipynb file")
     return notebook
 
 
@@ -227,8 +227,8 @@ def hand_in_of(notebook: dict[str, Any]) -> HandIn:
     major, minor = notebook.get("nbformat"), notebook.get("nbformat_minor", 0)
     if major != 4 or not isinstance(minor, int) or not 0 <= minor <= 5:
         raise HandInError(
-            f"it is in notebook format {major}.{minor} and 4.0 to 4.5 can be read:"
-            " open it in JupyterLab, save it and hand it in again"
+            f"it is in notebook format {major}.{minor}, but only 4.0 to 4.5 are supported: open it in JupyterLab, save "
+            "it and hand it in again"
         )
     raw_cells = notebook.get("cells")
     if not isinstance(raw_cells, list):
@@ -239,7 +239,7 @@ def hand_in_of(notebook: dict[str, Any]) -> HandIn:
     if len(cells) < len(found):
         bad = len(found) - len(cells)
         which = f"cell {found.index(None) + 1}" + (f" and {bad - 1} more" if bad > 1 else "")
-        flags = (flag("bad-cell", f"{which}: no readable source; left out"),)
+        flags = (flag("bad-cell", f"{which}: skipped, because the source is unreadable"),)
     return HandIn(cells, _mapping(notebook.get("metadata")), flags)
 
 

@@ -95,10 +95,10 @@ class ClassFiles:
         if found.single:
             for other in (file for folder in (home, *below) for file in self._answered(folder) if file != found.path):
                 raise MachineError(f"its answer imports {path}, which may belong to {other}: put the notebook and its "
-                                   "files into a folder of their own, and give the folder")
+                                   "files into a folder of their own, and pass that folder")
         elif not self._has_own_folder(found) or any(other.place.parent in below for other in self._others(found)):
-            raise ModuleError(f"{path} is not read, because other hand-ins lie beside this notebook. "
-                              "Hand in one folder that holds your notebook and your files.")
+            raise ModuleError(f"{path} was not read, because this notebook shares its folder with other hand-ins. Hand "
+                              "in one folder containing your notebook and your files.")
         return data
 
     def _with_answers(self, folder: PurePath) -> list[Path]:
@@ -153,4 +153,4 @@ def _unzip(path: Path, entry: zipfile.ZipInfo, name: str) -> bytes:
     if archives.is_plain(entry):
         with suppress(Exception), zipfile.ZipFile(archives.source_of(path)) as archive, archive.open(entry) as file:
             return file.read(MODULE_BYTES + 1)
-    raise ModuleError(f"{name} is a link, or can't be unpacked from the zip. Hand in the file itself.")
+    raise ModuleError(f"{name} is a link or cannot be unpacked from the zip. Hand in the file itself.")

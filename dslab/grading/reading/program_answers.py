@@ -57,7 +57,7 @@ def folders_of(programs: Mapping[str, str], answers: Mapping[str, str],
         place = PurePosixPath(named.replace("\\", "/"))
         try:
             if place.is_absolute() or not place.parts or ".." in place.parts or not named.isprintable():
-                raise BuildError(f"The folder {named!r:.80} must lie beside the notebook.")
+                raise BuildError(f"The folder {named!r:.80} must be next to the notebook.")
             folders[named] = read(place)
         except BuildError as error:
             folders[named] = str(error)
@@ -86,7 +86,7 @@ def described(text: str, name: str, own: Sequence[str], folders: Folders) -> dic
         return {"cell": f"{cell.file} {cell.options}", "text": cell.body}
     if (named := named_folder(text, name)) is None:
         return {"problem": f'The answer must be a cell that begins with %%program, or {name} = folder("its name").'}
-    source = folders.get(named, f"The folder {named!r:.80} was not handed in beside the notebook.")
+    source = folders.get(named, f"The folder {named!r:.80} was not handed in with the notebook.")
     if isinstance(source, str):
         return {"problem": source}
     return described_source(source)

@@ -33,18 +33,19 @@ def handed_in_folders(assignment: Assignment, data: bytes, found: Found, everybo
 
 def _read(found: Found, everybody: Sequence[Found], place: PurePosixPath) -> Source:
     if found.single:
-        raise MachineError(f"its answer is the folder {place}: give the folder that holds the hand-ins, not its file")
+        raise MachineError(f"its answer is in the folder {place}: pass the folder that contains the hand-ins, not the "
+                           "notebook file")
     home = found.place.parent
     if any(home in other.place.parents for other in everybody if found.may_be_anothers(other)):
-        raise BuildError(f"The folder {place} is not read, because other hand-ins lie beside this notebook. "
-                         "Hand in one folder that holds your notebook and your program.")
+        raise BuildError(f"The folder {place} was not read, because this notebook shares its folder with other "
+                         "hand-ins. Hand in one folder containing your notebook and your program.")
     if found.entry:
         return _from_zip(found.path, archives.place_of(found.entry).parent / place, place)
     return from_disk(found.path.parent, place)
 
 
 def _absent(place: PurePosixPath) -> BuildError:
-    return BuildError(f"The folder {place} was not handed in beside the notebook.")
+    return BuildError(f"The folder {place} was not handed in with the notebook.")
 
 
 def from_disk(home: Path, place: PurePosixPath) -> Source:
@@ -70,9 +71,9 @@ def _from_zip(path: Path, root: PurePosixPath, place: PurePosixPath) -> Source:
     if not wanted:
         raise _absent(place)
     if len(wanted) > MOST_FILES or sum(entry.file_size for entry in wanted.values()) > MOST_BYTES:
-        raise BuildError(f"{place} has more than {MOST_FILES:,} files or {MOST_BYTES // 10**6} MB.")
+        raise BuildError(f"{place} contains more than {MOST_FILES:,} files or {MOST_BYTES // 10**6} MB.")
     if odd := [name for name, entry in wanted.items() if not archives.is_plain(entry)]:
-        raise BuildError(f"{place}/{odd[0]} is a link, or packed in a way that is not read here.")
+        raise BuildError(f"{place}/{odd[0]} is a link or uses an unsupported compression method.")
     files = {}
     try:
         with zipfile.ZipFile(archives.source_of(path)) as archive:
@@ -80,5 +81,5 @@ def _from_zip(path: Path, root: PurePosixPath, place: PurePosixPath) -> Source:
                 with archive.open(entry) as file:
                     files[name] = file.read(entry.file_size)
     except Exception:  # a broken zip raises a dozen kinds
-        raise BuildError(f"The folder {place} is broken in the zip. Hand it in again.") from None
+        raise BuildError(f"The folder {place} in the zip is corrupt. Hand it in again.") from None
     return Source(place.name, files)

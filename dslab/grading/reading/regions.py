@@ -87,7 +87,7 @@ def _lines(text: str, marks: tuple[str, str]) -> Iterator[tuple[str, str]]:
     for number, line in enumerate(text.split("\n"), start=1):
         if words_of(begin) in line:
             if opened:
-                raise RegionError(number, f'"{begin}" stands inside the region opened at line {opened}')
+                raise RegionError(number, f'"{begin}" appears inside the region opened at line {opened}')
             opened = number
             yield "begin", line
         elif words_of(end) in line:
@@ -121,7 +121,8 @@ def refuse_unclear_marks(text: str) -> None:
     for number, line in enumerate(text.split("\n"), start=1):
         if _ALIKE.search(line) and not any(words in line for words in _WORDS):
             known = f'"{BEGIN}", "{HIDDEN_MARKS[0]}" or "{SCHEME_MARKS[0]}"'
-            raise RegionError(number, f"{line.strip()!r} is nearly a mark: write {known}, and END where it ends")
+            raise RegionError(number, f"{line.strip()!r} looks like a mistyped marker: write {known}, and close the "
+                                      "region with the matching END")
 
 
 def has_mark(text: str) -> bool:
@@ -138,7 +139,7 @@ def _parts(text: str) -> Iterator[tuple[str, str]]:
             yield "mark", line
         elif _STUB_LINE.match(bare):
             if place == "outside":
-                raise RegionError(number, f'"{STUB}" stands outside a solution region')
+                raise RegionError(number, f'"{STUB}" appears outside a solution region')
             yield "stub", line
         else:
             yield ("solution" if place == "inside" else "given"), line

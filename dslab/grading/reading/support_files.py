@@ -204,8 +204,9 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), sec
                 try:
                     size = (path.parent / place).stat().st_size + sum(map(len, files.values()))
                     if size > MAX_BYTES or len(files) >= MAX_FILES:
-                        most = f"at most {MAX_FILES} files of {MAX_BYTES / 1e6:.0f} MB together are taken"
-                        raise HandInError(f'it names "{name}" and other files beside it, and {most}: make them smaller')
+                        most = f"the limit is {MAX_FILES} files and {MAX_BYTES / 1e6:.0f} MB in total"
+                        raise HandInError(f'it refers to "{name}" and other files next to it, but {most}: make them '
+                                          "smaller")
                     files[name] = (path.parent / place).read_bytes()
                 except OSError as error:
                     raise HandInError(f'the file "{name}" beside it cannot be read ({error.strerror})') from None

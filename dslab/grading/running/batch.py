@@ -58,7 +58,8 @@ def _answer(future: Future[Answer]) -> Answer:
     try:
         return future.result()
     except CancelledError:
-        raise ClassroomError("the cluster is gone: the same command grades those that are missing") from None
+        raise ClassroomError("the connection to the cluster was lost: run the same command again to grade the "
+                             "rest") from None
     except Exception as error:
         killed = type(error).__name__ == "KilledWorker"  # Dask's: each worker that had it died
         return Answer(None, DIED if killed else f"grading stopped with {type(error).__name__}: {error}", 0.0)
@@ -106,7 +107,7 @@ class _Class:
             by_hand = {check.id for check in self.assignment.checks if check.by_hand}
             checks = [check for check in answer.result["json"]["checks"] if check["id"] not in by_hand]
             points, most = sum(check["points"] for check in checks), sum(check["max_points"] for check in checks)
-            raise OwnAnswersError(f"Your own answers get {points:.10g} of {most:.10g}: {answer.result['why']}")
+            raise OwnAnswersError(f"Your own answers score {points:.10g} of {most:.10g}: {answer.result['why']}")
         self.graded.empty_tests = answer.result.get("empty_tests", [])
         if not self.graded.empty_tests:  # otherwise the next run must name them again
             self.journal.keep_passed(key)
@@ -149,7 +150,7 @@ class _Class:
     def _unmarked(self, name: str, why: str) -> None:
         """It is in no report, where it would look like 0 points."""
         self.graded.unmarked[name] = why
-        self.graded.stopped = self.graded.stopped or "the same command grades those without a mark"
+        self.graded.stopped = self.graded.stopped or "run the same command again to grade the hand-ins without a mark"
         self.on_finished()
 
     def finish(self, future: Future[Answer]) -> None:

@@ -70,7 +70,7 @@ class Cluster(Machine):
 
     def __init__(self, address: str) -> None:
         if reason := extras.provide("dask"):
-            raise ClassroomError(f"--scheduler needs the package distributed: {reason}")
+            raise ClassroomError(f"--scheduler requires the `distributed` package: {reason}")
         import distributed
 
         for name in list(logging.root.manager.loggerDict):
@@ -82,8 +82,8 @@ class Cluster(Machine):
                 thread.submit(asyncio.run, asyncio.wait_for(_greet(address), CONNECT_SECONDS)).result()
             self._client = distributed.Client(address, timeout=CONNECT_SECONDS, set_as_default=False)
         except Exception as error:
-            why = str(error).split("\n")[0] or "it says nothing"
-            raise ClassroomError(f"no Dask scheduler answers at {address} ({why}): check the address") from None
+            why = str(error).split("\n")[0] or "no reason given"
+            raise ClassroomError(f"no Dask scheduler is responding at {address} ({why}): check the address") from None
         try:
             self.at_once, self._layers = self._begin(address)
         except BaseException:
@@ -108,15 +108,16 @@ class Cluster(Machine):
         except Exception as error:
             why = str(error).split("\n")[0]
             raise ClassroomError(
-                f"the workers of {address} cannot load the course ({type(error).__name__}: {why}): install it there"
+                f"the workers at {address} cannot load the course ({type(error).__name__}: {why}): install it there"
             ) from None
         if others := sorted(pythons - {python_version()}):
             raise ClassroomError(
-                f"workers of {address} run {' and '.join(others)}, which may give other points:"
-                f" start them with {python_version()}, as here"
+                f"workers at {address} run {' and '.join(others)}, which may produce different points: start them with "
+                f"{python_version()}, as on this machine"
             )
         if {version for version, _ in answers.values()} != {grader_version()}:
-            raise ClassroomError(f"the workers of {address} have another version of the course: install this one there")
+            raise ClassroomError(f"the workers at {address} have a different version of the course: install this "
+                                 "version on them")
         together = zip(*(layers for _, layers in answers.values()))
         return sum(on_host.values()), tuple(min(layer, key=lambda one: one.works) for layer in together)
 

@@ -15,7 +15,7 @@ from dslab.marks.results import Result
 from dslab.sandbox import confinement
 from dslab.services import confined
 
-DIED = "grading ended its process each time it was tried: grade this one by itself"
+DIED = "the grading process died on every attempt: grade this hand-in on its own"
 
 
 class ClassroomError(Exception):
@@ -40,7 +40,7 @@ def grade_in(processes: Processes, task: worker.Task, beside: Beside) -> Answer:
     except DiedError:
         result, problem = None, DIED
     except (CallError, OSError) as error:
-        result, problem = None, f"grading stopped with {error}; grade this one again by itself"
+        result, problem = None, f"grading stopped with {error}; grade this hand-in again on its own"
         # Any other exception may quote the hand-in. "Error" is shutil's.
         is_from_system = isinstance(error, OSError) or str(error).startswith(("OSError:", "Error:"))
         if is_from_system and (why := why_no_room(error, "Temporary files")):

@@ -103,20 +103,20 @@ def _find(
     """The student's cell for one answer, by the first way that finds any."""
     claims, first_way = claims_to(answer, cells)
     if not claims:
-        return None, [flag("answer-missing", f"no cell for the answer to {answer.exercise} was found", answer.id)]
+        return None, [flag("answer-missing", f"no answer cell was found for {answer.exercise}", answer.id)]
     flags = []
     chosen = counted_claim(claims, stub)
     normal = ["its cell id"] if regions.marked_exercises(answer.text) else ["its cell id", "its nbgrader grade_id"]
     if first_way not in normal:
         flags.append(
-            flag("answer-restored", f"the answer to {answer.exercise} was found by {first_way}", answer.id)
+            flag("answer-restored", f"the answer to {answer.exercise} was identified by {first_way}", answer.id)
         )
     if len(claims) > 1:
         text = f"{len(claims)} cells claim to be the answer to {answer.exercise}"
         used = claims.index(chosen) + 1
         flags.append(flag("answer-duplicate", f"{text}; number {used} was used", answer.id))
     if chosen.kind != "code":
-        text = f"the answer to {answer.exercise} stood in a {chosen.kind} cell and was run as code"
+        text = f"the answer to {answer.exercise} was in a {chosen.kind} cell and was run as code"
         flags.append(flag("answer-cell-type", text, answer.id))
     return chosen, flags
 
@@ -172,8 +172,8 @@ def _check_flags(assignment: Assignment, cells: tuple[HandInCell, ...]) -> list[
     compared = set(assignment.expected) - {check.id for check in assignment.checks if check.elective}
     changed = sum(one["kind"] == "check-changed" for one in flags)
     if changed > max(2, len(compared) / 2):
-        words = f"{changed} of {len(compared)} checks are not those of the assignment, so this may be an"
-        words += " earlier version of it; the assignment's were run"
+        words = f"{changed} of {len(compared)} checks differ from those in the assignment, so this may be an"
+        words += " earlier version of it; the assignment's own checks were run"
         flags = [one for one in flags if one["kind"] != "check-changed"] + [flag("other-version", words)]
     return flags
 
@@ -200,7 +200,7 @@ def _dropped_cells(assignment: Assignment, cells: tuple[HandInCell, ...]) -> tup
 def moved_answers(hand_in: HandIn) -> str:
     """Says where the answers of a workshop are whose lessons have become parts; "" for any other notebook."""
     homes = some(found[1] for cell in hand_in.cells if (found := _SIGNPOST.search(cell.source)))
-    return homes and f"an update has moved answers to {homes}: copy their cells into this notebook, and hand it in"
+    return homes and f"an update has moved answers to {homes}: copy their cells into this notebook and hand it in"
 
 
 def merge(assignment: Assignment, hand_in: HandIn) -> Merged:
@@ -217,7 +217,7 @@ def merge(assignment: Assignment, hand_in: HandIn) -> Merged:
         cell, odd = _find(answer, stub, hand_in.cells)
         text = cell.source if cell is not None else _typed_anew(assignment, answer, current)
         if cell is None and text:
-            sentence = f"the answer to {answer.exercise} has a new cell, which was found by what it defines"
+            sentence = f"the answer to {answer.exercise} is in a new cell, which was identified by the names it defines"
             odd = [flag("answer-restored", sentence, answer.id)]
         if text or not answer.elective:
             flags += odd

@@ -77,7 +77,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
         )
     except MachineError as error:
         if any(check.elective for check in runnable.checks):  # a mark does not wait for these
-            required = task.assignment.skipping(runnable.electives, "the grader's machine could not judge it")
+            required = task.assignment.skipping(runnable.electives, "the grading machine could not judge it")
             return grade_task(task._replace(assignment=required), beside)
         return {"machine": points.plain(str(error)).rstrip(".")}
     result = points.with_skipped(task.assignment, result)

@@ -151,8 +151,8 @@ def python_warning(assignment: Assignment, merged: Merged, modules: Modules) -> 
         minor, feature = max(_features(assignment, merged, modules, exercise), default=(OLDEST, ""))
         if OLDEST < minor <= sys.version_info.minor:
             return (
-                f"Your answer to {exercise} needs Python 3.{minor}, because it uses {feature}. "
-                "If your lecturer's Python is older, your mark will have to wait."
+                f"Your answer to {exercise} needs Python 3.{minor}, because it uses {feature}. If your lecturer's "
+                "Python is older, your mark will be delayed."
             )
     return ""
 
@@ -196,8 +196,8 @@ def hold_project(entry: Entry, files: Mapping[str, str], error: str) -> None:
     for check in _failed_checks(entry):
         check["needs_python"] = f"3.{minor}"
     entry["problem"] = (
-        f"the code uses {feature}, which needs Python 3.{minor}: it waits until the lecturer judges "
-        "again with that Python or a newer one, or gives a new total"
+        f"the code uses {feature}, which needs Python 3.{minor}: the mark is on hold until the lecturer regrades with "
+        "that version or newer, or sets a new total"
     )
 
 
@@ -215,7 +215,7 @@ def hold_for_newer_python(
         errors = _errors(assignment, answer.exercise, ran)
         features = _features(assignment, merged, modules, answer.exercise, errors, theirs)
         if theirs > NEWEST and _UNKNOWN.search(errors):
-            features.append((theirs, "something that may be new"))
+            features.append((theirs, "what may be a new feature"))
         if not (features := [found for found in features if found[0] > ours]):
             continue
         minor, feature = max((found for found in features if found[0] <= theirs), default=features[0])
@@ -227,6 +227,6 @@ def hold_for_newer_python(
                 check["needs_python"] = f"3.{theirs}"
     if needed:
         entry["problem"] = (
-            f"an answer needs Python 3.{needed}, and the grader has 3.{ours}: it waits until the "
-            f"lecturer grades again with Python 3.{theirs} or newer, or marks it by hand"
+            f"an answer needs Python 3.{needed}, but the grader has 3.{ours}: it is on hold until the lecturer "
+            f"regrades with Python 3.{theirs} or newer, or marks it by hand"
         )

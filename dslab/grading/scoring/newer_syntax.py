@@ -24,9 +24,9 @@ _LITERAL = re.compile(
 )
 _PARAMETERS = r"\[(?>[^\[\]]|\[(?>[^\[\]]|\[[^\[\]]*+\])*+\])++\]"
 _RULES = (  # minor version, name, pattern, and what an older Python accepts in its place
-    (13, "a default of a type parameter", rf"\b((?:def|class|type) +\w+)(?=\[[^\[\]=]*=){_PARAMETERS}", r"\1[T]"),
+    (13, "a type parameter default", rf"\b((?:def|class|type) +\w+)(?=\[[^\[\]=]*=){_PARAMETERS}", r"\1[T]"),
     (12, "a type parameter", rf"\b((?:def|class) +\w+) *{_PARAMETERS}", r"\1"),
-    (12, "the statement `type`", rf"^([ \t]*)type +(\w+) *(?:{_PARAMETERS} *)?=", r"\1\2 ="),
+    (12, "the `type` statement", rf"^([ \t]*)type +(\w+) *(?:{_PARAMETERS} *)?=", r"\1\2 ="),
     (14, "`except` without parentheses", r"^([ \t]*except\*? +)([\w.]+(?: *, *[\w.]+)+) *:", r"\1(\2):"),
     (15, "a lazy import", r"^([ \t]*)lazy +(?=import|from)", r"\1"),
     (
@@ -54,7 +54,7 @@ def parse(text: str) -> tuple[ast.Module, frozenset[tuple[int, str]]]:
         if "t" in literal["prefix"].lower():
             forms.add((14, "a template string"))
         elif literal["quote"] in fields or "\\" in fields or (" #" if literal["quote"][1:] else "\n") in fields:
-            forms.add((12, "an f-string with its own quotes, a backslash or a line break in a field"))
+            forms.add((12, "an f-string with reused quotes, a backslash or a line break in a field"))
         else:
             return literal[0]
         return '"" ' if literal["end"] else '"'

@@ -36,8 +36,8 @@ def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
     reasons += [
         (
             check,
-            "Your model answer replies to requests, but an answer that doesn't can pass. "
-            f'Run `build`, or add the line "{REQUIRED}" to the check.',
+            "Your model answer replies to requests, but an answer that never replies can also pass. Run `build`, or "
+            f'add the line "{REQUIRED}" to the check.',
         )
         for check in replying_checks(assignment, notes)
     ]

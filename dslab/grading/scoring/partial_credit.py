@@ -46,7 +46,7 @@ def credit(value: Value, most: Points) -> tuple[Points, str]:
     if value is None or value is True:
         return most, ""
     if value is False or not value >= 0:
-        return most, f"gives no number from 0 to {most:g}, so all its points were given, as nbgrader gives them"
+        return most, f"does not return a number from 0 to {most:g}, so full points were awarded, as in nbgrader"
     if value > most:
-        return 0, f"gives more than the {most:g} points that it is worth, so it was not counted"
+        return 0, f"returns more than the {most:g} points that the check is worth, so it was not counted"
     return number(value), ""

@@ -48,16 +48,17 @@ _ABSENT = re.compile(r"No module named '([\w.]+)'"
 MAX_MESSAGE = 4000  # characters
 _WRONG = ("AssertionError", "CheckFailed")
 _WHY = {
-    "NameError": " (put what an answer needs into its own cell: other cells are run only where they define it)",
-    "EOFError": " (nobody can type while an answer is graded, so take out `input()`)",
+    "NameError": " (put everything your answer needs in the answer cell: other cells are run only if they define "
+                 "something it uses)",
+    "EOFError": " (there is no keyboard input during grading, so remove `input()`)",
 }
-_UNANSWERED = "not answered yet: the answer cell is as it was given out"
+_UNANSWERED = "not answered yet: the answer cell is unchanged"
 CANNOT_BE_GRADED = "cannot be graded, because"
 _SHOWN: Final = ("call", "got", "wanted", "line", "code", "file", "property", "sentence", "seed", "schedule")
 _GONE = {
-    "timeout": "{} did not end in time",
-    "crashed": "{} ended the process that it runs in",
-    "memory": "{} hands over more data than there is room for",
+    "timeout": "{} did not finish in time",
+    "crashed": "{} terminated its own process",
+    "memory": "{} returns more data than the grader can hold",
 }
 
 
@@ -77,13 +78,13 @@ def _hint(note: dict[str, Any]) -> str:
     """What to look at first, where the values alone tell it."""
     got, wanted = note.get("got", ""), note.get("wanted")
     if got == "None" and wanted not in (None, "None"):
-        return "nothing came back: does every path through the function end with a return?"
+        return "nothing was returned: does every path through the function end with a return?"
     if got.startswith("<") and " of the answer>" in got:
-        return "an object came back where a plain value is wanted: return the number, text or container itself"
+        return "expected a plain value, got an object: return the number, string or container itself"
     if wanted is not None and got.strip("'\"") == wanted.strip("'\"") and got != wanted:
-        return "this is text where a number is wanted, or the other way round"
+        return "this is a string where a number is expected, or the other way round"
     if wanted is not None and {got[:1], wanted[:1]} == {"[", "("}:
-        return "lists are written [1, 2], tuples (1, 2): one is wanted and the other came"
+        return "lists are written [1, 2] and tuples (1, 2): the check expected one but got the other"
     return ""
 
 
@@ -148,14 +149,14 @@ def _failure(ran: Ran, answer: Cell | None, outcome: Outcome, note: dict[str, An
     if cell in _GONE:
         return Verdict(cell, _GONE[cell].format("the answer cell"), open=True)
     if outcome.what == "timeout":
-        return Verdict("timeout", "the check did not end in time with this answer", note)
+        return Verdict("timeout", "the check did not finish in time with this answer", note)
     if outcome.what == "crashed":
-        return Verdict("crashed", "the check could not go on with this answer", note)
+        return Verdict("crashed", "the check could not continue with this answer", note)
     if outcome.what == "not run":
-        return Verdict("not run", "it was not run because an earlier cell ended the grader's kernel", note)
+        return Verdict("not run", "it was not run because an earlier cell terminated the grader's kernel", note)
     for what in (before, note):
         if what.get("error") == "MemoryError":
-            return Verdict("memory", "the answer needs more memory than there is", what, open=what is before)
+            return Verdict("memory", "the answer needs more memory than is available", what, open=what is before)
     if before.get("error"):
         return Verdict("error", f"the answer cell stops with {_answer_error(before)}", before, open=True)
     if "not_checked" in note:
@@ -186,7 +187,7 @@ def _calls_solution(assignment: Assignment, exercise: str, ran: Ran, all_passed:
 
     A statement of the answer's cell that calls it is left out. If the rest passes, it was only an experiment.
     """
-    words = f"the answer to {exercise} calls a ready solution of this exercise"
+    words = f"the answer to {exercise} calls a ready-made solution to this exercise"
     if (name := _borrowed(assignment, exercise, ran)) is not None:
         return f"{words}{name}, so it earns no points: write your own"
     if not all_passed and (name := _borrowed(assignment, exercise, ran, "answer")) is not None:
@@ -219,7 +220,7 @@ def _credited(check: Cell, outcome: Outcome, note: dict[str, Any]) -> Verdict:
         return Verdict("passed", points=points)
     if odd:
         return Verdict("error", f"the check's last line {odd}")
-    return Verdict("wrong", f"the check gives {points:g} of its {check.points:g} points", points=points)
+    return Verdict("wrong", f"the check awards {points:g} of its {check.points:g} points", points=points)
 
 
 def _report(check: Cell, verdict: Verdict, run: bool = False) -> Check:
@@ -293,7 +294,7 @@ def _refused(assignment: Assignment, ran: Ran) -> list[Flag]:
 
 def _not_checked(ran: Ran, verdicts: dict[str, Verdict]) -> list[Flag]:
     """Flags for the checks that could not tell. Students read flags too, so none has a hidden check's reason."""
-    return [flag("not-checked", f"the check {check} could not judge the answer here, so it gives no points", check)
+    return [flag("not-checked", f"the check {check} could not judge the answer here, so it awards no points", check)
             for check, verdict in verdicts.items()
             if "ungradable" in verdict.note
             or verdict.status == "not run" and "not_checked" in ran.feedback.get(check, {})]
@@ -321,7 +322,7 @@ def grade_notebook(
     """
     merged = merge(assignment, hand_in)
     if not merged.answers:
-        problem = moved_answers(hand_in) or "no answer cell was found: hand in the notebook that was given out"
+        problem = moved_answers(hand_in) or "no answer cell was found: hand in the notebook that was handed out"
         return unreadable(assignment, name, problem, merged.flags)
     modules = modules if modules.packages else modules_of(assignment, hand_in, merged)
     run = partial(run, modules=modules) if modules.packages else run
@@ -464,8 +465,8 @@ def _explained(verdict: Verdict, alone: Verdict) -> Verdict:
     if alone.status != "passed":
         return alone._replace(points=verdict.points, open=True)
     if "ungradable" in verdict.note:
-        return verdict._replace(message=f"this answer {CANNOT_BE_GRADED} of a case that is not shown")
-    return Verdict(verdict.status, "it fails only together with cases that are not shown", points=verdict.points)
+        return verdict._replace(message=f"this answer {CANNOT_BE_GRADED} of a hidden case")
+    return Verdict(verdict.status, "it fails only when run together with hidden cases", points=verdict.points)
 
 
 def _odd_credit(assignment: Assignment, ran: Ran) -> list[Flag]:

@@ -11,7 +11,7 @@ from dslab.grading.scoring.points import CANNOT_BE_GRADED, message_of, plain
 from dslab.marks.assignment import Assignment, Cell
 from dslab.marks.results import Entry
 
-_ENDS = {"timeout": "does not end in time", "crashed": "ends its process", "not run": "is not reached"}
+_ENDS = {"timeout": "does not finish in time", "crashed": "terminates its process", "not run": "is not reached"}
 
 
 def ungradable_checks(assignment: Assignment, runs: Sequence[Ran]) -> dict[str, str]:
@@ -47,12 +47,12 @@ def why_not_all(assignment: Assignment, result: Entry, runs: Sequence[Ran]) -> s
             said += _place(assignment, cell.id, runs[0].outcomes.get(cell.id, Outcome("passed")))
             return f"the set-up cell{_named(cell.id) if len(setups) > 1 else ''} {said}"
     if first["status"] == "missing":
-        return f'"{first["exercise"]}" is not answered there'
+        return f'"{first["exercise"]}" is not answered in your notebook'
     for cell in assignment.answers:
         if cell.exercise == first["exercise"] and (said := _stopped(cell, runs[0])):
             return f"the answer{_named(cell.exercise)} {said}"
     outcome = next((run.outcomes[first["id"]] for run in runs if first["id"] in run.outcomes), Outcome("not run"))
-    told = _said(outcome) or first.get("message") or f"gives {first['points']:g} of {first['max_points']:g}"
+    told = _said(outcome) or first.get("message") or f"awards {first['points']:g} of {first['max_points']:g}"
     return f"the check{_named(first['title'])} {told}{_place(assignment, first['id'], outcome)}"
 
 
@@ -74,7 +74,7 @@ def _stopped(cell: Cell, run: Ran) -> str:
     if said := _said(run.outcomes.get(cell.id, Outcome("passed"))):
         return said
     stops = run.feedback.get(cell.id, {}).get("stops")
-    return f"stops, where answers run, with {stops}" if stops else ""
+    return f"fails in the process that runs the answers, with {stops}" if stops else ""
 
 
 def _said(outcome: Outcome) -> str:

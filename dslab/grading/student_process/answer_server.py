@@ -242,14 +242,14 @@ class Student:
             borrowed.lend(state)
             self.lent.append(borrowed)
             return borrowed.node
-        raise wire_format.WireError(f"there is no kind of value called {tag!r}")
+        raise wire_format.WireError(f"unknown kind of value: {tag!r}")
 
     def message_class(self, reference: str) -> Any:
         if ":" in reference:
             return self._given_class(reference)
         if found := self.messages.get(reference) or self.names.get(reference):
             return found
-        raise wire_format.WireError(f"the message {reference} is not given")
+        raise wire_format.WireError(f"the message {reference} is not one of the given classes")
 
     def _given_class(self, reference: str) -> Any:
         if (found := self.given.find(reference)) is None:
@@ -257,7 +257,7 @@ class Student:
                 importlib.import_module(reference.partition(":")[0])
             found = self.given.find(reference)
         if found is None:
-            raise wire_format.WireError(f"the class {reference} is not given")
+            raise wire_format.WireError(f"the class {reference} is not one of the given classes")
         return found
 
     # ---- what the grader asks for
@@ -294,7 +294,7 @@ class Student:
 
     def do_refuse(self, why: str) -> NoReturn:
         """Says that what came cannot be used here."""
-        raise wire_format.WireError(f"the check hands over something that the answer's side does not have: {why}")
+        raise wire_format.WireError(f"the check passes something that is not available in the answer's process: {why}")
 
     def _reply(self, what: str, about: list[Any]) -> None:
         try:

@@ -107,7 +107,7 @@ class Channel:
             except OSError as error:
                 raise ClosedError(str(error)) from None
             if not part:
-                raise ClosedError("the other side is gone")
+                raise ClosedError("the other side closed the connection")
             return part
 
     def has_something(self) -> bool:

@@ -177,7 +177,8 @@ class Connection:
         except wire_format.WireError as error:
             self.generators.clear()
             self.session.note_ungradable(ungradable.PROPERTY if _has_world(value) else ungradable.not_carried(error))
-            raise TypeError(f"the check hands the answer something that cannot cross: {error}") from None
+            raise TypeError("the check passes the answer a value that cannot be sent between processes: "
+                            f"{error}") from None
 
     @contextmanager
     def strictly(self) -> Iterator[None]:
@@ -191,12 +192,12 @@ class Connection:
         """Ends the process, whose reply has caused one of the errors in MALFORMED."""
         if isinstance(error, wire_format.WireError):
             self.session.note_ungradable(ungradable.not_carried(error))
-        self.session.lose(self, "crashed", f"its process sent something that is no answer ({error})")
+        self.session.lose(self, "crashed", f"its process sent an invalid reply ({error})")
 
     def count_received(self, size: int) -> None:
         """Counts bytes that it has handed over, and ends the process if there is no room for them."""
         if not self.session.has_room(size):
-            self.session.lose(self, "memory", "it hands over more than there is room for")
+            self.session.lose(self, "memory", "it returns more data than the grader can hold")
 
     def _receive(self, asked: str) -> list[Any]:
         data = self.channel.receive(self.waiting)
@@ -205,7 +206,7 @@ class Connection:
         may_repeat = asked == "event" and len(data) < SHORT_REPLY and data.startswith(b'["value"')
         reply = self._decode_once(data) if may_repeat else self.decode(data)
         if not isinstance(reply, list) or not reply:
-            raise wire_format.WireError("it is no answer")
+            raise wire_format.WireError("it is not a reply")
         return reply
 
     def _served(self, kind: Any, about: list[Any]) -> list[Any]:
@@ -228,7 +229,7 @@ class Connection:
         except Exception as error:
             arguments = [part for part in error.args if isinstance(part, str | int | float)]
             return ["failed", type(error).__name__, arguments]
-        raise wire_format.WireError("it asks for something that there is not")
+        raise wire_format.WireError("it requests something that does not exist")
 
     # ---- time and memory
 
@@ -244,12 +245,12 @@ class Connection:
         if last is not None and not self._works():
             self.session.used(now - last)
         if self.session.overdue():
-            self.session.lose(self, "timeout", "it did not end in time")
+            self.session.lose(self, "timeout", "it did not finish in time")
         self._check_size()
 
     def _check_size(self) -> None:
         if not self._has_memory_limit and self._space() - self._space_before > ANSWER_MEMORY:
-            self.session.lose(self, OUT_OF_MEMORY, "it needs more memory than there is")
+            self.session.lose(self, OUT_OF_MEMORY, "it needs more memory than is available")
 
     def _note_use(self) -> None:
         if _clock is None:
@@ -297,7 +298,7 @@ class Connection:
         except (TypeError, ValueError, LookupError):
             known = []
         if not known:
-            return AnswerError("the answer raised something that cannot be told")
+            return AnswerError("the answer raised an exception that cannot be identified")
         if classes[0] == [wire_format.WireError.__name__, wire_format.__name__]:
             self.session.note_ungradable(ungradable.not_carried(text[:MAX_REASON]))
         cls = next((one for one in known if one not in (None, Exception)), None) or AnswerError
@@ -366,5 +367,5 @@ def number_in(connection: Connection, thing: Any) -> int:
         found = thing.handle
     if found is None:
         thing.session.gone = thing.session.gone or "crashed"
-        raise StudentGone("the object is gone with the process that held it")
+        raise StudentGone("the object was lost when its process ended")
     return found

@@ -120,7 +120,7 @@ class Started:
             pid = self._heard()
         if not isinstance(pid, int):
             ours.close()
-            raise RuntimeError(f"no process can be started for the answers: {pid}")
+            raise RuntimeError(f"cannot start a process for the answers: {pid}")
         return ours.detach(), pid
 
     def end(self, pid: int) -> None:

@@ -92,7 +92,7 @@ def _class(kind: str, words: list[str], held: list[Any]) -> Any:
         return made
     fields = [*map(identifier, words[1:])]
     if any(field.startswith("__") for field in fields):
-        raise wire_format.WireError("it has a name that is none")
+        raise wire_format.WireError("it contains an invalid name")
     if kind == "named":
         return namedtuple(name, fields)
     return make_dataclass(name, fields, order=True, unsafe_hash=True, namespace={"__eq__": _same_record})
@@ -116,7 +116,7 @@ def _same_record(twin: Any, other: Any) -> bool:
 
 def identifier(name: Any) -> str:
     if not isinstance(name, str) or not name.isidentifier() or keyword.iskeyword(name) or len(name) > 100:
-        raise wire_format.WireError("it has a name that is none")
+        raise wire_format.WireError("it contains an invalid name")
     return name
 
 

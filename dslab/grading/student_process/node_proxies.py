@@ -42,7 +42,7 @@ def reference(cls: type) -> str:
     for one in cls.__mro__:
         if getattr(sys.modules.get(one.__module__), one.__name__, None) is one:
             return f"{one.__module__}:{one.__name__}"
-    raise TypeError(f"{cls.__name__} is derived from no class that can be imported")
+    raise TypeError(f"{cls.__name__} is not derived from an importable class")
 
 
 @lru_cache(maxsize=256)
@@ -69,7 +69,7 @@ def apply(connection: Connection, node: Any, changed: Any, timers: Any, sent: An
             if has_grown:
                 before = connection.lists[node.id, name]
                 if type(value) is not list or len(before) + len(value) > wire_format.MAX_ITEMS:
-                    raise wire_format.WireError(f"{name!r} is no list, or too long")
+                    raise wire_format.WireError(f"{name!r} is not a list, or is too long")
                 connection.count_received(len(before))  # or a few bytes could cause any number of long copies
                 value = before + value
             if type(value) is list:
@@ -82,7 +82,7 @@ def apply(connection: Connection, node: Any, changed: Any, timers: Any, sent: An
                 raise wire_format.WireError("it sends too much")
         for timer in timers:
             if not isinstance(timer[0], str) or len(timer) not in (1, 3):
-                raise wire_format.WireError("it sets no timer")
+                raise wire_format.WireError("it sets an invalid timer")
     except MALFORMED as error:
         connection.refuse(error)
     for timer in timers:
@@ -204,7 +204,7 @@ def node_class(session: Owner, connection: Connection, data: Any) -> type:
             body[attribute] = read(described)
     for handler in handlers:
         if not identifier(handler).startswith("on_"):
-            raise wire_format.WireError("it has a handler that is none")
+            raise wire_format.WireError("it has an invalid handler name")
         if handler not in ("on_start", "on_join"):
             body[handler] = _handler(handler)
     body["durable"], body["_unshown"] = read(durable), tuple(map(identifier, unshown))
@@ -212,7 +212,7 @@ def node_class(session: Owner, connection: Connection, data: Any) -> type:
     attributes = [*(body["durable"] if isinstance(body["durable"], dict) else ()), *(body["shows"] or ())]
     for attribute in attributes:
         if identifier(attribute).startswith("__") or attribute == "_host" or attribute in RUNTIME_ATTRIBUTES:
-            raise wire_format.WireError(f"it has an attribute {attribute!r} that is the runtime's")
+            raise wire_format.WireError(f"it has an attribute {attribute!r} that is reserved for the runtime")
     cls = Made(identifier(name), (base,), body)
     cls.session, cls.connection, cls.handle, cls.home = session, connection, number, None
     return cls

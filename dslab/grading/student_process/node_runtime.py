@@ -20,7 +20,7 @@ from dslab.sim.values import HelperError
 NOT_ITS_OWN = RUNTIME_ATTRIBUTES | {"_host"}  # attributes of a node
 SHORTEST_LOG = 3  # items from which on only the growth of a list is handed over
 NO_CONSTANTS = Constants(())
-NO_CLIENTS = "only the check's own clients begin and end operations; send the client a message instead"
+NO_CLIENTS = "only the check's own clients can begin and end operations; send the client a message instead"
 
 
 class Server(Protocol):
@@ -238,9 +238,9 @@ class Borrowed:
             text = self.student.text(value)
             if self.student.described == described or is_lent:
                 return text
-            kind, error = type(value).__name__, "it holds an object of the answer"
+            kind, error = type(value).__name__, "it contains an object defined by the answer"
         except wire_format.WireError as refused:
-            kind, error = f"{type(value).__name__} that is too large to hand over", str(refused)
+            kind, error = f"{type(value).__name__} that is too large to transfer", str(refused)
         try:
             saved(name, value) if name in cls.durable else keep(value)
         except HelperError as reason:
@@ -251,7 +251,7 @@ class Borrowed:
                 raise MessageError(f"`shows` names {name!r}, but {reason}") from None
             kind = reason.kind
         except RecursionError:
-            kind = f"{type(value).__name__} that holds itself"
+            kind = f"{type(value).__name__} that contains itself"
         if cls.shows is not None or name in cls.durable:
             raise NodeError(f"{self.node.id}.{name}: {error}")
         return None if is_lent else self.student.text(Raw({"helper": kind}))

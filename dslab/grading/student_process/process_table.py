@@ -78,7 +78,7 @@ class ProcessTable:
             with ours, theirs, network.listen() as listener:
                 port = listener.getsockname()[1]
                 if doors and not started.has_networks:
-                    raise MachineError("an answer with a client of Kafka needs a network namespace and a private "
+                    raise MachineError("an answer that uses a Kafka client needs a network namespace and a private "
                                        "file tree; grade it on a machine that has both")
                 connection = connect(name, listener, theirs if doors else None)
                 opened = [stack.enter_context(socket.socket(fileno=one))

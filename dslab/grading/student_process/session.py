@@ -271,7 +271,7 @@ class Session:
             TypeError: it cannot be graded, and the check did not mind.
         """
         if self.gone:
-            raise StudentGone(f"the answer's process is gone: {self.gone}")
+            raise StudentGone(f"the answer's process has ended: {self.gone}")
         self._feedback.end_check(plain_value(value))
 
     def next_hand_in(self, folder: str) -> None:

@@ -24,7 +24,7 @@ def taken_apart(value: Any, walk: Callable[[Any], Any]) -> list[Any]:
     names = [name for cls in type(value).__mro__ for name in _slots(cls)] + list(getattr(value, "__dict__", ()))
     present = [name for name in dict.fromkeys(names) if hasattr(value, name)]
     if isinstance(value, PLAIN) or not all(type(name) is str for name in present):
-        raise wire_format.WireError(f"a {type(value).__name__} cannot be handed over")
+        raise wire_format.WireError(f"a {type(value).__name__} cannot be transferred")
     return ["attributes", [[name, walk(getattr(value, name))] for name in present]]
 
 
@@ -41,7 +41,7 @@ def put_together(cls: type, how: str, parts: Any) -> Any:
     if how == "items" and issubclass(cls, tuple):
         return cls._make(parts)  # type: ignore[attr-defined]
     if how != "attributes" or issubclass(cls, (*PLAIN[:-1], enum.Enum)):
-        raise wire_format.WireError(f"a {cls.__name__} cannot be made of this")
+        raise wire_format.WireError(f"a {cls.__name__} cannot be built from this data")
     value = object.__new__(cls)
     for name, part in parts:
         if not isinstance(name, str) or name.startswith("__") or callable(getattr(cls, name, None)):

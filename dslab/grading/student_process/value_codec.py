@@ -87,12 +87,12 @@ class ValueCodec:
         if tag == "theirs":
             return connection.callbacks[data]
         if tag == "module":
-            return proxies.Undefined(str(data)[:60], "a module is no answer")
+            return proxies.Undefined(str(data)[:60], "a module is not a valid answer")
         raise wire_format.WireError("there is no such kind of value")
 
     def _proxy(self, connection: Connection, kind: str, number: Any, name: Any, text: Any = "", base: Any = "") -> Any:
         if type(number) is not int or not isinstance(name, str):
-            raise wire_format.WireError("it is no object")
+            raise wire_format.WireError("it is not an object")
         proxy = proxies.proxy_for(self._session, connection, kind, number, name, text)
         given = self.given.find(str(base))
         # No check may take a proxy for anything of dslab's, nor for a plain value unless it stands for a container
@@ -108,21 +108,21 @@ class ValueCodec:
     def _data_class(self, reference: Any) -> Any:
         found = self.given.find(str(reference))
         if found is None or not is_data(found):
-            raise wire_format.WireError(f"the class {str(reference)[:100]} is not given")
+            raise wire_format.WireError(f"the class {str(reference)[:100]} is not one of the given classes")
         return found
 
     def _message_class(self, reference: Any) -> Any:
         if not isinstance(reference, str):
-            raise wire_format.WireError("it is no message")
+            raise wire_format.WireError("it is not a message")
         found = self.given.find(reference) or self.messages.get(reference)
         if not (isinstance(found, type) and issubclass(found, Message)):
-            raise wire_format.WireError(f"the message {reference[:100]} is not given")
+            raise wire_format.WireError(f"the message {reference[:100]} is not one of the given classes")
         return found
 
     def _exception_class(self, connection: Connection, data: Any) -> Any:
         _, name, _, bases = data
         if not name.isidentifier():
-            raise wire_format.WireError("it is no exception")
+            raise wire_format.WireError("it is not an exception")
         known = self.exceptions.get(name)
         if known is None:
             base = next((getattr(builtins, one) for one in bases if isinstance(getattr(builtins, one, None), type)

@@ -35,7 +35,7 @@ _SMALL, _LARGE = -2**63, 2**63
 _WRITE = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False, check_circular=False).encode
 _MAX_BRACKETS = 3 * MAX_DEPTH  # open at a time: a value of a dict stands three brackets below the dict
 _MALFORMED = (ValueError, TypeError, LookupError, ArithmeticError, RecursionError, AttributeError, MemoryError)
-_TOO_DEEP = f"it is nested more than {MAX_DEPTH} deep, or contains itself"
+_TOO_DEEP = f"it is nested more than {MAX_DEPTH} levels deep, or contains itself"
 _TOO_MANY = f"it has more than {MAX_ITEMS:,} parts"
 _MOST_KEPT, _SHORT = 1000, 1000  # values that are written or read only once; the characters of each
 _DIGITS = 4000  # Python refuses to write longer whole numbers in decimal
@@ -72,7 +72,7 @@ def _no_object(value: Any, encode: Callable[[Any], Any]) -> Any:
 
 
 def _no_tag(tag: str, data: Any) -> Any:
-    raise WireError(f"there is no kind of value called {tag[:40]!r}")
+    raise WireError(f"unknown kind of value: {tag[:40]!r}")
 
 
 # ---- writing
@@ -127,7 +127,7 @@ def _library(value: Any, kind: type, walk: Callable[[Any], Any]) -> Any:
     if numpy is not None and isinstance(value, numpy.ndarray | numpy.generic):
         plain = numpy.ascontiguousarray(value)
         if not _DTYPE.fullmatch(plain.dtype.str):
-            raise WireError(f"an array of {plain.dtype} cannot be handed over; use numbers, text or True and False")
+            raise WireError(f"an array of {plain.dtype} cannot be transferred; use numbers, strings or booleans")
         tag = "scalar" if isinstance(value, numpy.generic) else "array"
         _check_size(plain.nbytes)
         return {tag: [plain.dtype.str, list(numpy.shape(value)), base64.b64encode(plain.tobytes()).decode("ascii")]}
@@ -147,7 +147,7 @@ def _tagged(value: Any, kind: type, walk: Callable[[Any], Any]) -> Any:
     if found is NotImplemented and id(value) in _BUILTIN_NAMES:
         found = {"builtin": _BUILTIN_NAMES[id(value)]}
     if found is NotImplemented:
-        raise WireError(f"a value of type {str.__str__(kind.__name__)[:60]} cannot be handed over")
+        raise WireError(f"a value of type {str.__str__(kind.__name__)[:60]} cannot be transferred")
     return found
 
 
@@ -195,7 +195,7 @@ class Encoder:
             text = self._joined((value,), 0)
             size = len(text) if text.isascii() else len(text.encode("utf-8"))
         except UnicodeEncodeError:
-            raise WireError("text with half a character (a lone surrogate) cannot be handed over") from None
+            raise WireError("a string with an incomplete character (a lone surrogate) cannot be transferred") from None
         except RecursionError:
             raise WireError(_TOO_DEEP) from None
         finally:
@@ -276,7 +276,7 @@ def _keep(kept: dict[Any, Any], key: Any, value: Any) -> None:
 def _check_size(size: int) -> None:
     """Refuses what fits in no frame. Call it before copying a buffer, since the copy counts as the answer's memory."""
     if size > MAX_BYTES:
-        raise WireError(f"it has {size / 1e6:.0f} MB; at most {MAX_BYTES / 1e6:.0f} MB can be handed over")
+        raise WireError(f"it is {size / 1e6:.0f} MB; at most {MAX_BYTES / 1e6:.0f} MB can be transferred")
 
 
 def encode(value: Any, others: Encode = _no_object) -> bytes:
@@ -303,7 +303,7 @@ def _array(data: Any, scalar: bool) -> Any:
 
     dtype, shape, packed = data
     if not isinstance(dtype, str) or not _DTYPE.fullmatch(dtype):
-        raise WireError("an array of this type cannot be handed over")
+        raise WireError("an array of this type cannot be transferred")
     if not all(type(size) is int and 0 <= size < 2**40 for size in _items(shape)) or len(shape) > 32:
         raise WireError("an array has an impossible shape")
     plain = numpy.dtype(dtype)
@@ -337,20 +337,20 @@ def _bytes(data: Any) -> bytes:
 
 def _float(data: Any) -> float:
     if data not in ("nan", "inf", "-inf"):
-        raise WireError("this is no number")
+        raise WireError("this is not a number")
     return float(data)
 
 
 def _range(start: int, stop: int, step: int) -> range:
     found = range(start, stop, step)
     if found and (found[-1] - found[0]) // step >= MAX_RANGE:
-        raise WireError(f"a range of more than {MAX_RANGE:,} numbers cannot be handed over")
+        raise WireError(f"a range of more than {MAX_RANGE:,} numbers cannot be transferred")
     return found
 
 
 def _integer(data: Any) -> int:
     if not isinstance(data, str) or not re.fullmatch(r"-?0x[0-9a-f]+", data):
-        raise WireError("this is no whole number")
+        raise WireError("this is not an integer")
     return int(data, 16)
 
 
@@ -386,7 +386,7 @@ _READ: dict[str, Callable[[Any], Any]] = {
 
 
 def _not_finite(text: str) -> Any:
-    raise WireError(f"{text} is no number")
+    raise WireError(f"{text} is not a number")
 
 
 def _too_much(data: bytes) -> bool:
@@ -449,9 +449,9 @@ class Decoder:
             WireError: the bytes are not a value.
         """
         if b"\\u" in data and _HALF.search(data):
-            raise WireError("text with half a character (a lone surrogate) cannot be handed over")
+            raise WireError("a string with an incomplete character (a lone surrogate) cannot be transferred")
         if len(data) > _MAX_BRACKETS and _too_much(data):
-            raise WireError("it is too large or nested too deep")
+            raise WireError("it is too large or too deeply nested")
         try:
             text = data.decode("utf-8").strip(" \t\n\r")
             value, end = self._json.raw_decode(text)

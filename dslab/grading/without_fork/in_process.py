@@ -24,7 +24,7 @@ from dslab.grading.student_process.answer_server import Student
 from dslab.marks.assignment import Assignment, Cell
 from dslab.services.confined import TITLES
 
-ENDLESS = "it did not end. Look for an endless loop in your answer"
+ENDLESS = "it did not finish. Look for an infinite loop in your answer"
 
 
 @dataclass
@@ -84,7 +84,7 @@ def _run_cells(job: Job, on_cell: Callable[[str], object]) -> Notes:
         elif cell.id in job.endless:
             notes.not_run[cell.exercise] = ENDLESS
         elif cell.service in TITLES or (cell.program and names_program(text, cell.program, job.own)):
-            notes.not_run[cell.exercise] = "it is graded with real programs, which needs Linux or WSL 2"
+            notes.not_run[cell.exercise] = "it is graded with real programs, which requires Linux or WSL 2"
         elif cell.role != "check" or cell.exercise not in notes.not_run:
             on_cell(cell.id)
             student.do_watch(list(places.get(cell.exercise, ())))
@@ -94,7 +94,7 @@ def _run_cells(job: Job, on_cell: Callable[[str], object]) -> Notes:
             raise KeyboardInterrupt
         if error == "NotHere" or any(f"name '{name}' is not defined" in said for name in lacking):
             lacking |= names_in(text)[0]
-            notes.not_run[cell.exercise] = "it needs an installed Python, and can't run in a browser"
+            notes.not_run[cell.exercise] = "it needs a local Python installation and cannot run in a browser"
         notes.feedback[cell.id] = note | {"solutions": reached.copy()}
         reached.clear()
     student.do_watch([])

@@ -33,7 +33,7 @@ _ORPHAN_SECONDS = 10  # after a cell's limit, the child ends by itself
 _POLL_SECONDS, _EXIT_SECONDS = 0.05, 5
 _ENVIRONMENT = {"PYTHONHASHSEED": "0", "PYTHONUTF8": "1", "MPLBACKEND": "agg"}  # as the grader has it
 _JOB, _JOURNAL, _ERRORS = "job", "journal", "errors"
-_REASONS = {"timeout": "did not end in time", "memory": "took too much memory", "crashed": "ended its process"}
+_REASONS = {"timeout": "did not finish in time", "memory": "used too much memory", "crashed": "terminated its process"}
 
 
 def run_supervised(job: Job, seconds: float, on_cell: Callable[[str], object]) -> Notes:

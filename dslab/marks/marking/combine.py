@@ -85,11 +85,11 @@ class Combined:
                 self._doubts[f"the weights for {answer.title} are not used, as its scheme has changed"].add(change.file)
             elif change.rows != answer.weights:
                 changes[tuple(change.rows)] = f"{' + '.join(map(points_text, change.rows))} in {change.file}"
-        said = visible(f"{answer.title}: its rows weigh {', but '.join(changes.values())}")
+        said = visible(f"{answer.title}: its rows are weighted {', but '.join(changes.values())}")
         if len(changes) > 1:
-            raise GradebookError(f"{said}; let these markers set the same weights in by-hand.html, and save again")
+            raise GradebookError(f"{said}; ask these markers to set the same weights in by-hand.html and save again")
         if changes:
-            self.notes.append(f"{said}, for all answers, in place of {' + '.join(map(points_text, answer.weights))}; "
+            self.notes.append(f"{said}, for all answers, instead of {' + '.join(map(points_text, answer.weights))}; "
                               f"the question is still out of {answer.max_points:g}.")
         return list(next(iter(changes), answer.weights))
 
@@ -105,11 +105,11 @@ class Combined:
             return mark
         answer, check = self._by_check[found[0]], found[0][1]
         if scheme not in ("", answer.scheme) or self._weights[answer.question] != answer.weights:
-            self._doubts[f"the scheme or the weights of {answer.title} have changed, but this sheet's points count as "
-                         "they are; check them"].add(mark.table)
+            self._doubts[f"the scheme or the weights of {answer.title} have changed, but this sheet's points count "
+                         "unchanged; check them"].add(mark.table)
         first = self._sheets[answer.hand_in, answer.question].setdefault(table, {}).setdefault(check, mark)
         if first is not mark:
-            raise GradebookError(f"{mark.where}: this student is there twice, see {first.where}; keep one row")
+            raise GradebookError(f"{mark.where}: this student appears twice (see {first.where}); keep one row")
         return None
 
     def _from_page(self, answer: Answer, saved: Decision, overruled: bool) -> Opinion:
@@ -153,10 +153,10 @@ class Combined:
         valid = {marker: saved for marker, saved in done.items()
                  if saved.scheme == answer.scheme and len(saved.rows) == len(answer.weights)}
         if any(is_on for _, is_on in self._saved.flags[answer.id].values()):
-            self._doubts[f"a marker has flagged {answer.title}; look at it in by-hand.html"].add(answer.hand_in)
+            self._doubts[f"a marker has flagged {answer.title}; review it in by-hand.html"].add(answer.hand_in)
         for marker in done.keys() - valid.keys():
             self._doubts[f"the mark in {done[marker].file} for {answer.title} is not used, because the scheme has "
-                         "changed; confirm it in the new by-hand.html, or put the scheme back"].add(answer.hand_in)
+                         "changed; confirm it in the new by-hand.html, or restore the old scheme"].add(answer.hand_in)
         overruled = {marker for settler, saved in valid.items() for marker, seen in saved.settles
                      if marker != settler and marker in valid and valid[marker].at <= seen}
         is_settled = any(saved.is_settlement for saved in valid.values())
@@ -175,7 +175,7 @@ class Combined:
         if agreed := _agree(answer, standing):
             shown = standing[0].shown
             if len(opinions) > 1:
-                self.lines.append(f"{said}; {standing[0].points:g} counts, once.")
+                self.lines.append(f"{said}; {standing[0].points:g} is counted once.")
                 self.routine.update(self.lines[-1:] if standing == opinions else ())
             for name in dict.fromkeys([*standing[0].marks, *(check["id"] for check in answer.checks)]):
                 if marks := [(opinion.table, opinion.marks[name]) for opinion in standing if name in opinion.marks]:
@@ -208,9 +208,9 @@ class Combined:
                     self._doubts[f"the mark in {saved.file} for {answer.title} is not used, because the answer has "
                                  "changed; mark it again in the new by-hand.html"].add(answer.hand_in)
                 elif not answer and "exam" not in self.hand_ins[answers[0].hand_in]:
-                    self._doubts["some of its marks are skipped, since the reports lack their answers; that is right "
-                                 "if a student has left the class"].add(saved.file)
+                    self._doubts["some of its marks were skipped, because the answers are not in the reports; this is "
+                                 "expected if a student has left the class"].add(saved.file)
                 elif not answer and (any(saved.rows) or saved.other > 0):
-                    raise GradebookError(f"{saved.file}: it gives points to exam {visible(code, 40)}, which is typed "
-                                         'as absent or is gone; grade again without "absent", and if the mark is '
-                                         "wrong, then take it back in by-hand.html")
+                    raise GradebookError(f"{saved.file}: it gives points to exam {visible(code, 40)}, which was "
+                                         'entered as absent or is missing; grade again without "absent", and if the '
+                                         "mark is wrong, remove it in by-hand.html")

@@ -49,7 +49,7 @@ class Sketches:
 
     def _checked(self, data: bytes) -> Sketch:
         if len(data) > self._room:
-            return {"uri": "", "problem": f"the pictures of one answer may have {ANSWER_SKETCH_BYTES // MB} MB"}
+            return {"uri": "", "problem": f"the pictures in one answer are limited to {ANSWER_SKETCH_BYTES // MB} MB"}
         for name, start in _FORMATS.items():
             if re.match(start, data, re.DOTALL):
                 self._room -= len(data)

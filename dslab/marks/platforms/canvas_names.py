@@ -7,7 +7,7 @@ import re
 
 ANONYMOUS = re.compile(r"(?:^|/)(?:LATE_)?anon_[A-Za-z\d]{5}_\d+_")
 ANONYMOUS_ADVICE = (
-    "Canvas hides whose hand-ins these are, so their points count for nobody yet; end anonymous grading for this "
+    "Canvas has anonymised these hand-ins, so their points cannot be assigned yet; turn off anonymous grading for this "
     "assignment, then download the hand-ins and the gradebook again."
 )
 _IDS = r"_(?P<late>(?i:late)_)?(?P<number>\d{1,30})_(?P<file>\d{1,30})_"

@@ -68,7 +68,7 @@ def _is_title(first: str, others: Sequence[str]) -> bool:
 
 def _roster(path: Path, rows: Rows) -> Roster:
     if not (filled := [at for at, row in enumerate(rows) if any(row)]):
-        raise GradebookError(f"{path}: there is no student in it; export the class again")
+        raise GradebookError(f"{path}: it does not list any students; export the class list again")
     heading = heading_row(rows)
     if not any(cell for row in rows for cell in row[1:]):
         first, *others = (rows[at][0] for at in filled)
@@ -79,18 +79,19 @@ def _roster(path: Path, rows: Rows) -> Roster:
         keys = [cell_of(rows[filled[0]], at) for at in (*columns["id"], *columns["login"])]
         if columns["last"]:
             both = " and ".join(f'"{visible(cell_of(rows[filled[-1]], columns[way][0]), 60)}"' for way in _HALVES)
-            raise GradebookError(f"{path}: {both} may be one name in either order, or a name and something else; add "
+            raise GradebookError(f"{path}: {both} could be one name in either order, or a name and something else; add "
                                  "a row of headings, such as Last name, First name")
         if not columns["name"] or not keys:
-            raise GradebookError(f"{path}: no column says who somebody is; head one of them Username, Email or Name")
+            raise GradebookError(f"{path}: no column identifies the students; give one the heading Username, Email or "
+                                 "Name")
         if not all(map(_LOGIN.fullmatch, keys)):
-            raise GradebookError(f"{path}: row {filled[0] + 1} may be a student, or headings that are not understood; "
-                                 "head the columns Name, Username, Email or ID")
+            raise GradebookError(f"{path}: row {filled[0] + 1} could be a student or unrecognised headings; use the "
+                                 "headings Name, Username, Email or ID")
     for way in ("name", *_HALVES, "login"):
         one, other = [*columns[way], 0, 0][:2]
         if other and roster.headings[one] == roster.headings[other] and any(
                 cell_of(rows[row], one) != cell_of(rows[row], other) for row in roster.students):
-            raise GradebookError(f"{path}: either column {one + 1} or column {other + 1} may be {TAKEN_FOR[way]}, as "
+            raise GradebookError(f"{path}: either column {one + 1} or column {other + 1} could be {TAKEN_FOR[way]}, as "
                                  f"both are headed {column_name(roster.written, one)}; rename one")
     return roster
 
@@ -111,7 +112,7 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
     """
     roster = read_roster(path)
     if len(roster.students) > MOST:
-        raise GradebookError(f"{path}: it has more than {MOST:,} students; give the list of one class")
+        raise GradebookError(f"{path}: it has more than {MOST:,} students; use a list for a single class")
     students: dict[str, Student] = {}
     nameless = []
     for row in roster.students:
@@ -119,12 +120,13 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
         if is_test_student(roster, row):
             roster.left_out[row] = roster.rows[row]
         elif not key(student.called) or students.setdefault(key(student.called), student) is not student:
-            raise GradebookError(f'{path}: row {row + 1} does not tell "{student.called}" from the others; '
+            raise GradebookError(f'{path}: row {row + 1} does not distinguish "{student.called}" from the others; '
                                  "remove it, or add a column of logins")
         elif student.known_as == [student.name] and any(roster.columns[way] for way in ("id", "login", "mail")):
-            nameless.append(f"{path.name}: row {row + 1} has only a name, and {student.name} gets an exam under it.")
+            nameless.append(f"{path.name}: row {row + 1} has only a name, so {student.name} gets an exam under that "
+                            "name.")
     if not students:
-        raise GradebookError(f"{path}: there is no student in it; export the class again")
+        raise GradebookError(f"{path}: it does not list any students; export the class list again")
     listed = (one.called if one.name in ("", one.called) else f"{one.name} ({one.called})" for one in students.values())
     count = f"{len(students)} student{'s' * (len(students) > 1)}"
     return list(students.values()), [*roster.how_read(path.name), *nameless, f"{count}: {some(listed, _NAMED)}"]

@@ -38,8 +38,8 @@ def column_of(headings: Sequence[str], column: str) -> int | None:
         found = [at for at in found if whole[at].endswith(_POINTS)] or found
         if len(found) > 1:
             named = " and ".join(f'"{visible(headings[at], 80)}"' for at in found[:4])
-            raise GradebookError(f'the gradebook has {len(found)} columns named "{visible(column, 80)}" ({named}):'
-                                 " give the whole heading, or rename all but one")
+            raise GradebookError(f'the gradebook has {len(found)} columns named "{visible(column, 80)}" ({named}): '
+                                 "specify the full heading, or rename all but one")
         if found:
             return found[0]
     return None
@@ -50,12 +50,13 @@ def new_column(headings: Sequence[str], width: int, column: str) -> tuple[int, s
     whole = [key(heading) for heading in headings]
     bare = [_ADDED.sub("", heading) for heading in whole]
     (closest,) = get_close_matches(key(column), bare, 1, 0)
-    said = (f'the gradebook has no column "{visible(column, 80)}", so a new one was added; the closest that it has is '
-            f'"{visible(headings[bare.index(closest)], 120)}".')
+    said = (f'the gradebook has no column "{visible(column, 80)}", so a new one was added; the closest existing column '
+            f'is "{visible(headings[bare.index(closest)], 120)}".')
     if _END_OF_LINE in whole:
         return whole.index(_END_OF_LINE), f"{column} Points Grade", said
     if any(map(BLACKBOARD_ID.search, whole)):
-        said += " Blackboard imports a new column as text, which counts in no total, so create it there first."
+        said += (" Blackboard imports a new column as text, which does not count towards any total, so create it there "
+                 "first.")
     return width, column, said
 
 
@@ -118,17 +119,18 @@ def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], mos
     heading, notes = key(rows[0][place]), []
     named = f'the column "{visible(rows[0][place], 120)}"'
     if heading != key(column) and re.search(r"\((?!\d+\))[^()]*\)$", heading) and not heading.endswith(_POINTS):
-        notes.append(f"{named} was filled; make sure that it is the one for these points.")
+        notes.append(f"{named} was filled; make sure that it is the right one for these points.")
     if ":" in heading and heading.endswith(_POINTS):
         notes.append(f"{named} is from Moodle's gradebook, where an import overrides the grades, so that no worksheet "
                      "can change them later; fill the assignment's grading worksheet instead.")
     if (stated := _stated_maximum(rows, place)) is not None:
         theirs = stated
     if most and theirs not in (None, most):
-        notes.append(f"{named} goes up to {theirs:g} and the assignment to {most:g}; nothing was scaled, so change "
-                     "the maximum on the platform.")
+        notes.append(f"{named} is out of {theirs:g}, but the assignment is out of {most:g}; nothing was scaled, so "
+                     "change the maximum on the platform.")
     if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):
-        notes.append(f"{named} had other points in {changed} of the cells that were filled.")
+        notes.append(f"{named} previously had different points in {changed} of the cells that were filled.")
     if texts := sorted({rows[row][place] for row in points if _number(rows[row][place]) is None} - {"", "-"}):
-        notes.append(f"{named} had text where points were filled in: {some(visible(text, 40) for text in texts)}.")
+        notes.append(f"{named} contained text that was overwritten with points: "
+                     f"{some(visible(text, 40) for text in texts)}.")
     return notes

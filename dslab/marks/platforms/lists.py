@@ -89,7 +89,8 @@ class Listing:
         self.notes: list[str] = []
         if isinstance(rows, Sheet) and rows.hidden:
             hidden = some(f'"{visible(sheet, 40)}"' for sheet in rows.hidden)
-            self.notes.append(f"{name}: hidden sheets were not read: {hidden}; if one counts, give it its own file.")
+            self.notes.append(f"{name}: hidden sheets were not read: {hidden}; if one should count, save it as a "
+                              "separate file.")
         if self.rows and not self.taken:
             self._find_students()
         for at in self.places("assignment"):
@@ -147,16 +148,17 @@ class Listing:
             column, listed = column_name(self.headings, at), some(f'"{visible(one, 40)}"' for one in values.values())
             theirs, numbers = ({*map(int, re.findall(r"\d{1,9}", " ".join(texts)))} for texts in (values, ours))
             if len(values) > 1 or (theirs and numbers and not theirs & numbers):
-                raise GradebookError(f"{self.name}: the column {column} names {listed}, so a row may be for this "
-                                     "assignment or for another; say what it calls this one with --rows-for NAME")
+                raise GradebookError(f"{self.name}: the column {column} names {listed}, so a row could belong to this "
+                                     "assignment or to another; specify this assignment's name with --rows-for NAME")
             self.notes.append(f"{self.name}: the column {column} was not read, so its rows for {listed} count for this "
-                              "assignment; if that is another one, give this one's name with --rows-for NAME.")
+                              "assignment; if that is a different assignment, specify this one's name with --rows-for "
+                              "NAME.")
             return
         self.taken[at] = "assignment"
         for number in [number for number, row in self.rows.items() if key(cell_of(row, at)) not in ("", *ours)]:
             self.left_out[number] = self.rows.pop(number)
         if values and not self.rows:
-            self.notes.append(f"{self.name}: no row is for this assignment.")
+            self.notes.append(f"{self.name}: no row applies to this assignment.")
 
     def places(self, *kinds: str) -> list[int]:
         """The columns whose headings mean one of these."""
@@ -182,7 +184,7 @@ class Listing:
 
     def either(self, one: str, other: str) -> GradebookError:
         """The error for two columns of which only one can count."""
-        return GradebookError(f"{self.name}: either {one} or {other} may be meant; remove one, or "
+        return GradebookError(f"{self.name}: it is not clear whether to use {one} or {other}; remove one, or "
                               + ('put "old" before its heading' if self.headings else "add a row of headings"))
 
     def text(self, number: int, *kinds: str) -> str:
@@ -210,8 +212,8 @@ class Listing:
         names = self._names_in(number)
         found = {target: name for name in reversed(names) if (target := self.scope.find(name))}
         if not found:
-            raise GradebookError(f'{self.where(number)}: "{row_text(names[:1])}" is the name of no hand-in, and not '
-                                 "of exactly one student; write an id, a login or an e-mail address")
+            raise GradebookError(f'{self.where(number)}: "{row_text(names[:1])}" does not match a hand-in or a unique '
+                                 "student; use an id, a login or an e-mail address")
         target = max(found, key=lambda one: one.row is not None)  # a member may be named beside the team
         if any(one != target and (one.row is not None or not {*one.hand_ins} & {*target.hand_ins}) for one in found):
             one, other = (visible(name, 80) for name in list(found.values())[:2])
@@ -237,13 +239,14 @@ class Listing:
             whole, rest = cell_of(row, at), cell_of(row, at + 1)
             if whole.lstrip("+-").isdecimal() and rest.isdecimal() and self.taken.get(at + 1) != "student" and (
                     is_long or self.taken.get(at + 1) == "remark") and number_of(f"{whole}.{rest}") is not None:
-                raise GradebookError(f"{self.where(number)}: this may mean {whole} or {whole}.{rest}; write a decimal "
+                raise GradebookError(f"{self.where(number)}: this could mean {whole} or {whole}.{rest}; use a decimal "
                                      "point, or give the next column a heading of its own")
 
     def note_refusal(self, number: int) -> None:
         """Adds a note if a row that grants something also says that it was refused."""
         if said := _REFUSED.search(" ".join(self.rows[number])):
-            self.notes.append(f'{self.where(number)}: it says "{said[0]}", but counts; if it should not, remove it.')
+            self.notes.append(f'{self.where(number)}: the row says "{said[0]}" but still counts; if it should not, '
+                              "remove it.")
 
     def how_read(self) -> list[str]:
         """Lines on what each column was taken for, and on what was not read."""

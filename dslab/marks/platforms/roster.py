@@ -316,8 +316,8 @@ class Roster:
     def in_worksheet(self, name: str, match: Match) -> tuple[Worksheet, list[int]]:
         """The worksheet that lists the hand-in with this name, and the rows of its students there."""
         if self.worksheet.is_reordered:
-            raise GradebookError("the worksheet's columns are not in Moodle's order, which alone tells them apart in "
-                                 "this language; download the worksheet again, and use it as it is")
+            raise GradebookError("the worksheet's columns are not in Moodle's order, which is the only way to identify "
+                                 "them in this language; download the worksheet again and use it unchanged")
         return self.worksheet, [row for row in match.rows if match.clear and row in self.participants]
 
     def time_column(self) -> int | None:

@@ -96,7 +96,7 @@ def _records(text: str, delimiter: str) -> Iterator[Record]:
         at, count = found.end(), count + 1
         if count > limits.TABLE_CELLS or len(cells) > limits.TABLE_COLUMNS:
             raise GradebookError(f"it has more than {limits.TABLE_CELLS:,} cells or {limits.TABLE_COLUMNS:,} columns; "
-                                 "give the table of one class")
+                                 "use a table for a single class")
         if found[2] != delimiter:
             yield Record(cells, found[2])
             cells = []
@@ -119,9 +119,9 @@ def table_of(text: str, fit: Callable[[Rows], int], name: str = "the table", mos
         for record in _records(text, table.delimiter):
             table.records.append(record)
             if (filled := filled + any(record.cells)) > most:
-                raise GradebookError(f"it has more than {most:,} rows; give the table of one class")
+                raise GradebookError(f"it has more than {most:,} rows; use a table for a single class")
             if any(map(_swallows, record.cells)):
-                raise GradebookError(f'row {len(table.records)} opens a quote (") that it does not close; remove it')
+                raise GradebookError(f'row {len(table.records)} has an unclosed quote ("); remove it')
     except GradebookError as error:
         raise GradebookError(f"{name}: {error}") from None
     return table
@@ -144,8 +144,8 @@ def read_bytes(path: Path) -> bytes:
     except OSError as error:
         raise GradebookError(f"{path}: it cannot be read ({error.strerror})") from None
     if len(data) > limits.TABLE_BYTES:
-        raise GradebookError(f"{path}: it has more than {limits.TABLE_BYTES // limits.MB} MB; give the table of "
-                             "one class")
+        raise GradebookError(f"{path}: it is larger than {limits.TABLE_BYTES // limits.MB} MB; use a table for a "
+                             "single class")
     return data
 
 
@@ -167,7 +167,7 @@ def text_in(data: bytes, name: str) -> tuple[str, str]:
         with suppress(UnicodeDecodeError):
             if "\0" not in (text := data.decode(encoding)):
                 return text, encoding
-    raise GradebookError(f"{name}: this is no CSV file; export or save it as CSV")
+    raise GradebookError(f"{name}: this is not a CSV file; export or save it as CSV")
 
 
 def _about_somebody(rows: Rows) -> int:
@@ -186,7 +186,7 @@ class Sheet(Rows):
 
 def _sheet(data: bytes, name: str, most: int) -> Rows:
     """The only sheet of a workbook that is shown and not empty. To choose one of several could lose marks."""
-    broken = GradebookError(f"{name}: this is no table that can be read; save it as CSV, .xlsx or .ods")
+    broken = GradebookError(f"{name}: this file cannot be read as a table; save it as CSV, .xlsx or .ods")
     if data.startswith(b"PK"):
         try:
             if data.count(b"PK\x01\x02") > limits.WORKBOOK_PARTS:  # how each entry of a zip's list begins
@@ -195,10 +195,10 @@ def _sheet(data: bytes, name: str, most: int) -> Rows:
         except (zipfile.BadZipFile, ValueError, NotImplementedError):
             raise broken from None
         if size > limits.TABLE_BYTES:
-            raise GradebookError(f"{name}: unpacked, it has more than {limits.TABLE_BYTES // limits.MB} MB; save the "
-                                 "sheet that counts as CSV")
+            raise GradebookError(f"{name}: when unpacked, it is larger than {limits.TABLE_BYTES // limits.MB} MB; save "
+                                 "the relevant sheet as CSV")
     if reason := extras.provide("spreadsheets"):
-        raise GradebookError(f"{name}: it can't be read here, unless you save it as CSV. {reason}")
+        raise GradebookError(f"{name}: it cannot be read here unless you save it as CSV. {reason}")
     bounds = (limits.WORKBOOK_MEMORY, limits.TABLE_ROWS, limits.TABLE_CELLS, limits.TABLE_BYTES)
     try:
         found = json.loads(subprocess.run([sys.executable, "-P", workbooks.__file__, *map(str, bounds)], input=data,
@@ -208,14 +208,14 @@ def _sheet(data: bytes, name: str, most: int) -> Rows:
     if not found:
         raise broken
     if len(sheets := found["sheets"]) > 1:
-        raise GradebookError(f"{name}: the sheets {sheets[0][:40]!r} and {sheets[1][:40]!r} are both filled; "
-                             "hide the sheets that don't count, or save each one as a file of its own")
+        raise GradebookError(f"{name}: the sheets {sheets[0][:40]!r} and {sheets[1][:40]!r} both contain data; hide "
+                             "the sheets that should not count, or save each one as a separate file")
     if "rows" not in found:
         end = " (it reaches row {:,} and column {:,})".format(*found["end"]) if "end" in found else ""
         raise GradebookError(f"{name}: the sheet is too large{end}, perhaps because of a stray cell far from the "
-                             "table; copy the table alone into a new workbook")
+                             "table; copy just the table into a new workbook")
     if sum(map(any, found["rows"])) > most:
-        raise GradebookError(f"{name}: it has more than {most:,} rows; give the table of one class")
+        raise GradebookError(f"{name}: it has more than {most:,} rows; use a table for a single class")
     sheet = Sheet(found["rows"])
     sheet.hidden = found["hidden"]
     return sheet
@@ -246,8 +246,8 @@ def rows_in(data: bytes, name: str, fit: Callable[[Rows], int] = _about_somebody
             return [[text[start.end():]]]
         if not encoding.startswith("utf") and (odd := _GARBLED.search(text)):
             line = text.count("\n", 0, odd.start()) + 1
-            raise GradebookError(f'{name}: the letters in line {line} are neither UTF-8 nor Windows-1252, and would '
-                                 'come out wrong; save it as "CSV UTF-8" or as .xlsx')
+            raise GradebookError(f"{name}: the characters in line {line} are neither UTF-8 nor Windows-1252, and would "
+                                 'be garbled; save it as "CSV UTF-8" or as .xlsx')
         rows = table_of(text, fit, name, most).rows
         if rows and re.fullmatch("sep=.?", "".join(rows[0]), re.IGNORECASE):
             rows[0] = []

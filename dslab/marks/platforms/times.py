@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo, available_timezones
 
 _LONGEST = 80  # characters
 _NUMBERS = re.compile(r"(\d{1,2})([./-])(\d{1,2})\2(\d{4})(?!\d)")
-ZONE_HINT = 'is not the full name of a time zone; write one such as "America/New_York" or "Asia/Kolkata"'
+ZONE_HINT = 'is not the full name of a time zone; use a name such as "America/New_York" or "Asia/Kolkata"'
 
 
 @cache

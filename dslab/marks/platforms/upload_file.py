@@ -51,8 +51,8 @@ def refused_by_moodle(text: str, book: Roster, places: Collection[int]) -> list[
         cells = {cell_of(row, place) for row in rows} - {"", "-", book.written[place]}
         if refused := sorted(cell for cell in cells if (grade := number_of(cell)) is None or not 0 <= grade <= 100):
             notes.append(
-                f"Moodle refuses the whole file if {column_name(book.written, place)} goes to an item with points, "
-                f"because it has {some(visible(cell, 40) for cell in refused)}; import that column into an item whose "
-                "scale has these values, or let the import ignore it."
+                f"Moodle rejects the whole file if {column_name(book.written, place)} is imported into a points item, "
+                f"because it contains {some(visible(cell, 40) for cell in refused)}; import that column into an item "
+                "whose scale has these values, or skip it during the import."
             )
     return notes

@@ -192,7 +192,7 @@ class Worksheet:
         if self.most is not None and points > self.most:
             return f"Moodle will skip these rows, which are above its maximum of {self.most:g}; raise the maximum there"
         if self.most is None and changeable and points_text(points) not in self._cell(row, self.limit).split():
-            return 'Moodle will skip these rows, since it expects a scale or no grade; set the grade\'s type to "Point"'
+            return 'Moodle will skip these rows, since it expects a scale or no grade; set the grade type to "Point"'
         if changeable and plain(changeable) not in _YES:
             return f'if "{row_text([changeable])}" means that the grade cannot be changed, Moodle will skip these rows'
         return ""

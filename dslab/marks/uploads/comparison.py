@@ -100,7 +100,7 @@ class Comparison:
             self.to_upload[row] = self._in_platform_terms(cell, counted)
         elif case in (Case.DOUBTFUL, Case.TYPED) and self.uploads.platform is not None:
             reason = self._doubt(row, theirs) if case is Case.DOUBTFUL else refusal or ""
-            self._ask(row, theirs, f"the upload leaves it.{reason}")
+            self._ask(row, theirs, f"the upload leaves it unchanged.{reason}")
 
     def _forget_slip(self, row: int) -> None:
         """Believe a last download that has our mark in place of an overruled one."""
@@ -151,12 +151,12 @@ class Comparison:
         """Return a sentence if a typed mark may well be a slip or the platform's own, and otherwise ""."""
         points, most = number_of(theirs) or 0, self.uploads.most or self._most
         if most and points > most:
-            return f" `accept_all` takes no mark above the maximum of {most:g}."
+            return f" `accept_all` does not accept a mark above the maximum of {most:g}."
         if theirs == "0" and self.uploads.cells[row].is_early:
-            return " `accept_all` takes no 0 that may be older than our first upload, and stand for missing work."
+            return " `accept_all` does not accept a 0 that may predate our first upload and stand for missing work."
         taken = self.uploads.accepted_before.get(row)
         if self._scale != 1 and (taken is None or not is_same_mark(theirs, points_text(taken * self._scale))):
-            return " `accept_all` takes nothing new while the two maxima differ."
+            return " `accept_all` does not accept new marks while the two maxima differ."
         return ""
 
     def _count(self, row: int, accepted: str) -> str:
@@ -237,7 +237,7 @@ class Comparison:
         """Name the marks that have changed since the last export."""
         return [
             f"{self._questions.both(row, exported, 'in the last export', ours)}; not uploaded yet, so run `week` or "
-            "`gradebook` again, and upload its file."
+            "`gradebook` again and upload the result."
             for row, ours in self.to_upload.items()
             if not is_same_mark((exported := self.uploads.cells[row].expected) or "0", ours or "0")
             and row not in self.unsettled

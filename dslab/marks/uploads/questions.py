@@ -11,8 +11,8 @@ from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.download import EXCUSED
 
 _WITHOUT_FILE = (
-    'To count theirs, give it as a "new total" in a table of --marks. To count ours, type it on the platform, and '
-    "download again."
+    'To use the platform\'s mark, enter it as a "new total" in a table passed with --marks. To use ours, enter it on '
+    "the platform and download again."
 )
 
 
@@ -61,41 +61,47 @@ class Questions:
             return f"{said} {_WITHOUT_FILE}"
         choices = f"{self._line('overrule', row, in_toml(theirs) if points is None else theirs)} to upload ours"
         if rulings.is_for_grades:
-            choices += f", or {self._line('accept', row, 'TOTAL')} with a total that gets their grade"
+            choices += f", or {self._line('accept', row, 'TOTAL')} with a total that earns the platform's grade"
         elif ours == EXCUSED:
-            choices += ", or delete the excuse"
+            choices += ", or stop excusing this student"
         elif points is not None and points >= 0:
             scaled = their_most and our_most and f" as {points_text(points * our_most / their_most)} of {our_most:g}"
-            choices = f"{self._line('accept', row, theirs)} to count theirs{scaled or ''}, or {choices}"
+            choices = f"{self._line('accept', row, theirs)} to count the platform's mark{scaled or ''}, or {choices}"
         earlier = " Delete this student's earlier line." if row in rulings.accept or row in rulings.overrule else ""
         return f"{said} {rulings.where}, paste {choices}.{earlier}"
 
     def on_doubt(self, row: int, record: str, last: str) -> str:
         """Word a doubt. `last` is the mark in the last download, if it is neither of the two that were named."""
-        doubt = " The last download may be an old one, so it is not known whether that mark still stands."
+        doubt = " The last download may be out of date, so it is not known whether that mark still stands."
         if not self.rulings.where:
-            return f"{doubt} If it is new, delete {record} in the reports."
+            return f"{doubt} If the download is current, delete {record} in the reports folder."
         if number_of(last) is None or self.rulings.is_for_grades:
             return doubt
-        return f"{doubt} It has {last}; to count that, write {self._line('accept', row, last)} beside the `overrule`."
+        return (
+            f"{doubt} It shows {last}; to use that mark, write {self._line('accept', row, last)} beside the `overrule`."
+        )
 
     def on_old_cell(self, file: str, is_locked: bool) -> str:
         if is_locked:
             return f"the row is locked in a later worksheet, so download {visible(file, 200)} again before you decide."
-        return f"upload ours if you have not, and download {visible(file, 200)} again. A line settles it too."
+        return (
+            f"upload ours if you have not yet done so, and download {visible(file, 200)} again. You can also settle it "
+            "with a line in the semester file."
+        )
 
     def on_early(self, row: int, accepted: str, ours: str) -> str:
         return (
-            f"{self.both(row, accepted, 'on the platform', ours)}; theirs is older than our first upload, and counts "
-            f"by `accept_all`. Confirm it with {self._line('accept', row, accepted)}, or write `overrule` there."
+            f"{self.both(row, accepted, 'on the platform', ours)}; the platform's mark predates our first upload, but "
+            f"counts because of `accept_all`. Confirm it with {self._line('accept', row, accepted)}, or write "
+            "`overrule` there."
         )
 
     def on_outdated(self, row: int, accepted: str, then: str, ours: str) -> str:
         return (
-            f"{self.name(row)}: the platform's {accepted} was accepted in place of {then}, and the mark here is {ours} "
-            f"now. The {accepted} still counts. To count the {ours}, write {self._line('overrule', row, accepted)} in "
-            f"place of any `accept` for this student. To keep the {accepted}, confirm it with an [[adjustment]] that "
-            "gives the same mark."
+            f"{self.name(row)}: the platform's {accepted} was accepted in place of {then}, but the mark here is now "
+            f"{ours}. The {accepted} still counts. To count the {ours}, write {self._line('overrule', row, accepted)} "
+            f"in place of any `accept` for this student. To keep the {accepted}, confirm it with an [[adjustment]] "
+            "that gives the same mark."
         )
 
     def on_locks(self, rows: Sequence[int]) -> str:
@@ -107,12 +113,12 @@ class Questions:
             return f"{said} Look the grade up there."
         line = self._line("accept", rows[0], "GRADE")
         return (
-            f"{said} Export the course's gradebook over the file that `gradebook` or `class` names. Or look the grade "
-            f"up. {self.rulings.where}, write it as {line}."
+            f"{said} Replace the file named by `gradebook` or `class` with a new export of the course gradebook, or "
+            f"look up the grade yourself. {self.rulings.where}, write it as {line}."
         )
 
     def on_accepted_locks(self, rows: Sequence[int]) -> str:
         return (
-            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line counts "
-            "unchecked. A new export of the course's gradebook would confirm it."
+            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line is applied "
+            "without being verified. A new export of the course gradebook would confirm it."
         )

@@ -169,8 +169,8 @@ class Uploads:
             pass
         except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError):
             raise DamagedRecordError(
-                f"{folder / record}: it is damaged; put your copy back, or delete it and download the platform's "
-                "table again"
+                f"{folder / record}: the file is damaged; restore your backup, or delete the file and download the "
+                "platform's table again"
             ) from None
 
     def _load(self, record: dict[str, Any]) -> None:

@@ -35,15 +35,16 @@ export function finish(sitting, { overrule = sitting.settling, samePaper = false
   const left = settling ? sitting.disputed : sitting.open;
   const inPaper = samePaper ? [...left].filter((answer) => labelOf(answer) === labelOf(sitting.answer)) : [];
   const next = sitting.nextIn(inPaper.length ? new Set(inPaper) : left);
-  if (!next) return say(`${given} ${settling ? "No disagreement is left" : "Your share is marked"}. Save your file with S.`);
+  const finished = settling ? "No disagreements remain" : "Your share is marked";
+  if (!next) return say(`${given} ${finished}. Save your file with S.`);
   sitting.show(next, settling);
-  say(sitting.question === question ? given : `${given} Another question begins: ${sitting.question.title}`);
+  say(sitting.question === question ? given : `${given} Next question: ${sitting.question.title}`);
 }
 
 /** @param {Sitting} sitting */
 export function giveZero(sitting) {
   sitting.edit({ ...blankMark(sitting.question), remark: sitting.mark.remark, done: true });
-  say("You gave no points. Enter goes on.");
+  say("You gave no points. Press Enter to continue.");
 }
 
 /** @param {Sitting} sitting */
@@ -74,23 +75,23 @@ export function toggleFlag(sitting) {
   const { id } = sitting.answer;
   const on = !sitting.store.get(sitting.marker, "flags", id)?.on;
   sitting.change("flags", id, { on }, { on: false });
-  say(on ? "Flagged. V lists the flagged answers." : "Your flag is removed.");
+  say(on ? "Flagged. V lists the flagged answers." : "Your flag was removed.");
 }
 
 /** Leaves out all questions of a student who handed in nothing, or takes them in again. @param {Sitting} sitting */
 export function toggleAbsent(sitting) {
   const { answer } = sitting;
-  if (answer.blank !== "no notebook") return say("This is only for an exam of which nothing came back.", { problem: true });
+  if (answer.blank !== "no notebook") return say("This applies only if nothing was handed in.", { problem: true });
   const on = !sitting.isAbsent(answer);
   sitting.change("local", `absent:${labelOf(answer)}`, { on }, { on: false });
-  if (!on) return say(`The questions of ${answer.code} are open again.`);
+  if (!on) return say(`The questions for ${answer.code} are open again.`);
   sitting.show(sitting.nextIn(sitting.open) ?? answer);
-  say(`${answer.code} is left out as absent, in all questions. That gives no mark, not even 0. U undoes it.`);
+  say(`${answer.code} is skipped as absent in all questions and gets no mark, not even 0. Press U to undo.`);
 }
 
 /** Goes on without a decision. @param {Sitting} sitting */
 export function skip(sitting) {
-  if (sitting.isBegun(sitting.answer)) say("Your ticks there are kept, but count only after Enter.");
+  if (sitting.isBegun(sitting.answer)) say("Your ticks are kept, but count only once you press Enter.");
   const settling = sitting.settling && sitting.disputed.size > 0;
   const present = new Set([...sitting.share].filter((answer) => !sitting.isAbsent(answer)));
   sitting.show(sitting.nextIn(settling ? sitting.disputed : present) ?? sitting.answer, settling);

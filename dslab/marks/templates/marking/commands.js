@@ -29,7 +29,7 @@ function overruleOthers(sitting) {
   // A question that Enter alone answers would be answered by any sentence that begins with M.
   const reply = prompt('Type "yes" to let your mark for this answer overrule by-hand.csv and the loaded markers.');
   if (reply?.trim().toLowerCase() === "yes") finish(sitting, { overrule: true });
-  else say("Nothing is overruled.");
+  else say("Nothing was overruled.");
 }
 
 const typeRowPoints = (sitting) => overtype(byId("rows").children[sitting.row].querySelector(".points"));
@@ -41,32 +41,35 @@ export const COMMANDS = {
   up: { key: "↑", help: "Go to the row above", run: (sitting) => moveRow(sitting, -1) },
   down: { key: "↓", help: "Go to the row below", run: (sitting) => moveRow(sitting, 1) },
   tick: { key: "Space", help: "Tick the current row", run: (sitting) => toggleRow(sitting, sitting.row) },
-  half: { key: "H", help: "Give half of the current row", run: (sitting) => toggleRow(sitting, sitting.row, 0.5) },
-  part: { key: "P", help: "Type the points of the current row", run: typeRowPoints },
-  other: { key: "O", help: "Add or take off points outside the scheme", run: () => overtype(byId("other")) },
+  half: { key: "H", help: "Give half points for the current row",
+    run: (sitting) => toggleRow(sitting, sitting.row, 0.5) },
+  part: { key: "P", help: "Type the points for the current row", run: typeRowPoints },
+  other: { key: "O", help: "Add or deduct points outside the scheme", run: () => overtype(byId("other")) },
   all: { key: "A", help: "Tick all rows", run: tickAll },
   zero: { key: "Z", help: "Give no points", run: giveZero },
-  remark: { key: "R", help: "Write a remark; ↓ chooses an earlier one, Shift+Enter adds a line, Enter ends", run: () => byId("remark").focus() },
-  finish: { key: "Enter", help: "Make the mark count, and go on", run: finishAndGoOn },
-  paper: { key: "E", help: "The same, but stay with this student", run: (sitting) => finishAndGoOn(sitting, true) },
-  clear: { key: "X", help: "Take your mark back", run: unmark },
+  remark: { key: "R", help: "Write a remark; ↓ chooses an earlier one, Shift+Enter adds a line, Enter finishes",
+    run: () => byId("remark").focus() },
+  finish: { key: "Enter", help: "Confirm the mark and continue", run: finishAndGoOn },
+  paper: { key: "E", help: "Confirm, but stay with this student", run: (sitting) => finishAndGoOn(sitting, true) },
+  clear: { key: "X", help: "Remove your mark", run: unmark },
   absent: { key: "Delete", help: "Leave out a student with neither notebook nor paper", run: toggleAbsent },
   undo: { key: "U", help: "Undo", run: undoLast },
-  flag: { key: "F", help: "Flag the answer, to look at it again", run: toggleFlag },
-  program: { key: "C", help: "Show or fold the student's code; widen or narrow a team's", run: toggleCode },
+  flag: { key: "F", help: "Flag the answer for later review", run: toggleFlag },
+  program: { key: "C", help: "Show or hide the student's code; widen or narrow a team's", run: toggleCode },
   forward: { key: "→", help: "Skip to the next answer", run: skip },
   back: { key: "←", help: "Go back", run: (sitting) => sitting.back() },
   unmarked: { key: "N", help: "Go to the next unmarked answer", run: showUnmarked },
   question: { key: "Q", help: "Go to the next question", run: showNextQuestion },
-  find: { key: "G", help: "Find an answer by a paper's code or by words", run: openFind },
+  find: { key: "G", help: "Find an answer by its paper's code or by its text", run: openFind },
   flagged: { key: "V", help: "List the flagged answers", run: (sitting) => openFind(sitting, "flagged") },
-  disagreements: { key: "D", help: "List the disagreements, to settle them", run: (sitting) => openFind(sitting, "disagreements") },
-  adopt: { key: "T", help: "In a disagreement, take another's mark", run: adoptNext },
+  disagreements: { key: "D", help: "List the disagreements to settle",
+    run: (sitting) => openFind(sitting, "disagreements") },
+  adopt: { key: "T", help: "In a disagreement, adopt another marker's mark", run: adoptNext },
   overrule: { key: "M", help: "Let your mark overrule by-hand.csv and the loaded files", run: overruleOthers },
-  weights: { key: "W", help: "Change the weights of the rows", run: openWeights },
+  weights: { key: "W", help: "Change the row weights", run: openWeights },
   marker: { key: "I", help: "Change the marker or the share", run: openMarker },
   save: { key: "S", help: "Save your file", run: saveFile },
-  files: { key: "L", help: "Load your file, or those of others", run: openFiles },
+  files: { key: "L", help: "Load your own or other markers' files", run: openFiles },
   help: { key: "?", help: "Show this help", run: openHelp },
 };
 

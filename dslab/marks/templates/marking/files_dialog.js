@@ -17,11 +17,11 @@ export function saveFile(sitting, marker = sitting.marker) {
   const file = marksFile(sitting.ledger, marker);
   element("a", { href: URL.createObjectURL(file), download: file.name }).click();
   sitting.store.noteSaved(marker);
-  const sentences = [`${file.name} goes to your downloads, with ${tally(sitting, marker)}.`];
+  const sentences = [`${file.name} is being downloaded, with ${tally(sitting, marker)}.`];
   if (sitting.isMe(marker)) {
     const begun = sitting.ledger.data.answers.filter((answer) => sitting.isBegun(answer)).length;
     if (sitting.open.size) sentences.push(`Still unmarked: ${sitting.open.size}.`);
-    if (begun) sentences.push(`Begun, but not done with Enter: ${begun}.`);
+    if (begun) sentences.push(`Started but not confirmed with Enter: ${begun}.`);
     if (sitting.disputed.size && !sitting.isBlind) sentences.push(`Disagreements: ${sitting.disputed.size}.`);
   }
   say(sentences.join(" "));
@@ -31,7 +31,7 @@ export function saveFile(sitting, marker = sitting.marker) {
 function listMarkers(sitting) {
   const { store } = sitting;
   const remove = (marker) => {
-    if (!confirm(`Remove the marks of ${marker} from this browser? Only a saved file can bring them back.`)) return;
+    if (!confirm(`Remove ${marker}'s marks from this browser? Only a saved file can restore them.`)) return;
     store.forget(marker);
     sitting.recount();
   };
@@ -45,7 +45,7 @@ function listMarkers(sitting) {
   };
   byId("markers").replaceChildren(...store.names.map((marker) => {
     const isUnsaved = store.isUnsaved(marker);
-    const text = `${marker}: ${tally(sitting, marker)}${isUnsaved ? "; changed since the last saving here" : ""}`;
+    const text = `${marker}: ${tally(sitting, marker)}${isUnsaved ? "; changed since last saved here" : ""}`;
     const item = element("li", { className: "line" }, element("span", { className: "wide" }, text));
     if (!sitting.isMe(marker) && !isUnsaved) item.append(button("Remove", marker, () => remove(marker)));
     item.append(button("Save", marker, () => saveFile(sitting, marker)));
@@ -61,8 +61,9 @@ async function loadFiles(sitting, files) {
     try {
       const { marker, uneven = true } = await loadMarksFile(sitting.ledger, file);
       const advice = uneven && sitting.settings.parts > 1 && !sitting.settings.uneven
-        ? ' It may have been begun with other shares. To go on with those, press I and tick "Keep the earlier division".' : "";
-      lines.push(element("p", {}, `${file.name} is loaded, with the marks of ${marker}.${advice}`));
+        ? ' It may have been started with different shares. To keep those, press I and tick "Keep the earlier division".'
+        : "";
+      lines.push(element("p", {}, `Loaded ${marker}'s marks from ${file.name}.${advice}`));
     } catch (error) {
       lines.push(element("p", { className: "problem" }, `${file.name} was not loaded: ${error.message}`));
     }

@@ -48,7 +48,7 @@ function listAnswers(sitting) {
   const found = matching(sitting, byId("query").value.trim().toLowerCase()).sort((first, second) => rank(second) - rank(first));
   const sentences = [`${counted(found.length, settling ? "disagreement" : "answer")}.`];
   if (found.length > MOST_LISTED) sentences.push(`The first ${MOST_LISTED} are listed.`);
-  if (found.length) sentences.push("Enter opens the first, and ↓ goes to the others.");
+  if (found.length) sentences.push("Enter opens the first, and ↓ moves to the others.");
   else if (settling) sentences.push("Only the files that you have loaded with L are compared.");
   setText("found-count", sentences.join(" "));
   const open = (answer) => {

@@ -80,7 +80,7 @@ export function connectKeyboard(sitting) {
       const name = Object.keys(COMMANDS).find((command) => COMMANDS[command].key === key);
       if (!name) return;
       focusAnswer();
-      if (waiting) say(`"${waiting}" ticked no row. Type all digits of the number beside the row.`, { problem: true });
+      if (waiting) say(`"${waiting}" did not tick a row. Type every digit of the row's number.`, { problem: true });
       else if (!event.repeat && SCORING_COMMANDS.includes(name)) changeMark(sitting, () => runCommand(sitting, name));
       else if (!event.repeat || event.key.startsWith("Arrow")) runCommand(sitting, name);
     }

@@ -38,9 +38,9 @@ const shareSize = ({ ledger }) => shareOf(ledger.data.answers, typedSettings()).
 function startMarking(sitting) {
   const problem = byId("marker").querySelector(".problem");
   if (!typedName()) {
-    problem.textContent = "Write your name. It tells your marks from those of others.";
+    problem.textContent = "Enter your name, so that your marks can be told apart from other markers'.";
   } else if (!shareSize(sitting)) {
-    problem.textContent = "This share has no answer. Choose another question or part.";
+    problem.textContent = "This share contains no answers. Choose another question or part.";
   } else {
     problem.textContent = "";
     const before = sitting.marker;
@@ -49,11 +49,12 @@ function startMarking(sitting) {
     byId("desk").hidden = false;
     byId("remarks").replaceChildren();
     focusAnswer();
-    say(sitting.open.size ? "Tick rows by their numbers, then press Enter. H gives half of a row, and P any part."
-      : "This share is marked. To mark again what others have marked, press I and choose second marking.");
+    say(sitting.open.size ? "Tick rows by their numbers, then press Enter. H gives half points, and P any amount."
+      : "This share is marked. To re-mark answers that others have marked, press I and choose second marking.");
     if (sitting.settings.uneven) say('Your share is divided as on the earlier page. All markers must tick "Keep the earlier division" under I.');
     if (before && !sitting.isMe(before)) {
-      say(`You now mark as "${sitting.marker}". The marks of ${before} are kept; I changes the name back.`, { problem: true });
+      say(`You are now marking as "${sitting.marker}". ${before}'s marks are kept; press I to switch back.`,
+        { problem: true });
     }
   }
 }
@@ -69,8 +70,8 @@ export function openMarker(sitting) {
   };
   let isChosen = false;
   byId("name").value = sitting.marker || (recent[0] ?? "");
-  setText("known", store.names.length ? `This browser has the work of ${store.names.join(", ")}.`
-    : "To go on with a saved file, write the same name as before, and then load the file with L.");
+  setText("known", store.names.length ? `This browser has stored work by ${store.names.join(", ")}.`
+    : "To continue from a saved file, enter the same name as before, then load the file with L.");
   fillSettings(sitting, settingsOf(typedName()) ?? USUAL_SETTINGS);
   showSize();
   byId("marker-form").oninput = (event) => {

@@ -27,10 +27,10 @@ export function marksFile({ data, store }, marker) {
 
 /** @param {Ledger} ledger @param {File} file */
 async function checkedContent({ data }, file) {
-  const advice = "Choose a file that was saved on this page.";
+  const advice = "Choose a file that was saved from this page.";
   if (file.size > LARGEST_FILE_MB * 1e6) throw new Error(`it is larger than ${LARGEST_FILE_MB} MB. ${advice}`);
   const content = await file.text().then(JSON.parse).catch(() => null);
-  if (content?.format !== "dslab-marks") throw new Error(`it is no marker's file, or not a whole one. ${advice}`);
+  if (content?.format !== "dslab-marks") throw new Error(`it is not a marks file, or it is incomplete. ${advice}`);
   if (content.schema !== 1) throw new Error("it is from another version of dslab. Use the page on which it was saved.");
   if (content.key !== data.key) throw new Error(`it belongs to another assignment or class ("${content.assignment}"). ${advice}`);
   const damaged = (what) => new Error(`${what} is damaged. Ask its marker to save it again.`);
@@ -39,7 +39,7 @@ async function checkedContent({ data }, file) {
     content[kind] ??= {};
     if (!isTable(content[kind])) throw damaged(`the list of ${kind}`);
     for (const [id, record] of Object.entries(content[kind])) {
-      if (!Number.isSafeInteger(record?.at) || !IS_WELL_FORMED[kind](record)) throw damaged(`among its ${kind}, "${id}"`);
+      if (!Number.isSafeInteger(record?.at) || !IS_WELL_FORMED[kind](record)) throw damaged(`"${id}" in its ${kind}`);
     }
   }
   return content;

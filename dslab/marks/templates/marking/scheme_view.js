@@ -17,7 +17,8 @@ function onPoints(sitting, field, range, take) {
       say("");
       take(points);
     } else {
-      say(`"${field.value}" was not taken. Write points from ${least} to ${most}, with at most two decimals.`, { problem: true });
+      say(`"${field.value}" is not valid. Enter points from ${least} to ${most}, with at most two decimals.`,
+        { problem: true });
       event.preventDefault();
       dispatchEvent(new Event("points-refused"));
       if (event.key) field.select();
@@ -104,7 +105,7 @@ export function drawMark(sitting) {
   const stored = sitting.store.get(sitting.marker, "marks", answer.id);
   byId("outdated").hidden = !stored?.done || stored === mark;
   if (stored) {
-    const offer = stored.rows.length === mark.rows.length ? " T ticks the same." : "";
+    const offer = stored.rows.length === mark.rows.length ? " Press T to tick the same rows." : "";
     const changed = fitsScheme(stored, question) ? "A sketch" : "The scheme";
     setText("outdated", `${changed} has changed, so mark this answer again. You had ticked ${ticksText(stored)}.${offer}`);
   }

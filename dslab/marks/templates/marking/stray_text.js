@@ -28,12 +28,12 @@ function catchText(sitting, typed, rollBack) {
   for (const dialog of document.querySelectorAll("dialog")) dialog.close();
   focusAnswer(); // A field gives up its points when it is left, so this comes before the rollback.
   rollBack();
-  say("You typed text outside the remark. What its keys did is taken back.", { problem: true });
+  say("You typed text outside the remark box. The shortcuts it triggered were undone.", { problem: true });
   byId("stray-text").value = typed;
   byId("stray-keep").onclick = () => {
     const remark = `${sitting.mark.remark}\n${byId("stray-text").value}`.trim();
     sitting.edit({ remark });
-    say("The text is added to the remark.");
+    say("The text was added to the remark.");
   };
   byId("stray").showModal();
 }

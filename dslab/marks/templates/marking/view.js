@@ -8,10 +8,12 @@ import { placeSketches } from "./sketches.js";
 /** @import { Sitting } from "./sitting.js" */
 
 const WHY_BLANK = {
-  "empty": "There is no answer to this question in the hand-in. Z gives no points.",
-  "notebook": "There is a notebook from this student, but this answer is empty. Z gives no points, unless the answer is on paper.",
+  "empty": "There is no answer to this question in the hand-in. Press Z to give no points.",
+  "notebook": "This student handed in a notebook, but this answer is empty. "
+    + "Press Z to give no points, unless the answer is on paper.",
   "paper": "There is a paper with this code: its short answers were typed in. Mark this answer from the paper.",
-  "no notebook": "There is no notebook from this student. If a paper has this code, mark it. If none has, the student was absent.",
+  "no notebook": "There is no notebook from this student. If a paper has this code, mark it. "
+    + "Otherwise, the student was absent.",
   "oral": "There is no text, because this is the oral defence. Mark it from your notes, or skip it until it has been held.",
 };
 
@@ -33,15 +35,15 @@ function answerBody(answer) {
   if (text.trim()) return element("div", { className: "typed" }, text);
   const lines = [WHY_BLANK[answer.blank] ?? WHY_BLANK.empty];
   if (code === labelOf(answer)) {
-    lines.push("For a pile of papers, press G and type the first signs of a code. "
-      + "After your ticks, Enter asks for the next paper, and E goes on in the same one.");
+    lines.push("For a pile of papers, press G and type the first characters of a code. "
+      + "After ticking the rows, press Enter for the next paper or E to continue with the same one.");
   }
   return element("div", { className: "quiet" }, ...lines.map((line) => element("p", {}, line)));
 }
 
 /** @param {Answer} answer */
 function drawAnswer(answer) {
-  setText("place", answer.code ? "Answer of" : `Answer ${labelOf(answer)}`);
+  setText("place", answer.code ? "Answer from" : `Answer ${labelOf(answer)}`);
   setText("about", answer.words ? counted(answer.words, "word") : "");
   setText("code", answer.code);
   const body = answerBody(answer);
@@ -62,7 +64,8 @@ function drawWeightConflicts({ ledger }) {
     const changes = ledger.reweightings(question);
     if (new Set(changes.map(({ points }) => String(points))).size < 2) return [];
     const each = changes.map(({ marker, points }) => `${marker} has ${points.join(", ")}`).join("; ");
-    return `The weights of "${question.title}" differ: ${each}. Make them equal with W, or the gradebook refuses the files.`;
+    return `The weights of "${question.title}" differ: ${each}. `
+      + "Make them equal with W, or the gradebook will reject the files.";
   });
   byId("weights-warning").hidden = !conflicts.length;
   setText("weights-warning", conflicts.join(" "));

@@ -8,7 +8,8 @@ function sumText(weights, most) {
   const sum = sumOf(weights);
   if (Number.isNaN(sum)) return "";
   if (sum === most) return `The rows add up to the question's ${most} points.`;
-  return `The rows add up to ${sum}, but the question keeps its ${most} points. Nobody ${sum > most ? "gets more" : "reaches them by rows"}.`;
+  return `The rows add up to ${sum}, but the question is still worth ${most} points. `
+    + `Nobody ${sum > most ? "gets more" : "can reach that from the rows alone"}.`;
 }
 
 /** @param {Sitting} sitting @param {number[]} points */
@@ -21,10 +22,10 @@ function reweight(sitting, points) {
   sitting.change("weights", id, { scheme, points }, { scheme, points: rows.map((row) => row.points) });
   if (String(ledger.weights(question)) !== String(points)) {
     const { marker } = ledger.reweightings(question)[0];
-    return say(`The weights of ${marker} still hold. Only ${marker} can take them back.`, { problem: true });
+    return say(`${marker}'s weights still apply. Only ${marker} can withdraw them.`, { problem: true });
   }
   const changed = totals().filter((total, index) => total !== before[index]).length;
-  say(`The weights have changed ${counted(changed, "mark")}. ${sumText(points, question.max_points)}`);
+  say(`The new weights changed ${counted(changed, "mark")}. ${sumText(points, question.max_points)}`);
 }
 
 /** @param {Sitting} sitting */
@@ -44,7 +45,7 @@ export function openWeights(sitting) {
     event.preventDefault();
     const wrong = typed().findIndex((points) => !(points >= 0 && points <= most));
     if (wrong >= 0) {
-      problem.textContent = `Row ${wrong + 1}: write points from 0 to ${most}, with at most two decimals.`;
+      problem.textContent = `Row ${wrong + 1}: enter points from 0 to ${most}, with at most two decimals.`;
       return;
     }
     reweight(sitting, typed());
