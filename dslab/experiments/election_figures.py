@@ -89,7 +89,8 @@ def table(measured: Iterable[Elections]) -> str:
                 f"had no leader within {elections.limit / 1000:g} s and are counted as taking that long, so the mean "
                 "is an underestimate."
             )
-    return "\n".join([*lines, "Times without a leader are in ms, with the paper's values in brackets.", *notes])
+    return "\n".join([*lines, "The table shows the time without a leader in ms, with the paper's values in "
+                              "brackets.", *notes])
 
 
 def plot_elections(measured: Sequence[Elections]) -> Any:

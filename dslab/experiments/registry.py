@@ -311,7 +311,8 @@ EXPERIMENTS = {
         (20, "number of rings"),
     ),
     "two-choices": Experiment(
-        "Mitzenmacher 2001: mean response time, in service times, when requests join the shortest of a few queues",
+        "Mitzenmacher 2001: mean response time (in units of service time) when requests join the shortest of a few "
+        "queues",
         {
             "load": Option(number(0.001, 0.999), (0.9,), "fraction of time that a server is busy"),
             "choices": Option(whole_number(1, MILLION), (2,), "number of distinct servers compared per request"),

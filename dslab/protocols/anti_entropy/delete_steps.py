@@ -192,5 +192,5 @@ def random_case(seed: int) -> Case:
     keys = ("tea", "milk", f"item{seed}")
     requests = [(10 + 45 * step, f"n{random.randint(1, 3)}",
                  random.choice(("delete {}", f"{{}}={step}")).format(random.choice(keys))) for step in range(10)]
-    return _apart(f"seed-{seed}", "Clients write and delete keys while n3 is cut off, and afterwards.",
+    return _apart(f"seed-{seed}", "Clients write and delete keys, both while n3 is cut off and afterwards.",
                   "What is the newest change to this key?", *requests)._replace(seed=seed)

@@ -61,7 +61,7 @@ class Hashes:
 
 @message
 class Leaves:
-    """{source} sends {target} its entries in {leaves} and asks for {target}'s: {entries} (exchange {number})."""
+    """{source} sends {target} its entries in {leaves}: {entries}. It asks for {target}'s (exchange {number})."""
 
     number: int
     leaves: list

@@ -16,7 +16,7 @@ from dslab.sim.feedback import feedback_lines
 ROUND = 100                      # ms; a call and its answer take 20
 MANY_CALLERS = 9                 # so many hardly ever choose the same two peers by chance
 RIGHT = "Your peers passed the update on, and each stopped after k useless calls in a row."
-SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)`. How does your line differ?"
+SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)`. How does your code differ?"
 
 
 @message
@@ -92,7 +92,7 @@ def _round(name: str, answers: list[bool] | None, k: int, sent: Sequence[Any]) -
     """What is wrong with a round of a peer that has got these answers, or has not heard the update."""
     if answers is None:
         return (f"{name} has not heard the update, but it sends a message.",
-                "Which peers have something to tell?") if sent else None
+                "Which peers have anything to pass on?") if sent else None
     got = (f"So far, {name} has received these answers: "
            f"{', '.join('knew' if one else 'did not know' for one in answers)}.")
     got = got if answers else f"{name} has the update and has not received an answer yet."

@@ -59,6 +59,6 @@ def try_all_settings(server: type[Node]) -> Table | None:
     except DslabError as error:
         print(excuse(error))
         return None
-    return Table([f"{server.__name__}: do all deliver the same message, or none?"], {
+    return Table([f"{server.__name__}: is the same message delivered by all or none?"], {
         name: [f"✗ No. {outcome.story}" if outcome.flaw else f"✓ Yes, in {count(outcome.runs, 'run')}."]
         for name, outcome in outcomes.items()})

@@ -73,8 +73,9 @@ def _next_arrivals(world: Any) -> Iterator[tuple[Any, ...]]:
         for peer in peers:
             if line not in peer.window:
                 seen, lacks = missing(world, line, []), missing(world, line, peer.window)
-                story = (f"{peer.id}'s window {_holds(peer.window, 'has', 'is')}. Now “{line.text}” arrives from "
-                         f"{line.author}, whose window {_holds(seen, 'had', 'was')} before it wrote this.")
+                story = (f"{peer.id}'s window {_holds(peer.window, 'contains', 'is')}. Now “{line.text}” arrives from "
+                         f"{line.author}, whose window {_holds(seen, 'contained', 'was')} just before the message was "
+                         "written.")
                 arguments = list(peer.clock), chat.PEERS.index(line.author), list(line.stamp)
                 yield story, arguments, not lacks, {bool(lacks): _question(peer, line, seen, lacks), TypeError: KINDS}
 

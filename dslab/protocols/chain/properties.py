@@ -9,7 +9,7 @@ from dslab.sim import title, violation
 
 @title("Update propagation")
 def update_propagation(world):
-    """Within a configuration a server's updates begin with those of its successor (OSDI 2004, section 3.1)."""
+    """Within a configuration, a server's updates are a prefix of its predecessor's (OSDI 2004, section 3.1)."""
     node = world.changed
     if node is None or not hasattr(node, "hist"):
         return None

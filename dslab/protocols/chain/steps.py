@@ -112,4 +112,4 @@ def _wrong_replies(case: Case, trace: Trace) -> Iterator[tuple[str, str]]:
             confirmed[key] = value
         elif request["result"] != confirmed.get(key):
             yield (f"{key}={confirmed.get(key)} was confirmed, but later {client} read {key}={request['result']}.",
-                   "Which is the only server that knows that the whole chain has a write?")
+                   "Only one server knows that a write has reached the whole chain. Which one?")

@@ -144,7 +144,8 @@ class _Books:
         if not isinstance(waiting, list | tuple | set | frozenset) or sorted(waiting, key=str) != sorted(self.waiting):
             return _differs("waiting", self.waiting, waiting, f"From which banks does {bank} still expect a marker?")
         if not isinstance(channels, dict) or not channels.keys() <= self.channels.keys():
-            return _differs("channels", self.channels, channels, "Does it still have one number for each other bank?")
+            return _differs("channels", self.channels, channels,
+                            "Does it still contain one number for each of the other banks?")
         for peer, amount in self.channels.items():
             if peer not in self.waiting and (found := channels.get(peer, 0)) != amount:
                 return _differs(f"channels[{peer!r}]", amount, found, self._about_link(peer, found))

@@ -22,7 +22,7 @@ class Store:
 
 @message
 class Stored:
-    """{source} and its successors have stored the write for lookup {number}."""
+    """{source} has stored the write for lookup {number}, as have the successors that replicate it."""
 
     number: int
 
@@ -44,7 +44,7 @@ class Fetch:
 
 @message
 class Fetched:
-    """{source} answers lookup {number} with [version, value], or None; next in its list: {successors}."""
+    """{source} answers lookup {number} with [version, value] or None. Its next successors: {successors}."""
 
     number: int
     item: object

@@ -62,7 +62,8 @@ def finger_fits(world: World) -> Violation | None:
         finger = world.nodes.get(one.fingers[i][1])     # a restart since the hop has emptied the table
         if finger is not None and not 2 ** i <= _distance(one, finger) <= _distance(one, last):
             return violation(f"one of {one.id}'s fingers should be {2 ** i} to {_distance(one, last)} positions ahead, "
-                             f"but it points to {finger.id}, {_distance(one, finger)} ahead", nodes=[one.id, finger.id])
+                             f"but it points to {finger.id}, which is {_distance(one, finger)} "
+                             "ahead", nodes=[one.id, finger.id])
     return None
 
 

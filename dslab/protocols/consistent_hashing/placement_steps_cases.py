@@ -77,8 +77,8 @@ NEIGHBOURS = Case(
 
 OWN_POINT_AGAIN = Case(
     "own-point-again",
-    "A client writes several keys. Going clockwise from them, you meet the same host twice before you find a third "
-    "one.",
+    "A client writes several keys. Going clockwise from them, you pass the same host twice before you reach a third "
+    "host.",
     [_asks(10 + 70 * i, f"#{at}=a", f"n{1 + i % 6}") for i, at in enumerate((0, 95, 118, 150, 190, 212))],
     until=1_200,
     nodes=6,

@@ -73,7 +73,7 @@ def few_keys_move(world):
 @title("Loads are even")
 @needs_clock
 def loads_are_even(world):
-    """With many keys, no server has much more than the average."""
+    """When there are many keys, no server stores far more than the average."""
     members = settled(world)
     if members is None or len({server.host for server in members}) < len(members):
         return None

@@ -48,7 +48,8 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("The owner of the last key is full, and so is the next server.", (_THREE, [100, 10, 20], 1), ["n2", "n1", "n3"],
      [(["n2", "n1", "n2"], "The last key skips n1. Does your function test whether n2 has room?")]),
     ("n2 takes a key for which n1 has no room. Then a key of its own arrives.", (_THREE, [10, 20, 100], 1),
-     ["n1", "n2", "n3"], [(["n1", "n2", "n2"], "Towards which server's load does your function count the key at 20?")]),
+     ["n1", "n2", "n3"], [(["n1", "n2", "n2"], "When your function places the key at 20, which server's load does it "
+                                               "increase?")]),
     ("The server with the last point is full.", (_THREE, [150, 160], 1), ["n3", "n1"],
      [*_ENDS, (["n3"], _ROUND), (["n3", "n2"], _ROUND), (["n3", "n3"], _ROUND), (["n3", None], _ROUND)]),
     ("The servers with the last point and with the first point are both full.", (_THREE, [150, 10, 160], 1),

@@ -38,7 +38,7 @@ _case = partial(Case, nodes=2, clients=2)
 
 TWO_COUNT = _case(
     "two-count",
-    "n1 adds 3 and n2 adds 5. Then n1 sends its state, followed by n2.",
+    "n1 adds 3 and n2 adds 5. Then they send their states, first n1 and then n2.",
     [_asks(10, "inc 3", "n1"), _asks(15, "inc 5", "n2", "c2"), _sends(60, "n1"), _sends(100, "n2"),
      _asks(140, "read", "n1")],
     until=200,
@@ -68,7 +68,7 @@ BOTH_SELL = _case(
 
 RIGHT_GIVEN = _case(
     "right-given",
-    "n1 adds 1 and gives n2 the right to subtract it, but then subtracts it itself before n2 does.",
+    "n1 adds 1 and gives n2 the right to subtract it, but then uses that right itself before n2 does.",
     [_asks(10, "inc 1", "n1"), _asks(40, "give 1 n2", "n1"), _sends(70, "n1"), _asks(100, "dec 1", "n1"),
      _asks(110, "dec 1", "n2", "c2"), *_each_sends(150), _asks(300, "read", "n1")],
     until=400,

@@ -15,7 +15,8 @@ from . import cases, protocol
 from .counters import BoundedCounter
 
 RIGHT = "Each replica sells only its own share, so no bicycle is sold twice."
-MISSING = (KeyError, "A name is missing from a dictionary until there is something to count. What does it count as?")
+MISSING = (KeyError, "A name does not appear in a dictionary until there is something to count. What does it count as "
+                     "until then?")
 
 # story, arguments, the right result, and questions for wrong ones
 SITUATIONS: tuple[tuple[Any, ...], ...] = (

@@ -46,7 +46,7 @@ def _situation(story: str, state: dict[str, Any], *questions: tuple[Any, str]) -
 
 
 _TIE = "Both letters follow the same letter, and their tags have the same number. Which tag is higher?"
-_WHOLE = "When two letters follow the same letter, which letters must appear in the text before the second one?"
+_WHOLE = "Suppose that two letters follow the same letter. What must appear in the text before the second of them?"
 
 SITUATIONS = (
     _situation('Ana has typed "at".', _merged("at"), ("ta", "Does a letter appear before or after the one it "

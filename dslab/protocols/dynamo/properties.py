@@ -39,9 +39,9 @@ def siblings_are_conflicts(world):
         for i, (a, mine) in enumerate(siblings):
             for b, theirs in siblings[i + 1:]:
                 if _covers(a, b) or _covers(b, a):
-                    return violation(f"{world.changed.id} keeps two siblings of {key}: {mine} with the vector {a}, and "
-                                     f"{theirs} with {b}. However, one has seen the "
-                                     "other", nodes=[world.changed.id], expected="one of them",
+                    return violation(f"{world.changed.id} keeps two siblings of {key}, although one has seen the "
+                                     f"other: {mine} with the vector {a}, and {theirs} with "
+                                     f"{b}", nodes=[world.changed.id], expected="one of them",
                                      found="both")
     return None
 

@@ -90,7 +90,7 @@ def judge(recording: Recording, seen: int, timeout: float, seed: int | None) -> 
     latest = ", ".join(map(str, gaps[-LEARNING:]))
     return feedback_lines(f"This is the {recording.name} primary. {story}",
                           ("gaps", f"[{'…, ' * (seen > LEARNING)}{latest}]"),
-                          ("Longest gap", f"{max(gaps)} ms, out of {seen} gaps"),
+                          ("Longest gap", f"{max(gaps)} ms ({seen} gaps so far)"),
                           ("Your timeout", f"{round(timeout, 2):g} ms"), fact, question=question)
 
 

@@ -34,7 +34,7 @@ TREES = [
      [at(0, "link", source="n1", target="n3", latency=100)]),
     ("n0, n1 and n2 form a triangle. The first message from n0 to n2 is slow.", network("0-1-2-0"),
      [at(0, "delay_next", source="n0", target="n2", latency=60)]),
-    ("The network is that of the first lab, with seven servers. n6 pauses for a while.", CAMPUS,
+    ("Seven servers are connected as in the first lab. n6 pauses for a while.", CAMPUS,
      [at(0, "pause", node="n6"), at(200, "resume", node="n6")]),
 ]
 

@@ -12,7 +12,8 @@ from . import protocol as kademlia
 from .messages import FindNode, FindValue
 
 NEW, WAITING, ANSWERED, SILENT = "new", "waiting", "answered", "silent"
-_AT_ONCE = "How many questions are open (queries without a reply) after your function has added its own?"
+_AT_ONCE = ("A query is an open question until its reply arrives. How many questions are open once your function's "
+            "queries are sent?")
 
 SITUATIONS: tuple[tuple[Any, ...], ...] = (
     ("The server at 1 begins a lookup of 8.", (8, {1: ANSWERED, 7: NEW, 15: NEW, 12: NEW, 10: NEW}, 4), [10, 12, 15],

@@ -74,7 +74,7 @@ SERVICE = (
          "How does your table tell the requests of two clients apart?", 600,
          *ask(100, "c1", "x=a"), *ask(200, "c2", "x=b", "x"), *ask(400, "c1", "x")),
     _one("one-seat", "Two clients try to book the same seat at the same moment.",
-         "Both requests arrive before either is committed. At which moment does your server compare?", 400,
+         "Both requests arrive before either is committed. At which moment does your server compare the values?", 400,
          *ask(100, "c1", "seat:>ann", "seat"), *ask(102, "c2", "seat:>bob", "seat")),
     _one("lost-reply", "The reply to an append is lost, so c1 sends the request again.",
          "How does your server recognise a retry, and what does it send back?", 1_200,

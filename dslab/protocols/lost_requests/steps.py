@@ -17,7 +17,7 @@ from . import protocol
 from .cases import ADD, counter
 
 RIGHT = "Your server ran each request once, and every client received its reply."
-SENDING = "A reply is sent with `self.send(sender, Reply(m.number, result))`. How does your line differ?"
+SENDING = "A reply is sent with `self.send(sender, Reply(m.number, result))`. How does your code differ?"
 MOST_SHOWN = 8          # replies; of a longer run, feedback shows the first wrong one, or the last
 MISSING = object()      # in place of a reply; None is a reply that a server can send
 

@@ -188,7 +188,7 @@ def _too_late(case: Case, trace: Trace, told: list[MessageRecord]) -> list[str]:
         uneven = [("Tasks", f"{count} of {given.total()} went first to {worker}, which runs one at a time")
                   for worker, count in given.items() if 2 * count > given.total()]
         return feedback_lines(expected, (YOURS, f"sends it after {_seconds(end[0].sent_us)}"), *uneven,
-                              question="How long do idle workers wait while a task could run?")
+                              question="How long do workers stay idle while a task is ready to run?")
     if len(trace) >= most_events:
         return feedback_lines(expected, (YOURS, f"causes {most_events:,} events in {_seconds(trace.until_us)}"),
                               question="Is a timer very short, or do messages go back and forth forever?")
@@ -258,7 +258,7 @@ BAD_NETWORK = Check("Your coordinator finished the job although messages were lo
           at(1_000, "delay_next", source="w2", target=COORDINATOR, latency=5_000)),
     _case("lost", "From 1.5 s to 6 s, all messages between your coordinator and the workers were lost.",
           *_links(1_500, WORKERS, loss=1), *_links(6_000, WORKERS, loss=0)),
-    _case("long-outage", "For the first 20 s, all messages from your coordinator to the workers were lost. Its 60 s "
+    _case("long-outage", "For the first 20 s, all messages from your coordinator to the workers were lost. The 60 s "
                          "time limit started after that.",
           *(at(ms, "link", source=COORDINATOR, target=worker, loss=loss)
             for ms, loss in ((0, 1), (OUTAGE, 0)) for worker in WORKERS))._replace(until=OUTAGE + DEADLINE),

@@ -27,7 +27,8 @@ CALM = Case(
 
 HOLE = Case(
     "hole",
-    "x=1 is chosen in slot 1 and z=3 in slot 3. y=2 for slot 2 has not reached any other server when n1 crashes.",
+    "x=1 is chosen in slot 1 and z=3 in slot 3. n1 crashes before its proposal of y=2 for slot 2 reaches any other "
+    "server.",
     [
         _stands("n1", 10),
         _asks(70, "x=1"),

@@ -24,7 +24,7 @@ def one_holder(world: World) -> Violation | None:
 @assumes(CRASH_STOP, ONCE)
 @title("No deadlock")
 def no_deadlock(world: World) -> Violation | None:
-    """No servers wait for each other's deferred replies in a cycle."""
+    """There is no cycle of servers waiting for each other's deferred replies."""
     waiting = {server.id: server for server in world.servers
                if server.status in ALIVE and "wanted" in server.state.values()}
     graph: TopologicalSorter[str] = TopologicalSorter()

@@ -210,7 +210,7 @@ EXACT = Runs((
     _case("slow-replies", "Queries took 5 ms, and replies took 150 ms.", latencies(0, 5, 150), _HALVES),
     _case("slow-queries", "Queries took 150 ms, and replies took 5 ms.", latencies(0, 150, 5), _HALVES,
           clock_at_start=-4_000),
-    _case("lost", "The network lost the first reply, and the first query sent at or after 1,500 ms.",
+    _case("lost", "The network lost two messages: the first reply, and the first query sent at or after 1,500 ms.",
           [at(0, "drop_next", source=SERVER, target=CLIENT), at(1_500, "drop_next", source=CLIENT, target=SERVER)],
           until=4_000),
     _case("late", "Replies took 1,200 ms, which is longer than the time between two queries.", latencies(0, 20, 1_200),
