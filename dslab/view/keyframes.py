@@ -46,9 +46,9 @@ def key_frames(
         add([broken[0] - 1], 6)                           # how it was before
     add(after or elected, 7, 3)
     add(after[::-1], 6)
-    add([e for e in told if " throws away " in says[e][0]], 6)
-    add([e for e in told if " both believe that they lead" in says[e][0]], 5)
-    found = [e for e in told if " is found: " in says[e][0]]
+    add([e for e in told if " discards " in says[e][0]], 6)
+    add([e for e in told if " both believe they are leader" in says[e][0]], 5)
+    found = [e for e in told if says[e][0].startswith("Lookup done: ")]
     add(found[::-1] if not broken else found, 5, 2)
     add([e for e in told if " move from " in says[e][0] or " moves from " in says[e][0]], 5, 2)
     add([e for e in told if says[e][0].startswith(("The printer prints ", "The call ends with "))], 5, 5)

@@ -145,18 +145,18 @@ class Narrator:
         ]
         leading = [node.id for node in servers if node.role in LEADING]
         if leading:
-            what += f", {leading[0]} leads"
+            what += f" with {leading[0]} as leader"
         elif any("election" in node.shown_as and "role" in node.fields for node in servers):
-            what += ", nobody leads yet"
+            what += " without a leader"
         if random and (not any(node.shown_as for node in servers) or any("role" in node.fields for node in servers)):
             due_us, first, timer = min(random)
             name = split_timer(timer)[0]
             forced = (event for event in self.reading.events if event.kind == "timeout" and event.node != first)
             if any(event.time_us <= due_us for event in forced):
-                return say(what, "The schedule decides which timer runs out first.")
-            return say(what, f"{first} drew the shortest {name} timer, so it runs out first.")
+                return say(what, "The schedule decides which timer expires first.")
+            return say(what, f"{first} drew the shortest {name} timeout, so its timer expires first.")
         if self.reading.messages and self.reading.messages[0].sent_event in range(self.facts.first_start + 1):
-            return say(what, "The first messages are already on their way.")
+            return say(what, "The first messages are already in transit.")
         if any("successors" in node.fields for node in servers):
             return say(what, "Each server has a position on the ring.")
         return say(what, "This is the beginning of the run.")
@@ -166,8 +166,9 @@ class Narrator:
         asked = self.facts.invoked.get((event.node, detail["number"]))
         took = "" if asked is None else f" after {(event.time_us - asked) / 1000:.0f} ms"
         if detail["result"] is None:
-            return say(f"{event.node} gets an empty reply{took}", "The operation is complete, and it returns no value.")
+            return say(f"{event.node} receives an empty "
+                       f"result{took}", "The operation is complete and returns no value.")
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
-        gets = f"{event.node} gets the reply `{result}`"
-        return say((gets + took, gets, f"{event.node} gets its reply{took}"),
-                   "It waits no longer." if result == "failed" else "The operation is complete.")
+        gets = f"{event.node} receives the result `{result}`"
+        return say((gets + took, gets, f"{event.node} receives its result{took}"),
+                   "It stops waiting." if result == "failed" else "The operation is complete.")

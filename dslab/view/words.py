@@ -133,7 +133,7 @@ def _inside(value: Any) -> str:
 def broken_words(titles: Sequence[str]) -> str:
     """Names the properties that are broken, as their chips do; nothing if none is."""
     quoted = listed([f"“{title}”" for title in titles])
-    return quoted and f"Broken {'property' if len(titles) == 1 else 'properties'}: {quoted}."
+    return quoted and f"Violated {'property' if len(titles) == 1 else 'properties'}: {quoted}."
 
 
 def shorten(text: str, most: int) -> str:

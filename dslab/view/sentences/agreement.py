@@ -31,14 +31,15 @@ class ViewChanges(Teller):
             others = "So many replicas want a new view that they cannot all be faulty."
             heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
             if 3 * heard <= 2 * len(self.scene.servers):
-                late = f"A request has waited too long. {me} hears {_of(self.scene, heard)}."
+                late = f"A request has timed out. {me} can hear from {_of(self.scene, heard)}."
             if self.facts.hurried(event):
-                late = "An action in the schedule made its timer run out early."
+                late = "A scheduled action made its timer expire early."
             said = say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
             return turning(said, "asks for view", view, why=was != CHANGING, times=2)
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
-                said = say(f"{me} begins view {view}", "A quorum asked for it and reported the prepared requests.")
+                said = say(f"{me} starts view {view}",
+                           "A quorum asked for this view and reported their prepared requests.")
                 return turning(said, "begins view", view, major=True, why=True)
             sender = self.facts.sender(event)
             return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
@@ -88,14 +89,14 @@ class Agreement(Teller):
             return None
         digest, primary = slot["digest"], node.state["primary"]
         if kind == "contradicts" and self.scene.nodes[primary].traitor and got.source != primary and not got.forged:
-            return f"The primary {primary} has told `{got.fields['digest']}` to {got.source}, `{digest}` to {node.id}."
+            return f"The primary {primary} sent `{got.fields['digest']}` to {got.source} but `{digest}` to {node.id}."
         if kind == "prepared":
             backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)
-            return f"It has `{digest}` from {backers}, and waits for no more."
+            return f"It has `{digest}` from {backers} and does not wait for more."
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
             if rival := self._rival(str(got.fields["sequence"]), slot):
                 return f"Its quorum of {listed(names)} shares no correct replica with {rival}'s."
-            return f"`Commit` came from {listed(names)}. Its quorum is {len(names)} of {len(self.nodes)}."
+            return f"It has `Commit` from {listed(names)}. Its quorum size is {len(names)} of {len(self.nodes)}."
         return None
 
     def _rival(self, number: str, slot: dict[str, Any]) -> str | None:
@@ -112,37 +113,39 @@ class Agreement(Teller):
         number = state["last_executed"] + 1
         slot = state["slots"].get(str(number))
         if not slot or slot["digest"] is None:
-            return f"A request waits, but no number {number} has come from the primary {state['primary']}."
+            return f"A request is waiting, but number {number} has not arrived from the primary {state['primary']}."
         is_prepared = slot["state"] != "pre-prepared"
         count = len(_backers(slot, "commits")) if is_prepared else len(_backers(slot, "prepares")) + 1
         what = "Commit" if is_prepared else slot["digest"]
-        return f"It has no quorum for number {number}: it heard `{what}` from only {count} of {len(self.nodes)}."
+        return f"No quorum for number {number}: it has `{what}` from only {count} of {len(self.nodes)} replicas."
 
     def _advances(self, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
         same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
         if state == "executed":
             headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
-            does = "counts that as a quorum" if same["commits"] > 1 else "waits for no more"
+            does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"
             said = say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
             is_first = str(number) == "1"
             return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
         if state == "committed":
-            return say(f"{me} marks number {number} as committed", "It has to execute the lower numbers first.")
+            return say(f"{me} marks number {number} as committed",
+                       "It has to execute the lower sequence numbers first.")
         if state == "prepared":
             said = say(
-                f"{me} is prepared for number {number}",
+                f"{me} is prepared for sequence number {number}",
                 f"It counts {_of(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
             )
             return turning(said, "prepared", number, digest, why=True, times=2)
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {why}."
         if node.role in LEADING:
-            headline = (f"{me} gives number {number} to `{digest}`", f"{me} gives out number {number}")
-            said = say(headline, in_vain or "It tells the others, who then tell one another what they heard.")
+            headline = (f"{me} assigns sequence number {number} to "
+                        f"`{digest}`", f"{me} assigns sequence number {number}")
+            said = say(headline, in_vain or "It tells the other replicas, which then compare what they received.")
             return turning(said, "gives number", node.term, why=True)
         headline = (f"{me} accepts `{digest}` as number {number}", f"{me} accepts number {number}")
-        return say(headline, in_vain or "It tells the others, so that all see whether they heard the same.")
+        return say(headline, in_vain or "It tells the others so that they can check they received the same request.")
 
     def _hears(
         self, event: Event, node: NodeScene, number: str, slot: dict[str, Any], was: dict[str, Any]
@@ -153,12 +156,13 @@ class Agreement(Teller):
             return None
         me, digest, said = node.id, slot["digest"], slot[phase][sender]
         if digest is None:
-            return say(f"{me} hears from {sender} about number {number}", "It still waits for the primary's message.")
+            return say(f"{me} hears from {sender} about number {number}",
+                       "It is still waiting for the primary's message.")
         if said != digest:
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
             told = say(
                 f"{sender} contradicts {me} about number {number}",
-                (f"{sender} says `{said}`, but {me} has heard `{digest}`. {why}", why),
+                (f"{sender} says `{said}`, but {me} received `{digest}`. {why}", why),
             )
             return told if node.traitor else turning(told, "contradicts", major=True, why=True)
         same = len(_backers(slot, phase))
@@ -171,9 +175,10 @@ class Agreement(Teller):
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
         gone = [number for number in before if number not in slots]
         if not gone:
-            return say(f"{node.id} resets its open requests", "Each needs a quorum again in the new view.")
+            return say(f"{node.id} resets its pending requests", "Each needs a quorum again in the new view.")
         what = f"numbers {gone[0]} to {gone[-1]}" if len(gone) > 1 else f"number {gone[0]}"
-        return say(f"{node.id} forgets {what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
+        return say(f"{node.id} forgets sequence "
+                   f"{what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
 
 
 class Orders(Teller):
@@ -203,14 +208,14 @@ class Orders(Teller):
         if self.disagreement:
             return self.disagreement
         if 3 * len(running) <= 2 * len(self.nodes):
-            return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas run."
+            return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas are running."
         faulty = faulty_servers(self.scene)
         changing = [node for node in running if node.role == CHANGING]
         is_alone = len(changing) == 1 and sum(node.term >= changing[0].term for node in running) == 1
         if is_alone and changing[0].state["last_executed"] < len(self.executed):
-            return f"{faulty}{changing[0].id} has fallen behind, but is alone in asking for a new view."
+            return f"{faulty}{changing[0].id} has fallen behind, but is the only one asking for a new view."
         if 3 * len(changing) >= len(self.nodes):
-            return f"{faulty}Replicas wait for a quorum to begin a new view."
+            return f"{faulty}Replicas are waiting for a quorum to start a new view."
         if not faulty and (self.scene.groups or len(running) < len(self.nodes)):
             return None     # the general line names the fault
         if self.executed:
@@ -222,7 +227,7 @@ def faulty_servers(scene: Scene) -> str:
     """Names the Byzantine servers in a sentence with a space after it; "" if there are none."""
     names = [name for name in scene.servers if scene.nodes[name].traitor]
     if len(names) > 1:
-        return f"{len(names)} of {len(scene.servers)} are Byzantine. "
+        return f"{len(names)} of {len(scene.servers)} servers are Byzantine. "
     return f"{names[0]} is Byzantine. " if names else ""
 
 

@@ -34,23 +34,23 @@ class Ballots(Teller):
         if "accepted_ballot" in changed:
             value = brief(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
-            headline = (f"{accepts} under {named(ballot)}", accepts)
+            headline = (f"{accepts} in {named(ballot)}", accepts)
             if is_below(ballot, old.get("promised")):
-                return say(headline, f"It does so although it has promised {named(old['promised'])}.")
-            said = say(headline, "It remembers no promise for a higher ballot.")
+                return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
+            said = say(headline, "It has no record of promising a higher ballot.")
             return turning(said, "accepts", value, why=True)
         if "promised" in changed:
             return self._promises(event, node)
         if "chosen" in changed and fields["chosen"] is not None:
-            return say(f"{node.id} hears that `{brief(fields['chosen'])}` is chosen", FINAL)
+            return say(f"{node.id} learns that `{brief(fields['chosen'])}` is chosen", FINAL)
         sender = self.facts.sender(event)
         if "ballot" in changed and "promised" not in fields and fields["ballot"] is not None and sender:
-            return say(f"{node.id} promises {named(fields['ballot'])}", "It must now refuse all lower ballots.")
+            return say(f"{node.id} promises {named(fields['ballot'])}", "It must now reject all lower ballots.")
         if not changed and "promised" in fields and (told := self._refuses(event, node)):
             return told
         if "phase" in fields and event.message is not None and self.reading.messages[event.message].type == "Promise":
             return say(f"{node.id} receives a promise from {sender}",
-                       "It does not count it: it has it already, or is past that phase.")
+                       "It ignores the promise, which is a duplicate or has arrived too late.")
         return None
 
     def _slot(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -64,11 +64,11 @@ class Ballots(Teller):
         slot, what = slots[number], payload(slots[number].get("value"))
         if slot["chosen"]:
             if node.role in LEADING:
-                return say(f"{node.id} marks slot {number} as chosen", f"It has enough answers for `{what}`.")
-            return say(f"{node.id} hears that slot {number} is `{what}`", "Slots are executed in order.")
+                return say(f"{node.id} marks slot {number} as chosen", f"Enough servers have accepted `{what}`.")
+            return say(f"{node.id} learns that slot {number} holds `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
-            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others under {under}.")
+            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others to accept it in {under}.")
         return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -81,22 +81,23 @@ class Ballots(Teller):
                 acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
                 why = self.facts.unreached(me, acceptors)
                 said = say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
-                           "Its timer ran out before its last ballot had succeeded.")
+                           "It timed out before its previous ballot succeeded.")
                 return turning(said, "tries again", me, why=True, times=2)
             said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
             return turning(said, "starts ballot", me, why=True)
         if phase == "accept":
             value = fields.get("value")
             if value == fields.get("wish"):
-                reason = "It has counted enough promises, and this is its own value."
+                reason = "It has enough promises and proposes its own value."
             else:
-                reason = f"An acceptor reported `{brief(value)}`, so it may be chosen already."
-            return say((f"{me} proposes `{brief(value)}` under {under}", f"{me} proposes `{brief(value)}`"), reason)
+                reason = f"An acceptor reported `{brief(value)}`, which may already have been chosen."
+            return say((f"{me} proposes `{brief(value)}` in {under}", f"{me} proposes `{brief(value)}`"), reason)
         if phase == "chosen":
             chosen = brief(fields.get("chosen"))
             if event.message is not None and self.reading.messages[event.message].type == "Accepted":
-                return say(f"{me} marks `{chosen}` as chosen", "It has counted enough acceptors that accepted it.")
-            return say(f"{me} hears that `{chosen}` is chosen", FINAL)
+                return say(f"{me} marks `{chosen}` as chosen",
+                           "By its count, enough acceptors have accepted this value.")
+            return say(f"{me} learns that `{chosen}` is chosen", FINAL)
         return None
 
     def _promised(self, event: Event, node: NodeScene) -> Said:
@@ -104,13 +105,13 @@ class Ballots(Teller):
         record = self.reading.messages[event.message].fields if event.message is not None else {}
         reported = record.get("accepted_value")
         reason = (
-            f"{sender} reports that it has accepted `{brief(reported)}` under {named(record['accepted_ballot'])}."
+            f"{sender} reports that it has accepted `{brief(reported)}` in {named(record['accepted_ballot'])}."
             if record.get("accepted_ballot") is not None
             else f"{sender} reports no accepted value."
         )
         headline = f"{node.id} has {counted(have, 'promise')} for {named(node.fields.get('ballot'))}"
         if sender is None:
-            return say(headline, "It has begun a new ballot, and counts its own promise.")
+            return say(headline, "It has started a new ballot and counts its own promise.")
         if isinstance(record.get("accepted"), dict):
             reason = f"{sender} reports {'values' if record['accepted'] else 'no value'} for the slots in question."
         return say(headline, reason)
@@ -118,17 +119,17 @@ class Ballots(Teller):
     def _accepted(self, event: Event, node: NodeScene) -> Said:
         have = len(node.fields["accepts"])
         return say(
-            f"{node.id} hears that {self.facts.sender(event)} accepted `{brief(node.fields.get('value'))}`",
-            f"So far, it knows of {counted(have, 'acceptor')} for {named(node.fields.get('ballot'))}.",
+            f"{node.id} learns that {self.facts.sender(event)} accepted `{brief(node.fields.get('value'))}`",
+            f"So far, it has counted {counted(have, 'acceptance')} for {named(node.fields.get('ballot'))}.",
         )
 
     def _promises(self, event: Event, node: NodeScene) -> Said:
         fields = node.fields
         if fields.get("accepted_ballot") is not None:
             value = brief(fields["accepted_value"])
-            reason = f"It reports `{value}`, which it accepted under {named(fields['accepted_ballot'])}."
+            reason = f"It reports `{value}`, which it accepted in {named(fields['accepted_ballot'])}."
         else:
-            reason = "It must now refuse all lower ballots. It has no accepted value to report."
+            reason = "It must now reject all lower ballots. It has no accepted value to report."
         return say(f"{node.id} promises {named(fields['promised'])}", reason)
 
     def _refuses(self, event: Event, node: NodeScene) -> Said | None:
@@ -139,7 +140,7 @@ class Ballots(Teller):
         if record.type not in ("Prepare", "Accept") or not is_below(ballot, node.fields["promised"]):
             return None
         return say(
-            f"{node.id} {'refuses' if event.id in self.facts.sent_in else 'does not answer'} {named(ballot)}",
+            f"{node.id} {'rejects' if event.id in self.facts.sent_in else 'does not reply to'} {named(ballot)}",
             f"It has promised {named(node.fields['promised'])}, which is higher.",
         )
 
@@ -150,7 +151,8 @@ class Ballots(Teller):
         if event.kind == "restart" and old.get("promised") is not None:
             lost = [what for name, what in (("promised", "its promise"), ("accepted_value", "its accepted value"))
                     if node.fields.get(name) != old.get(name)]
-            reason = f"It has forgotten {listed(lost)}." if lost else f"It remembers {named(old['promised'])}."
+            reason = f"It has forgotten {listed(lost)}." if lost else ("It remembers promising "
+                                                                       f"{named(old['promised'])}.")
             return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
         if event.kind != "deliver":
             return None
@@ -165,8 +167,9 @@ class Ballots(Teller):
         if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), old.get("promised")):
             what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
             accepts = "accepted_ballot" in changed_state(event) or "promised" in changed_state(event)
-            does = f"takes {what} against its promise" if accepts else f"turns down {what}"
-            said = say(f"{me} {does}", f"It promised {named(old['promised'])}, above {named(got.fields['ballot'])}.")
+            does = f"accepts {what} despite its promise" if accepts else f"rejects {what}"
+            said = say(f"{me} {does}",
+                       f"It promised {named(old['promised'])}, which is higher than {named(got.fields['ballot'])}.")
             return turning(said, "too late", does, major=True, why=True)
         return None
 
@@ -178,13 +181,14 @@ def _why_this_value(proposer: NodeScene, earlier: Any, last: MessageRecord, head
     promises = earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
     reports = {name: promise for name, promise in promises.items() if promise[0] is not None}
     if not reports:
-        return say(headline, f"It has the promise of {listed(sorted(promises))}, and no value was reported.")
+        return say(headline, f"It has {'promises' if len(promises) > 1 else 'a promise'} from "
+                             f"{listed(sorted(promises))}, and no value was reported.")
     witness = max(reports, key=lambda name: reports[name][0])
     highest, value, wish = reports[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
     values = [reported for _, reported in reports.values()]
     commonest, rule = max(values, key=values.count), f"{witness} reported `{brief(highest)}` with the highest ballot."
     if value != highest:
-        headline = f"{proposer.id} proposes `{brief(value)}`, and ignores `{brief(highest)}`"
+        headline = f"{proposer.id} proposes `{brief(value)}`, ignoring `{brief(highest)}`"
     if values.count(commonest) > values.count(highest):
         return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
     return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
@@ -238,11 +242,12 @@ class Choices(Teller):
 
     def _outcome(self) -> str | None:
         if len(self.chosen) > 1:
-            return f"One majority has accepted `{brief(self.chosen[0])}`, and another `{brief(self.chosen[1])}`."
+            return (f"One majority has accepted `{brief(self.chosen[0])}`, and another has accepted "
+                    f"`{brief(self.chosen[1])}`.")
         learned = {name: self.scene.nodes[name].fields.get("chosen") for name in self.nodes}
         for name, value in learned.items():
             if value is not None and value not in self.chosen and self._acceptors():
-                return f"{name} takes `{brief(value)}` as chosen, without a majority in any ballot."
+                return f"{name} treats `{brief(value)}` as chosen, although no majority has accepted it in any ballot."
         if self.chosen and self.chosen[0] in learned.values():
             return f"Only `{brief(self.chosen[0])}` is chosen: a majority has accepted it."
         return f"A majority has accepted `{brief(self.chosen[0])}`." if self.chosen else None
@@ -256,7 +261,8 @@ class Choices(Teller):
             if first < second and (second, first) in self.outbid and first in running and second in running:
                 return f"{first} and {second} keep outbidding each other, so nothing is chosen."
         if all(2 * len({*scene.reach(name)} & {*acceptors}) <= len(acceptors) for name in running):
-            return f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} has no majority of the acceptors."
+            return (f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} cannot reach a majority of the "
+                    "acceptors.")
         return "No ballot has been accepted by a majority yet."
 
 

@@ -25,7 +25,7 @@ class Broadcasts(SoleTeller):
             return tell_plainly(self.facts, event, node, values=False)
         return say(
             f"{node.id} delivers `{shorten(as_written(node.state['news']), 20)}`",
-            self.facts.sends(event, node.id) or "It sends no message in this step.",
+            self.facts.sends(event, node.id) or "It does not send anything in this step.",
         )
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -37,7 +37,7 @@ class Broadcasts(SoleTeller):
             return None
         if "sure" in changed and self.scene.nodes[me].state["sure"]:
             cause = "a timeout" if event.kind == "timer" else f"{self.facts.sender(event)}'s ack"
-            reason = "It trusts that no message is lost or slower than that." if event.kind == "timer" else ""
+            reason = "It assumes that no message is lost or takes longer than that." if event.kind == "timer" else ""
             return turning(say(f"After {cause}, {me} is sure that all have it", reason), "sure", major=True, why=True)
         if said and "news" in changed:
             news, sender = quoted(self.scene.nodes[me].state["news"]), self.facts.sender(event)
@@ -51,7 +51,9 @@ class Broadcasts(SoleTeller):
             return turning(say(f"{said[0]} again", said[1]), "delivers again", major=True, why=True)
         text = None if event.message is None else self.reading.messages[event.message].fields.get("text")
         if text and not sent and self.scene.nodes[me].state.get("news") is not None:
-            said = say(f"{me} ignores {quoted(text)} from {self.facts.sender(event)}", "It has delivered already.")
+            said = say(
+                f"{me} ignores {quoted(text)} from {self.facts.sender(event)}", "It has already delivered a message."
+            )
             return turning(said, "ignores copy", text, why=True)
         return turning(said, "sends again") if said and event.kind == "timer" and sent else None
 
@@ -63,7 +65,7 @@ class Broadcasts(SoleTeller):
         if len({repr(text) for text in news.values() if text is not None}) > 1:
             return "The running servers have delivered different messages."
         if unsent := [me for me in lacking if me not in self._addressed]:
-            return f"Only some have the message: nobody has sent it to {few(unsent)}."
+            return f"Only some servers have the message: it has not been sent to {few(unsent)}."
         if lost := [me for me in lacking if me in self._lost_to]:
-            return f"Only some have the message: a message to {few(lost)} was lost."
-        return "Only some have the message." if lacking else "Every running server has delivered the message."
+            return f"Only some servers have the message: a copy sent to {few(lost)} was lost."
+        return "Only some servers have the message." if lacking else "Every running server has delivered the message."

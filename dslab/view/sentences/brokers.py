@@ -52,7 +52,9 @@ class Brokers(Teller):
     def tell_event(self, event: Event) -> Said | None:
         if event.kind == "invoke" and event.node in self.nodes:
             order = _orders([str(event.detail["command"]).rpartition("=")[2]])
-            return say(f"{event.node} sends {order}", "It asks the broker that it takes for the partition's leader.")
+            return say(
+                f"{event.node} sends {order}", "It contacts the broker that it believes is the partition's leader."
+            )
         if event.kind not in ("deliver", "timer") or event.node is None or event.node not in self.nodes:
             return None
         me, new = event.node, self.scene.nodes[event.node].state
@@ -76,7 +78,7 @@ class Brokers(Teller):
         }
         self._epochs.update(fresh)
         for partition, epoch in fresh.items():
-            said = say(f"Partition {partition} has no leader now", "The controller finds no replica that may lead.")
+            said = say(f"Partition {partition} now has no leader", "The controller cannot find an eligible replica.")
             if leader := new["leaders"][partition]:
                 said = say(
                     f"{leader} is chosen to lead partition {partition}",
@@ -92,20 +94,27 @@ class Brokers(Teller):
             before, now = old["in_sync"][partition], new["in_sync"][partition]
             name = min({*before} ^ {*now})
             headline = f"{name} is in sync again" if name in now else f"{name} drops out of sync"
-            said = say(headline, f"The controller lists {listed(now) if now else 'nobody'} for partition {partition}.")
+            said = say(
+                headline,
+                f"The controller lists {listed(now) if now else 'no replica'} as in sync for partition {partition}.",
+            )
             return turning(said, "in sync", headline, major=name not in now)
         for name in sorted({*old["members"]} - {*new["members"]}):
-            said = say(f"{name} is expelled from the group", "Its session has run out without a heartbeat.")
+            said = say(f"{name} is removed from the group", "Its session expired because no heartbeat arrived in time.")
             return turning(said, "expelled", name, major=True, why=True)
         for partition in _changed(old, new, "committed"):
             offset = new["committed"][partition]
-            return say(f"The committed offset is now {offset}", f"A new reader of partition {partition} begins there.")
+            return say(
+                f"The committed offset is now {offset}", f"A new consumer of partition {partition} would start there."
+            )
         return None
 
     def _role(self, me: str, old: State, new: State) -> Said | None:
         if new["is_controller"] != old["is_controller"]:
             verb = "becomes" if new["is_controller"] else "is no longer"
-            said = say(f"{me} {verb} the active controller", "A controller needs the support of most brokers.")
+            said = say(
+                f"{me} {verb} the active controller", "A controller needs the support of a majority of the brokers."
+            )
             return turning(said, "controller", me, verb)
         if gone := [partition for partition in old["leads"] if partition not in new["leads"]]:
             return turning(
@@ -114,7 +123,7 @@ class Brokers(Teller):
         if gained := [partition for partition in new["leads"] if partition not in old["leads"]]:
             return say(f"{me} starts leading {_partitions(gained)}", "It has learned of the controller's choice.")
         if new["registered"] and not old["registered"]:
-            return say(f"{me} has registered with the controller", "Since its restart, it had served nobody.")
+            return say(f"{me} has registered with the controller", "It had not served any requests since its restart.")
         return None
 
     def _log(self, event: Event, me: str, old: State, new: State) -> Said | None:
@@ -124,7 +133,7 @@ class Brokers(Teller):
             if len(now) < len(before):
                 said = say(
                     f"{me} deletes {_orders(before[len(now) :])}",
-                    f"Its log differed from {sender}'s at offset {len(now)}, and the leader's log counts.",
+                    f"Its log differed from {sender}'s at offset {len(now)}, and the leader's log wins.",
                 )
                 return turning(said, "truncates", event.id, major=True, why=True)
             verb = "copies" if sender in self._brokers else "stores"
@@ -135,18 +144,19 @@ class Brokers(Teller):
         for partition in _changed(old, new, "high_water"):
             if int(partition) in new["leads"]:
                 return say(
-                    f"{me} moves the high-water mark to {new['high_water'][partition]}",
+                    f"{me} advances the high-water mark to {new['high_water'][partition]}",
                     f"Consumers may read partition {partition} below this offset.",
                 )
         return None
 
     def _producer(self, event: Event, me: str, new: State) -> Said | None:
         if event.message is None:
-            return say(f"{me} repeats its order to {new['contact']}", "It also asks all brokers who leads.")
+            return say(f"{me} resends its order to {new['contact']}", "It also asks all brokers who the leader is.")
         m, changed = self.reading.messages[event.message], changed_state(event)
         if m.type == "NotEnoughReplicas":
             said = say(
-                f"{me}'s {_orders([m.fields['value']])} is refused", "Fewer replicas were in sync than the minimum."
+                f"{me}'s {_orders([m.fields['value']])} is rejected",
+                "The number of in-sync replicas was below the minimum.",
             )
             return turning(said, "refused", me, major=True, why=True)
         if "acked" in changed:
@@ -157,14 +167,17 @@ class Brokers(Teller):
             is_alone = len(holders) == 1
             said = say(
                 f"{me}'s {_orders([value])} is acknowledged",
-                f"It is stored on {holders[0]} alone." if is_alone else reason,
+                f"It is stored only on {holders[0]}." if is_alone else reason,
             )
             if self._consumers and new["acked"][6:] and not is_alone:  # by now, the story is about shipping
                 return said
             return turning(said, f"acknowledged by {m.source}", value, why=is_alone)
         if "contact" in changed:
             return turning(
-                say(f"{me} turns to {new['contact']}", "It has learned of a newer epoch."), "turns", me, new["contact"]
+                say(f"{me} switches to {new['contact']}", "It has learned of a newer epoch."),
+                "turns",
+                me,
+                new["contact"],
             )
         return None
 
@@ -178,7 +191,7 @@ class Brokers(Teller):
             whose = f"{shorten(as_written(key), 8)}'s " if key else ""
             ships = f"{me} ships {whose}{_orders([value])}"
             if sum(state["done"].count(order) for state in self._consumers.values()) > 1:
-                said = say(f"{ships} again", "It began at the committed offset, which did not cover this order.")
+                said = say(f"{ships} again", "It started at the committed offset, which did not cover this order.")
                 return turning(said, "ships again", me, value, major=True, why=True)
             return turning(say(ships, f"It read offset {offset} of partition {partition}."), "ships", value, times=6)
         if new["generation"] != old["generation"] and new["step"] != "joining":
@@ -186,7 +199,7 @@ class Brokers(Teller):
             return turning(said, "assigned", me, new["generation"], major=new["generation"] > 1)
         if old["assigned"] and not new["assigned"]:
             said = say(
-                f"{me} gives up {_partitions(old['assigned'])}", "It has learned of a rebalance, and joins again."
+                f"{me} gives up {_partitions(old['assigned'])}", "It has learned of a rebalance and rejoins the group."
             )
             return turning(said, "revoked", me, new["generation"])
         return None
@@ -196,7 +209,7 @@ class Brokers(Teller):
             return None
         reached = ({*self.scene.reach(name)} & {*self._brokers} for name in self._brokers if self.scene.is_up(name))
         if not any(2 * len(names) > len(self._brokers) for names in reached):
-            return "The controllers lack a majority, which they need to change a leader or who is in sync."
+            return "The controllers lack the majority they need to change a leader or the in-sync set."
         partitions = next(iter(self._brokers.values()))["epochs"]
         views = {partition: self._newest_view(partition) for partition in partitions}
         for partition, view in views.items():
@@ -207,7 +220,7 @@ class Brokers(Teller):
         leader = views["0"]["leaders"]["0"]
         if views["0"]["in_sync"]["0"] == [leader]:
             return f"Only the leader {leader} counts as in sync for partition 0."
-        return f"The leader {leader} of partition 0 counts {listed(views['0']['in_sync']['0'])} as in sync."
+        return f"{leader}, the leader of partition 0, considers {listed(views['0']['in_sync']['0'])} to be in sync."
 
     def _newest_view(self, partition: str) -> State:
         def rank(state: State) -> tuple[int, bool, bool]:
@@ -223,12 +236,12 @@ class Brokers(Teller):
         if not leader or int(partition) not in view["leads"]:
             return f"Partition {partition} is waiting for a leader."
         if why := self.scene.condition(leader):
-            return f"Partition {partition} has no other leader yet, and {why}."
+            return f"{why}, and partition {partition} has no new leader yet."
         in_sync = view["in_sync"][partition]
         if silent := [name for name in in_sync if self.scene.silence(name, leader)]:
-            return f"{leader} still counts {listed(silent)} as in sync, but no copy gets there."
+            return f"{leader} cannot replicate to {listed(silent)}, but has not yet shrunk the in-sync set."
         if len(in_sync) < view["min_in_sync"]:
-            return f"Partition {partition} has too few replicas in sync, so its high-water mark stands still."
+            return f"Partition {partition} has too few replicas in sync, so its high-water mark cannot advance."
         return None
 
     def _reading(self, name: str, state: State) -> str:
@@ -237,5 +250,5 @@ class Brokers(Teller):
         return (
             f"{name} is joining the group."
             if state["step"] == "joining"
-            else f"{name} works on {_partitions(state['assigned'])}."
+            else f"{name} is reading {_partitions(state['assigned'])}."
         )

@@ -13,10 +13,10 @@ from .counters import how_often
 from .teller import SILENT, Facts, Teller, turning
 
 _STATUSES = {
-    "UNAVAILABLE": "The server can't work on the request just now.",
-    "UNKNOWN": "A crash has interrupted the request. The server can't see the page.",
+    "UNAVAILABLE": "The server cannot handle the request at the moment.",
+    "UNKNOWN": "A crash interrupted the request. The server cannot tell if it printed.",
     "INVALID_ARGUMENT": "The server does not understand the command.",
-    "DEADLINE_EXCEEDED": "The stub waits no longer. The server knows nothing of this.",
+    "DEADLINE_EXCEEDED": "The stub stops waiting, but the server does not know that.",
 }
 
 
@@ -41,9 +41,9 @@ class OpenCall:
     def explain(self, status: str) -> str:
         if status == "OK":
             if self.printed:
-                return "The page is printed."
+                return "The page has been printed."
             if self.sent_to_printer and status in self.statuses:
-                return "The server believes that the page is printed, but it is not."
+                return "The server believes that the page was printed, but it was not."
             return "But its page has not been printed during this call."
         if status in self.statuses or status == "DEADLINE_EXCEEDED":
             return _STATUSES.get(status, "")
@@ -69,7 +69,7 @@ class Calls(Teller):
             return SILENT     # it only says which nodes share a computer
         if event.kind == "start" and event.node in self.nodes and not event.time_us:
             servers = [name for name in self.scene.servers if "table" in self.scene.nodes[name].state]
-            return say(f"{event.node} and its stub share a computer",
+            return say(f"{event.node} and its stub run on the same machine",
                        f"The network lies between the stub and {servers[-1] if servers else 'the server'}.")
         if event.kind == "invoke":
             self.open_call = OpenCall("".join(str(event.detail["command"]).split()[1:2]))
@@ -104,11 +104,11 @@ class Calls(Teller):
         if heard and heard.type == "Request":
             status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
             if status and isinstance(table, dict) and (saved := table.get(_number(heard))):
-                said = say(said[0], f"Its disk has this id as {saved}. It replies {_code(status)} without printing.")
+                said = say(said[0], f"This id is saved as {saved}, so it replies {_code(status)} without printing.")
             return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
             if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):
-                said = say(said[0], "Its timer has run out, and no reply has ended the call.")
+                said = say(said[0], "Its timer has expired, and the call is still open.")
             return turning(said, f"sends {sent.type}", _number(sent), why=True)
         if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
             return turning(said, "old reply", major=True, why=True)
@@ -118,9 +118,9 @@ class Calls(Teller):
         prints = self._prints[self._page]
         if not self._page or not (prints or self._status):
             return None
-        printed = f"printed {how_often(prints)}" if prints else "not printed"
+        printed = f"been printed {how_often(prints)}" if prints else "not been printed"
         call = f", and the call has ended with {self._status}" if self._status else ""
-        return f"Page {_code(self._page)} is {printed}{call}."
+        return f"Page {_code(self._page)} has {printed}{call}."
 
     def _call_stub(self, event: Event, heard: MessageRecord | None, sent: MessageRecord | None) -> Said | None:
         if sent and sent.type == "Request":
@@ -129,26 +129,27 @@ class Calls(Teller):
             if why := self.scene.obstacle(sent.source, sent.target):
                 return say(f"The stub sends request {_id(sent)}{again}", unaware(sent.source, why))
             return say(f"The stub sends request {_id(sent)}{again}",
-                       "The time until the deadline begins now." if heard and heard.type == "Call" else
+                       "The countdown to the deadline starts now." if heard and heard.type == "Call" else
                        "The call is still open." if self.open_call else "But no call is open.")
         ends = sent and sent.type == "Return" and self.open_call
         if heard and heard.type == "Reply":
             return say(f"The stub receives {_code(heard.fields['status'])}",
-                       f"This answers request {_id(heard)}. The stub {'ends the call' if ends else 'ends no call'}.")
-        why = "It does not wait for a reply." if heard else "One of its timers has run out."
+                       f"This is the reply to request {_id(heard)}. "
+                       f"{'The stub ends the call' if ends else 'It does not end a call'}.")
+        why = "It does not wait for a reply." if heard else "One of its timers has expired."
         return say("The stub ends the call", why) if ends else None
 
     def _call_server(self, event: Event, heard: MessageRecord | None, sent: MessageRecord | None) -> Said | None:
         if heard and heard.type == "Request":
             return say(f"{event.node} receives request {_id(heard)}",
                        f"It replies {_code(sent.fields.get('status'))}." if sent else
-                       "It saves the id as started, and tries to print next." if changed_state(event) else
-                       "The id is not on its disk, so it will try to print.")
+                       "It records the request as started and will try to print next." if changed_state(event) else
+                       "The request id is not on its disk, so it will try to print.")
         if sent and sent.type == "Reply":
-            return say(f"{event.node} saves request {_id(sent)} as done", "It replies `OK`.")
+            return say(f"{event.node} records request {_id(sent)} as done", "It replies `OK`.")
         if sent and (why := self.scene.obstacle(sent.source, sent.target)):
             return say(f"{event.node} sends the page to the printer", unaware(sent.source, why))
-        return say(f"{event.node} starts the printer", "Its disk does not change in this step.") if sent else None
+        return say(f"{event.node} starts the printer", "It does not write to its disk in this step.") if sent else None
 
 
 def _number(m: MessageRecord) -> str:

@@ -15,9 +15,9 @@ CHAIN = ("head", "middle", "tail")
 PAIR = ("primary", "backup", "idle")
 ARRANGING = frozenset({"chain", "view", "role", "at_work"})
 PLACES = {
-    "head": "It gives updates their order and passes them on.",
+    "head": "It puts the updates in order and passes them on.",
     "middle": "It passes each update on to the next server.",
-    "tail": "It gets each update last, and it replies to the clients.",
+    "tail": "It is the last to receive each update, and it replies to the clients.",
 }
 
 
@@ -44,7 +44,8 @@ class Chains(Teller):
             return self._verdict(node, said)
         for record in self.facts.sent_in.get(event.id, ()):
             if record.type == "Forward" and self.scene.nodes[record.target].role == "primary":
-                said = say(f"{node.id} forwards a request to {record.target}", "But that is no longer its backup.")
+                said = say(f"{node.id} forwards a request to {record.target}",
+                           "But that server is no longer its backup.")
                 return turning(said, "forwards in vain", major=True, why=True)
             if record.type == "ClientReply" and record.fields.get("ok"):
                 return self._reply(event, node, record.target, str(record.fields.get("number")))
@@ -77,16 +78,17 @@ class Chains(Teller):
         if is_repeated and node.role == "primary" and "store" in changed:
             said = say(f"{me} runs {client}'s request a second time", "The retry changes the store again.")
         elif is_repeated and node.role == "primary" and "run" in changed:
-            said = say(f"{me} answers {client}'s retry", "The request has run before, and the store stays as it is.")
+            said = say(f"{me} replies to {client}'s "
+                       "retry", "The request has already run, so the store does not change.")
         elif not is_repeated and chain and chain[-1] != me:
-            said = say(f"{me} replies to {client} as {node.role}", f"It does not wait for the tail {chain[-1]}.")
+            said = say(f"{me} replies to {client} as the {node.role}", f"It does not wait for the tail {chain[-1]}.")
         elif is_direct and node.role == "primary" and (backup := _view(node.fields)[2]):
             said = say(f"{me} replies to {client} on its own", f"It does not wait for {backup}.")
         elif is_direct and node.role == "tail" and not is_repeated and "hist" not in changed:
             said = say(f"{me} replies to {client} without asking the master",
                        self._lag(node) or "It does not check that it is still the tail.")
         elif node.role == "tail" and "silent" in self.scene.nodes[self.facts.sender(event) or me].fields:
-            said = say(f"{me} answers {client}'s read as tail",
+            said = say(f"{me} answers {client}'s read as the tail",
                        self._lag(node) or "The master has confirmed that it is still the tail.")
         else:
             return None
@@ -97,7 +99,9 @@ class Chains(Teller):
         has = len(_updates(tail.fields))
         ahead = [node for node in self.scene.nodes.values() if len(_updates(node.fields)) > has]
         if node := max(ahead, key=lambda node: node.role == "tail", default=None):
-            why = f"{node.id} has taken as tail" if node.role == "tail" else "is not committed before the tail has it"
+            why = (f"{node.id} has applied as the "
+                   "tail") if node.role == "tail" else ("is not committed until it reaches the "
+                "tail")
             return f"It lacks `{_command(_updates(node.fields)[has])}`, which {why}."
         return ""
 
@@ -143,11 +147,11 @@ class Chains(Teller):
         if node.role in CHAIN:
             return self._link(event, node, old, changed)
         if old.get("role") in CHAIN:
-            said = say(f"{node.id} hears that it is out of the chain", "The master has made a chain without it.")
+            said = say(f"{node.id} learns that it is out of the chain", "The master has formed a chain without it.")
             return turning(said, "leaves chain", node.id)
         if "chain" in changed and node.id not in (chain := _members(node.fields["chain"])) and chain:
-            return say((f"{node.id} hears of the chain {' → '.join(chain)}", f"{node.id} hears of a new chain"),
-                       "It has no place in this chain.")
+            return say((f"{node.id} learns of the chain {' → '.join(chain)}", f"{node.id} learns of a new chain"),
+                       "It is not part of this chain.")
         return None
 
     def _service(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -159,7 +163,7 @@ class Chains(Teller):
             if before[1] != primary:
                 return say(f"{node.id} makes {primary} the primary",
                            f"It believes that {before[1]} has failed. {self.facts.really(node.id, before[1])}")
-            said = say(f"{node.id} makes {backup} the backup" if backup else f"{primary} has no backup now", pair)
+            said = say(f"{node.id} makes {backup} the backup" if backup else f"{primary} now has no backup", pair)
             return turning(said, "changes backup", backup, major=True)
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
@@ -169,7 +173,8 @@ class Chains(Teller):
     def _pair(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, fields, view = node.id, node.fields, _view(node.fields)
         number = view[0]
-        as_primary = f"Its backup is {view[2]}, which still needs its data." if view[2] else "It has no backup."
+        as_primary = (f"Its backup is {view[2]}, which still needs a copy of the "
+                      "data.") if view[2] else "It has no backup."
         if "role" in changed and old.get("role") in PAIR and node.role != old["role"]:
             reason = {
                 "primary": as_primary,
@@ -181,7 +186,7 @@ class Chains(Teller):
             return say(f"{me} is {role} in view {number}", reason)
         if "view" in changed and number:
             reason = as_primary if node.role == "primary" else f"The primary is {view[1]}."
-            return say(f"{me} hears of view {number}", reason)
+            return say(f"{me} learns of view {number}", reason)
         if "ready" in changed and fields["ready"] is True:
             return say(
                 f"{view[2] or 'The backup'} now has {me}'s data",
@@ -193,11 +198,11 @@ class Chains(Teller):
             if node.role == "primary":
                 confirmed = self.facts.sender(event) == view[2]
                 backup = f"{view[2]} has run it, too." if confirmed else f"It does not wait for {view[2]}."
-                said = say(f"{me} runs operation {run} and answers",
+                said = say(f"{me} runs operation {run} and replies",
                            backup if view[2] else "It has no backup to wait for.")
                 return turning(said, "runs as primary", why=True)
             if "tag" not in changed:
-                said = say(f"{me} runs operation {run} as backup", "Only after that may the primary answer.")
+                said = say(f"{me} runs operation {run} as backup", "Only then may the primary reply to the client.")
                 return turning(said, "runs as backup")
         if "tag" in changed and node.role == "backup":
             said = say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
@@ -210,8 +215,9 @@ class Chains(Teller):
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         chain = _members(node.fields.get("chain"))
         if "chain" in changed and chain:
-            first = f"{chain[0]} is its head, {chain[-1]} its tail." if chain[1:] else f"{chain[0]} is alone in it."
-            said = say((f"{node.id} makes the chain {' → '.join(chain)}", f"{node.id} makes a new chain"), first)
+            first = (f"{chain[0]} is the head and {chain[-1]} is the "
+                     "tail.") if chain[1:] else f"{chain[0]} is its only server."
+            said = say((f"{node.id} forms the chain {' → '.join(chain)}", f"{node.id} forms a new chain"), first)
             return turning(said, "makes chain", chain)
         return self._silence(event, node, changed)
 
@@ -219,7 +225,8 @@ class Chains(Teller):
         """Who watches counts how long each server has been silent."""
         silent = node.fields.get("silent")
         if why := self.scene.condition(self.facts.sender(event) or ""):
-            return say(f"{node.id} hears from {self.facts.sender(event)}", f"That was sent earlier. Now {why}.")
+            return say(f"{node.id} hears from {self.facts.sender(event)}",
+                       f"The message was sent earlier, and {why} now.")
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":
@@ -227,7 +234,7 @@ class Chains(Teller):
             return say(f"{node.id} hears that {self.facts.sender(event)} is alive", reason)
         longest = max((ticks for ticks in silent.values() if isinstance(ticks, int)), default=0)
         if longest < 2:
-            return say(f"{node.id} checks for silent servers", "None of those that it watches is overdue yet.")
+            return say(f"{node.id} checks for silent servers", "None of the servers that it monitors is overdue yet.")
         who = [server for server, ticks in silent.items() if ticks == longest]
         return say(f"{node.id} checks for silent servers",
                    f"{who[0]} has been silent for {longest} checks. {self.facts.really(node.id, who[0])}")
@@ -236,7 +243,7 @@ class Chains(Teller):
         me, role, fields = node.id, str(node.role), node.fields
         chain = _members(fields.get("chain"))
         if "chain" in changed and chain == [me]:
-            return say(f"{me} is now alone in the chain", "It is both the head and the tail.")
+            return say(f"{me} is now the only server in the chain", "It is both the head and the tail.")
         if "role" in changed and old.get("role") not in (None, node.role):
             return say(f"{me} is now the {role} of the chain", PLACES[role])
         after = dict(pairwise(chain)).get(me)
@@ -244,14 +251,14 @@ class Chains(Teller):
             reason = f"It sends {after} all updates that the tail has not acknowledged yet." if after else PLACES[role]
             if after and (why := self.scene.obstacle(me, after)):
                 reason = f"It has to pass updates on to {after}, but {why}."
-            said = say(f"{me} stays {role} of a new chain", reason)
+            said = say(f"{me} remains the {role} of the new chain", reason)
             if any(record.type == "Update" for record in self.facts.sent_in.get(event.id, ())):
                 return turning(said, "resends", major=True, why=True)
             return said
         updates, had = _updates(fields), _updates(old)
         if len(updates) > len(had) + 1:
             said = say(
-                f"{me} takes over {len(updates)} updates as {role}",
+                f"{me}, the {role}, copies {len(updates)} updates",
                 "It has to catch up with the servers before it in the chain.",
             )
             return turning(said, "catches up", me, why=True)
@@ -259,20 +266,21 @@ class Chains(Teller):
             what = _command(updates[-1])
             reason = {
                 "head": "It passes the update down the chain. The tail will reply.",
-                "tail": "The update has now passed the whole chain, so the tail replies.",
+                "tail": "The update has now passed through the whole chain, so the tail replies.",
             }.get(role, f"It passes the update on to {after or 'the next server'}.")
             if chain == [me]:
-                reason = "It is alone in its chain, so it is the tail too."
+                reason = "It is the only server in its chain, so it is also the tail."
             elif after and (why := self.scene.obstacle(me, after)):
                 reason = f"It passes the update on, but {why}."
             elif role == "head" and (why := self._broken_link(chain)):
                 reason = f"It passes the update down the chain, but {why}."
-            said = say((f"{me} takes `{what}` as {role}", f"{me} takes an update as {role}"), reason)
+            said = say((f"{me}, the {role} server, applies "
+                        f"`{what}`", f"{me}, the {role} server, applies an update"), reason)
             return turning(said, f"takes as {role}", what, major=role == "tail", why=role == "tail",
                            times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
-            return say(f"{me} hears that update {known} is at the tail", "It never has to send this update again.")
+            return say(f"{me} learns that update {known} reached the tail", "It never has to send this update again.")
         return None
 
     def _broken_link(self, chain: list[str]) -> str | None:

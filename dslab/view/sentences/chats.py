@@ -11,7 +11,7 @@ from ..scene import NodeScene
 from ..words import Said, as_written, say, shorten
 from .teller import Facts, Teller, TurningPoint, turning
 
-LOST = "was lost on its way"
+LOST = "was lost in transit"
 
 
 class Chats(Teller):
@@ -53,7 +53,7 @@ class Chats(Teller):
         if sent:
             return say(headline, f"It sends {quoted(sent[0].fields['text'])} {_way(sent, 'position')}.")
         if text in had:
-            return say(headline, "The window already has this message.")
+            return say(headline, "The window already shows this message.")
         texts = [other["text"] for other in window]
         if text not in texts:
             return None
@@ -69,7 +69,7 @@ class Chats(Teller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         me, got = str(event.node), None if event.message is None else self.reading.messages[event.message]
         line, sent = got.fields if got and "text" in got.fields else {}, self._lines_sent(event)
-        self._fates.update({(m.target, str(m.fields["text"])): "is still on its way" for m in sent})
+        self._fates.update({(m.target, str(m.fields["text"])): "is still in transit" for m in sent})
         if me not in self.nodes:
             return None
         window, turn = lines_of(self.scene.nodes[me].fields), None
@@ -95,14 +95,15 @@ class Chats(Teller):
         if any(other.get("answers") == line["text"] for other in had + held):
             return turning(said, "late question", major=True, why=True)
         if isinstance(clock, int) and isinstance(stamp, int):
-            past = f", past the message's stamp {stamp}" if clock > stamp else ""
+            past = f", above the message's timestamp of {stamp}" if clock > stamp else ""
             reason = f"{me}'s clock goes from {old.get('clock')} to {clock}{past}."
             return turning(say(said[0], reason), "moves clock", clock > stamp, why=True)
         if stamp is None and line.get("answers"):
             return turning(said, "answer arrives", me)
         if stamp is None and had and had[-1].get("author") == me:
             if lines_of(self.scene.nodes[me].fields)[:-1] == had:
-                said = say(said[0], f"In the order of arrival, it goes below {me}'s own {quoted(had[-1]['text'])}.")
+                said = say(said[0],
+                           f"Messages appear in arrival order, so it goes below {me}'s own {quoted(had[-1]['text'])}.")
             return turning(said, "follows own line", me, why=True, times=2)
         return None
 
@@ -113,20 +114,20 @@ class Chats(Teller):
         if received and stamp == received.get("stamp"):
             return turning(say(f"{me} relays {text}", said[1]), "relays", why=True)
         if received:
-            reason = f"It numbers what arrives, and sends it on to {listed([m.target for m in sent])}."
-            return turning(say(f"{me} gives {text} position {as_written(stamp)}", reason), "orders", text,
+            reason = f"It numbers each message and forwards it to {listed([m.target for m in sent])}."
+            return turning(say(f"{me} assigns position {as_written(stamp)} to {text}", reason), "orders", text,
                            why=stamp == 1)
         reason = f"{me} has read {quoted(question)}." if question else ""
         fields, clock = self.scene.nodes[me].fields, self.facts.before.get(me, {}).get("clock")
         unseen = sorted(self._written - {str(other["text"]) for other in [line, *lines_of(fields)]})
         if unseen and not question:
-            reason = f"{me} has yet to see {listed([quoted(other) for other in unseen[:3]])}."
+            reason = f"{me} has not yet seen {listed([quoted(other) for other in unseen[:3]])}."
         if why := self.facts.unreached(me, [m.target for m in sent]):
             reason = f"The message is sent, but {why}."
         elif is_first and isinstance(stamp, list):
-            reason = f"A stamp has one count each for {listed(self.scene.servers)}."
+            reason = f"A timestamp has one counter each for {listed(self.scene.servers)}."
         elif is_first and isinstance(stamp, str):
-            reason = "The stamp is the time on the author's own wall clock."
+            reason = "The timestamp comes from the author's own wall clock."
         elif isinstance(clock, int) and isinstance(stamp, int):
             now = fields.get("clock")
             moves = f"stays at {clock}" if now == clock else f"goes from {clock} to {now}"
@@ -147,7 +148,7 @@ class Chats(Teller):
             else:
                 own, other = line.get("stamp", []), window[asked].get("stamp", [])
                 if {type(own), type(other)} in ({int}, {str}) and own <= other:
-                    why = "has a later stamp" if own < other else "has the same stamp"
+                    why = "has a later timestamp" if own < other else "has the same timestamp"
             where, clause = "without" if asked is None else "above", f", which {why}" if why else ""
             return f"{reader} sees {quoted(line['text'])} {where} its question {quoted(question)}{clause}."
         return None
@@ -167,12 +168,12 @@ class Chats(Teller):
         for me, texts in windows.items():
             for first, second in zip(windows[peers[0].id], texts):
                 if first != second:
-                    return (f"{peers[0].id} and {me} see {quoted(first)} and {quoted(second)} in different orders, "
-                            "but no answer above its question.")
+                    return (f"{peers[0].id} and {me} see {quoted(first)} and {quoted(second)} in different orders, but "
+                            "no answer is above its question.")
         stamps = [line.get("stamp", "") for line in lines_of(peers[0].fields)]
         is_sorted = set(map(type, stamps)) in ({int}, {str}) and all(stamps) and stamps == sorted(stamps)
-        key = "positions" if len(peers) < len(self.nodes) else "stamps"
-        order = f"the order of the {key}" if is_sorted else "the same order"
+        key = "position" if len(peers) < len(self.nodes) else "timestamp"
+        order = f"the messages in {key} order" if is_sorted else "the same order"
         return f"All windows show {order}, and no answer is above its question."
 
 
@@ -213,5 +214,6 @@ def _upside_down(reader: str, text: Any, window: list[dict[str, Any]]) -> str | 
 def _place(text: Any, texts: list[Any]) -> str:
     place = texts.index(text)
     if place + 1 < len(texts):
-        return f"The window puts it above {quoted(texts[place + 1])}."
-    return f"The window puts it below {quoted(texts[place - 1])}." if place else "It is the first in the window."
+        return f"It appears above {quoted(texts[place + 1])}."
+    return f"It appears below {quoted(texts[place - 1])}." if place else ("It is the first message in the "
+        "window.")

@@ -30,31 +30,36 @@ class Clients(Teller):
         if sender in self.facts.plain_senders:  # why it refuses or redirects is not known
             reply = self.reading.messages[event.message or 0]
             if reply.type == "ClientReply" and reply.fields.get("ok") is False:
-                return say(f"{me} receives `ClientReply` from {sender}", "It has `ok=False`, so it ends no operation.")
+                return say(
+                    f"{me} receives `ClientReply` from {sender}",
+                    "The reply has `ok=False`, so it does not complete an operation.",
+                )
             return None if "command" in changed or "number" in changed else tell_plainly(self.facts, event, client)
         if "contact" not in changed and event.kind != "timer":
             if event.message is not None and self.reading.messages[event.message].fields.get("ok") is False:
-                return say(f"{sender} cannot help {me}", self._why_not(self.scene.nodes[sender or ""], me))
+                return say(f"{sender} cannot serve {me}'s request", self._why_not(self.scene.nodes[sender or ""], me))
             return None
         contact, previous = self.scene.nodes[me].fields.get("contact"), self.facts.before.get(me, {}).get("contact")
         if event.kind == "timer":
             if why := self.scene.silence(me, str(previous)):
-                does = "sends its request again" if contact == previous else f"asks {contact} instead"
-                return say(f"{me} {does}", f"It has no result, and does not know that {with_pronoun(me, why)}.")
+                does = "resends its request" if contact == previous else f"tries {contact} instead"
+                return say(f"{me} {does}", f"It has no result yet and does not know that {with_pronoun(me, why)}.")
             if contact == previous:
-                return say(f"{me} sends its request again", "It has no result yet. The request keeps its number.")
-            return say(f"{me} asks {contact} instead", f"It has no result from {previous}, so it tries another server.")
+                return say(f"{me} resends its request", "It has no result yet. The retry uses the same request number.")
+            return say(
+                f"{me} tries {contact} instead", f"It has no result from {previous}, so it tries another server."
+            )
         if self.scene.nodes[me].fields.get("command") is None or "number" in changed:
             return None  # the answer itself; `complete` tells it, and `invoke` a queued request that begins now
         does = "is the leader" if "leader" in self.scene.nodes[sender or ""].fields else "handles such requests"
         return say(
-            f"{previous} sends {me} on to {contact}",
+            f"{previous} redirects {me} to {contact}",
             self.facts.unless_stopped(me, contact, f"{previous} believes that {contact} {does}"),
         )
 
     def _why_not(self, server: NodeScene, client: str) -> str:
         if "quorum" in server.shown_as:
-            return f"Too few replicas answered {server.id} in time."
+            return f"Too few replicas replied to {server.id} in time."
         if "leader" in server.fields:
-            return f"{server.id} knew no leader. {client} will try again when its timer runs out."
+            return f"{server.id} did not know of a leader. {client} will retry when its timer expires."
         return f"{server.id} could not run the request."

@@ -27,26 +27,26 @@ class Counters(Teller):
             if m.source not in self.nodes and m.target not in self.nodes:
                 return None
             if event.kind == "drop":
-                what = f"request of {m.source}" if m.source in self.nodes else f"reply to {m.target}"
+                what = f"request from {m.source}" if m.source in self.nodes else f"reply to {m.target}"
                 if event.detail not in ("action", "loss") and (why := self.scene.obstacle(m.source, m.target)):
                     return say(f"The {what} is lost", f"{why}, and {m.source} is not told.")
                 return say(f"The {what} is lost", f"The network tells neither {m.source} nor {m.target}.")
             return self._counter_reply(m) if me in self.nodes else self._counter_request(event, m)
         if event.kind == "timer" and event.detail == "expiry" and "table" in changed_state(event):
-            said = say(f"{me} forgets a reply", "Its timer has run out. A late retry would look like a new request.")
+            said = say(f"{me} forgets a reply", "Its timer has expired. A late retry would look like a new request.")
             return turning(said, "forgets", major=True)
         if me not in self.nodes:
             return None
         if event.kind == "invoke":
             return say(f"{me} sends {as_code(event.detail['command'])} to {event.detail['to']}",
-                       f"This is its request {event.detail['number']}. Now it waits for the reply.")
+                       f"This is request {event.detail['number']}. The client now waits for the reply.")
         if event.kind == "timer" and event.detail == "retry":
             state = self.scene.nodes[me].state
             return say(f"{me} sends {as_code(state.get('command'))} again",
-                       f"No reply came in time. The retry is still request {state.get('number')}.")
+                       f"No reply arrived in time. The retry is still request {state.get('number')}.")
         if event.kind == "complete":
-            return say(f"{me} has its reply: {as_code(event.detail['result'])}",
-                       f"It no longer waits for request {event.detail['number']}.")
+            return say(f"{me}'s request returns {as_code(event.detail['result'])}",
+                       f"It is no longer waiting for a reply to request {event.detail['number']}.")
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -55,15 +55,15 @@ class Counters(Teller):
             self._latest = sent[0].source, sent[0].target, as_written(sent[0].fields.get("number"))
             if said and event.kind == "timer":
                 headline = f"{said[0]}, as request {self._latest[2]}"
-                return turning(say((headline, said[0]), "No reply came in time."), "retries", self._latest, why=True)
+                return turning(say((headline, said[0]), "No reply arrived in time."), "retries", self._latest, why=True)
         if not said or not self._latest or event.kind != "deliver" or self.facts.sender(event) not in self.nodes:
             return None
         command = as_code(self.reading.messages[event.message or 0].fields.get("command"))
         is_known, reason = self._arrivals[self._latest] > 1, said[1]
         if "counter" in changed_state(event):
-            reason = f"It runs {command}{' like a new request' if is_known else ''}. {reason}"
+            reason = f"It runs {command}{' as a new request' if is_known else ''}. {reason}"
         elif is_known and sent:
-            reason = f"It has had this id before, and replies without running {command}."
+            reason = f"It has seen this id before, so it replies without running {command}."
         return turning(say(said[0], reason), "counts", self._latest, is_known, major=True, why=True, times=4)
 
     def tell_situation(self) -> str | None:
@@ -72,10 +72,10 @@ class Counters(Teller):
         client, server, number = self._latest
         if arrivals := self._arrivals[self._latest]:
             effects = self._effects[self._latest]
-            effect = f"changed the counter {how_often(effects)}" if effects else "left the counter as it was"
-            return f"Request {number} of {client} has arrived {how_often(arrivals)}, and {effect}."
+            effect = f"changed the counter {how_often(effects)}" if effects else "left the counter unchanged"
+            return f"Request {number} from {client} has arrived {how_often(arrivals)} and {effect}."
         why = self.scene.obstacle(client, server)
-        return f"Request {number} of {client} has not arrived{f', and {why}' if why else ''}."
+        return f"Request {number} from {client} has not arrived{f', and {why}' if why else ''}."
 
     def _counter_request(self, event: Event, m: MessageRecord) -> Said:
         number = as_written(m.fields.get("number"))
@@ -84,14 +84,14 @@ class Counters(Teller):
         self._arrivals[request] += 1
         self._effects[request] += "counter" in changed_state(event)
         value = as_code(self.scene.nodes[m.target].state.get("counter"))
-        return say(f"{m.target} receives request {number} of {m.source}{again}",
+        return say(f"{m.target} receives request {number} from {m.source}{again}",
                    f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}.")
 
     def _counter_reply(self, m: MessageRecord) -> Said:
         number, result = shorten(as_written(m.fields.get("number")), 16), as_code(m.fields.get("result"))
         waited = self.facts.before.get(m.target, {})
         if waited.get("command") is not None and waited.get("number") == m.fields.get("number"):
-            return say(f"{m.target} receives the reply {result}", f"It belongs to request {number}.")
+            return say(f"{m.target} receives the reply {result}", f"This is the reply to request {number}.")
         return say(f"{m.target} ignores the reply {result}", f"It is not waiting for a reply to request {number}.")
 
 

@@ -33,7 +33,7 @@ class Elections(Teller):
             return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True, why=has_too_few)
         if now in ASKING and was not in ASKING:
             said = say(f"{node.id} asks who would vote for it in term {{term:{node.term + 1}}}",
-                       "It raises its term only if a majority would vote for it.")
+                       "It increments its term only if a majority would vote for it.")
             return turning(said, "asks first", why=True)
         if now in STANDING and (was not in STANDING or term_grew):
             said = self._stands(event, node, old)
@@ -62,7 +62,7 @@ class Elections(Teller):
         write = None if event.message is None else self.reading.messages[event.message]
         if write is None or write.type != "Write" or "command" not in write.fields:
             return None
-        does = "accepts" if changed_state(event) else "refuses"
+        does = "accepts" if changed_state(event) else "rejects"
         said = say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
                    f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest is {term_words(store)}.")
         stale = term_of(write.fields) < store.term
@@ -72,12 +72,12 @@ class Elections(Teller):
         if node.id not in self.scene.voters:
             return "It is not a member of the new configuration."
         sender = self.facts.sender(event)
-        return f"It stops leading after a message from {sender}." if sender else "Its timer ran out."
+        return f"It steps down after receiving a message from {sender}." if sender else "Its timer expired."
 
     def _newer_term(self, event: Event, node: NodeScene) -> str:
         sender = self.facts.sender(event)
         if sender is None:
-            return "Its timer ran out."
+            return "Its timer expired."
         if term_of(self.reading.messages[event.message or 0].fields) != node.term:
             return f"It has just received a message from {sender}."
         return f"{sender}'s message carries {term_words(node)}, which is newer than {node.id}'s own."
@@ -86,25 +86,26 @@ class Elections(Teller):
         self.elected = node
         term, servers = node.term, len(self.scene.voters_of(node.id))
         if servers == 1:
-            return say(f"{node.id} leads{period(node)}", "It is alone, so its own vote is a majority.")
+            return say(f"{node.id} becomes "
+                       f"leader{period(node)}", "It is the only server, so its own vote is a majority.")
         votes = granted(old.get("votes")) + 1 if event.message is not None else 1
         rival = next((n for n in self.scene.leaders() if n is not node and period(n) == period(node)), None)
         if rival:
             return say(
-                f"{node.id} and {rival.id} both lead{period(node)}",
+                f"{node.id} and {rival.id} are both leaders{period(node)}",
                 "A term must never have more than one leader."
                 if term and uses_majorities(self.scene)
                 else "Each of them believes that it is the only leader.",
             )
         if "votes" not in node.fields:
             return say(
-                f"{node.id} leads{period(node)}" if period(node) else f"{node.id} becomes {node.role}",
+                f"{node.id} becomes leader{period(node)}" if period(node) else f"{node.id} becomes {node.role}",
                 self._who_hears(node.id),
             )
         wins = f"{node.id} wins term {{term:{term}}}"
         return say(
             (f"{wins} with {votes} of {servers} votes", wins),
-            f"Any two majorities share a server, so nobody else can win term {{term:{term}}}."
+            f"Any two majorities share a server, so no other candidate can win term {{term:{term}}}."
             if 2 * votes > servers
             else "That is not a majority, so another server could win this term too.",
         )
@@ -112,22 +113,22 @@ class Elections(Teller):
     def _who_hears(self, leader: str) -> str:
         others = [name for name in self.scene.running() if name != leader]
         if others and all(self.scene.nodes[name].fields.get("leader") == leader for name in others):
-            return "The other running servers already take it for their leader."
+            return "The other running servers already regard it as their leader."
         if why := self.facts.unreached(leader, others):
-            return f"The others have yet to hear of it, and {why}."
-        return "Each of the others has to find that out, too." if others else "No other server is running."
+            return f"The other servers do not know this yet, and {why}."
+        return "Each of the other servers has to find this out too." if others else "No other server is running."
 
     def _stands(self, event: Event, node: Any, old: dict[str, Any]) -> Said:
         me, term, scene = node.id, node.term, self.scene
-        within = f" in {term_words(node)}" if term else period(node)
-        headline = (f"{me} stands for election{within}", f"{me} stands for election")
+        within = period(node)
+        headline = (f"{me} starts an election{within}", f"{me} starts an election")
         if self.facts.hurried(event):
-            return say(headline, "An action in the schedule made its timer run out early.")
+            return say(headline, "A scheduled action made its timer expire early.")
         if old.get("role") in STANDING and term:
             if uses_majorities(scene) and not scene.reaches_majority(me):
                 return say(f"{me} tries again{within}", (f"It {_reaches(scene, me)}, so it cannot get a majority.",
                                                          "It cannot reach a majority."))
-            return say(f"{me} tries again{within}", "Its timer ran out before it had won its last election.")
+            return say(f"{me} tries again{within}", "It timed out before it could win the previous election.")
         others = [scene.nodes[name] for name in scene.servers if name != me]
         rival = next((n.id for n in others if n.role in STANDING and n.term == term and n.status == "up"), None)
         if rival and "votes" in node.fields:
@@ -136,7 +137,7 @@ class Elections(Teller):
                 return say(headline, f"{rival} is a candidate too, but {who} get a majority.")
             return say(headline, (f"{rival} is a candidate{within} too, so the votes may be split.",))
         if event.message is not None:
-            return say(headline, f"It becomes a candidate after a message from {self.facts.sender(event)}.")
+            return say(headline, f"It becomes a candidate after receiving a message from {self.facts.sender(event)}.")
         if rival:
             return say(headline, f"{rival} is a candidate too.")
         leader = old.get("leader") or next((n.id for n in scene.leaders() if n.id != me), None)
@@ -145,33 +146,33 @@ class Elections(Teller):
         earlier = any(other.role in STANDING or 0 < term <= other.term for other in others)
         first = "" if earlier else " first"
         if leader is None:
-            return say(headline, f"Nobody leads, and {me}'s timer ran out{first}.")
+            return say(headline, f"There is no leader, and {me}'s timer expired{first}.")
         if why := scene.condition(leader):
-            return say(headline, f"{why}, and {me}'s timer ran out{first}.")
+            return say(headline, f"{why}, and {me}'s timer expired{first}.")
         if not scene.nodes[leader].leads:
-            return say(headline, f"{leader} no longer leads, and {me}'s timer ran out.")
+            return say(headline, f"{leader} is no longer leader, and {me}'s timer expired.")
         if event.detail in ("leader", "coordinator"):       # the bully algorithm has no heartbeats
-            return say(headline, f"{leader} leads, but {me} has not heard so in time.")
+            return say(headline, f"{leader} is leader, but {me} did not find out in time.")
         if scene.is_cut(leader, me):
-            return say(headline, f"{leader}'s heartbeats cannot reach {me}, so its timer ran out.")
-        return say(headline, f"No heartbeat from {leader} came before {me}'s timer ran out.")
+            return say(headline, f"{leader}'s heartbeats cannot reach {me}, so {me}'s timer expired.")
+        return say(headline, f"No heartbeat from {leader} arrived before {me}'s timer expired.")
 
     def _gives_up(self, event: Event, node: Any, term_grew: bool) -> Said:
         if term_grew:
             return say(f"{node.id} gives up: {term_words(node)} is newer", self._newer_term(event, node))
-        gives_up = f"{node.id} gives up its election"
+        gives_up = f"{node.id} abandons its election"
         leader = node.fields.get("leader") or self.facts.sender(event)
         if leader in self.scene.nodes and not self.scene.nodes[leader].leads:
             why = self.scene.condition(leader) or (
-                f"{leader} is still a candidate" if self.scene.nodes[leader].role in STANDING else "that is not so")
+                f"{leader} is still a candidate" if self.scene.nodes[leader].role in STANDING else "it is mistaken")
             believes = node.fields.get("leader") == leader
-            return say(gives_up, f"It believes that {leader} leads, but {why}." if believes
-                       else f"It does so after a message from {leader}.")
+            return say(gives_up, f"It believes that {leader} is leader, but {why}." if believes
+                       else f"It does so after receiving a message from {leader}.")
         if not node.term or leader is None:
             sender = self.facts.sender(event)
-            told = f"It learns this from {sender}." if sender else "Its timer ran out."
-            return say(f"{node.id} gives up: {leader} leads" if leader else gives_up, told)
-        headline = f"{node.id} gives up: {leader} leads{period(node) if 'term' in node.fields else ''}"
+            told = f"It learns this from {sender}." if sender else "Its timer expired."
+            return say(f"{node.id} gives up: {leader} is leader" if leader else gives_up, told)
+        headline = f"{node.id} gives up: {leader} is leader{period(node) if 'term' in node.fields else ''}"
         return say((headline, gives_up), f"{node.id} has learned that {leader} has won the election.")
 
     def _vote_arrives(self, event: Event, node: Any, old: dict[str, Any]) -> Said:
@@ -179,11 +180,11 @@ class Elections(Teller):
         voter = self.facts.sender(event)
         if have <= granted(old.get("votes")) and voter:
             reason = self._why_refused(voter, node, node.term, self._answered(event))
-            return turning(say(_with_term(f"{voter} refuses {node.id} its vote", node), reason), "no vote", why=True)
+            return turning(say(_with_term(f"{voter} denies {node.id} its vote", node), reason), "no vote", why=True)
         return say(
             _with_term(f"{node.id} has {have} of {total} votes", node, "for"),
-            "It waits for more votes." if self.scene.reaches_majority(node.id) else
-            "It waits for more votes, but it cannot reach a majority.",
+            "It is waiting for more votes." if self.scene.reaches_majority(node.id) else
+            "It is waiting for more votes, but it cannot reach a majority.",
         )
 
     def _answered(self, event: Event) -> MessageRecord | None:
@@ -197,16 +198,16 @@ class Elections(Teller):
         """The reason that the voter had when it got the request. It may be in a later term by now."""
         other = self.scene.nodes[voter]
         if request and 0 < term_of(request.fields) < term:
-            return f"This answers an older request, from term {{term:{term_of(request.fields)}}}."
+            return f"This is a reply to an earlier request, from term {{term:{term_of(request.fields)}}}."
         when, choice = self.votes_given.get((voter, term), (0, candidate.id))
         if choice != candidate.id and (request is None or when <= (request.end_event or 0)):
             if choice != voter:
-                return f"{voter} gave its only vote in term {{term:{term}}} to {choice}."
+                return f"{voter} has already voted for {choice} in term {{term:{term}}}."
             if other.term == term and other.role in STANDING and other.status == "up":
-                return f"{voter} is a candidate too, and has voted for itself."
+                return f"{voter} is also a candidate and has voted for itself."
             return f"{voter} had voted for itself in term {{term:{term}}}."
         if recency(other) > recency(candidate):
-            return f"{voter}'s log is newer than {candidate.id}'s, so {candidate.id} must not lead."
+            return f"{voter}'s log is more up to date than {candidate.id}'s, so {candidate.id} must not become leader."
         return f"{candidate.id} needs the votes of other servers."
 
     def _votes(self, event: Event, node: Any) -> Said:
@@ -214,9 +215,9 @@ class Elections(Teller):
         headline = _with_term(f"{node.id} votes for {choice}", node)
         if "log" in node.fields and choice in self.scene.nodes:
             if recency(node) > recency(self.scene.nodes[choice]):
-                return say(headline, f"It gives its vote although its own log is newer than {choice}'s.")
-            return say(headline, f"{choice}'s log is at least as new as its own.")
-        return say(headline, "A server may vote for only one candidate in each term.")
+                return say(headline, f"It grants its vote although its own log is more up to date than {choice}'s.")
+            return say(headline, f"{choice}'s log is at least as up to date as {node.id}'s.")
+        return say(headline, "A server may vote for only one candidate per term.")
 
     def tell_rest(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         if node.term <= term_of(old):
@@ -230,13 +231,14 @@ class Elections(Teller):
         request = self.reading.messages[event.message or 0] if candidate else None
         asks = request is not None and request.fields.keys().isdisjoint(("granted", "success"))
         if asks and candidate is not None and candidate.role in STANDING and "voted_for" in node.fields:
-            return say((f"{moves} without a vote", moves), self._why_refused(node.id, candidate, node.term, request))
+            return say((f"{moves} without voting", moves), self._why_refused(node.id, candidate, node.term, request))
         return say(moves, self._newer_term(event, node))
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.id == self.facts.first_start and said:
             starters = [name for name in self.nodes if self.scene.nodes[name].role in STANDING]
-            reason = (f"An election is started by {listed(starters)}.", "Many start an election.")
+            reason = (f"{listed(starters)} {'each start' if starters[1:] else 'starts'} an "
+                      "election.", "Many servers start an election.")
             return turning(say(said[0], reason), "starts", why=True) if starters else None
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None
@@ -245,18 +247,20 @@ class Elections(Teller):
             told = self._why_it_wins(event, node, said[0])
             return turning(told, "wins", node.id, node.era, major=True, why=True) if told else None
         if old.get("role") in ASKING and node.term == term_of(old) and (leader := node.fields.get("leader")):
-            said = say(f"{node.id} follows {leader} again", "It only asked and kept its term, so it disturbs nobody.")
+            said = say(f"{node.id} follows {leader} again",
+                       "It only asked and did not increment its term, so it disrupts no one.")
             return turning(said, "returns", node.id, major=True, why=True)
         if said and node.role in STANDING and node.term > term_of(old):
             return self._stands_again(event, node, old, said[0])
         if said and (vote := node.fields.get("voted_for")) and vote != old.get("voted_for"):
             _, first = self.votes_given.get((node.id, node.term), (0, vote))
             if first != vote:
-                said = say(f"{node.id} votes twice in {term_words(node)}", f"It voted for {first}, and now for {vote}.")
+                said = say(f"{node.id} votes twice in {term_words(node)}",
+                           f"It has already voted for {first} and now votes for {vote}.")
                 return turning(said, "votes twice", major=True, why=True)
             earlier = old.get("voted_for")
             if earlier != node.id and earlier in self.scene.reach(node.id):
-                rule = f"Its vote for {earlier} counted only in term {{term:{term_of(old)}}}."
+                rule = f"Its vote for {earlier} applied only to term {{term:{term_of(old)}}}."
                 return turning(say(f"{node.id} votes for {vote} in {term_words(node)}", rule), "new vote", why=True)
         return self._passes_on(event, node) if "successor" in node.fields else None
 
@@ -268,7 +272,7 @@ class Elections(Teller):
         if not timed_out or "votes" not in old or not self.scene.reaches_majority(node.id):
             return None
         votes = f"{granted(old['votes'])} of {len(self.scene.voters_of(node.id))} votes"
-        said = say(headline, f"Its timer ran out after {waited_ms} ms, when it had only {votes}.")
+        said = say(headline, f"Its timer expired after {waited_ms} ms, when it had only {votes}.")
         return turning(said, "stands again", why=True)
 
     def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:
@@ -276,20 +280,22 @@ class Elections(Teller):
         me = node.id
         if isinstance(heard := node.fields.get("heard"), dict):
             if silent := [name for name in self.nodes if name not in heard]:
-                return say((f"{me} leads without hearing {listed(silent)} in time", headline),
-                           f"{me} compares only the numbers that came before its timeout.")
+                return say((f"{me} wins without hearing from {listed(silent)}", headline),
+                           f"{me} compares only the numbers that arrived before its timeout.")
             numbers = [number for number in heard.values() if isinstance(number, int)]
             is_highest = heard[me] == max(numbers, default=None)
-            return say(headline, f"{me} has heard from all, and its own number is the highest.") if is_highest else None
+            return say(headline,
+                       f"{me} has heard from every server, and its own number is the highest.") if is_highest else None
         if event.kind == "timer" and event.detail == "answer":
-            return say(f"{me} leads: no higher server answers in time", "")
+            return say(f"{me} wins: no higher server replies in time", "")
         number = self._ring_number(event)
         if number is None or number != node.state.get("number"):
             return None
         for name in self.nodes:
             if name != me and self.scene.nodes[name].state.get("number") == number:
-                return say(f"{me} leads, but {name} has the same number", f"{me} takes any {number} for its own.")
-        return say(headline, f"{me}'s own number {number} has come all the way round the ring.")
+                return say(f"{me} wins, but {name} has the same number",
+                           f"{me} treats any {number} that it receives as its own number.")
+        return say(headline, f"{me}'s own number {number} has travelled all the way round the ring.")
 
     def _ring_number(self, event: Event) -> int | None:
         got = None if event.message is None else self.reading.messages[event.message]
@@ -305,7 +311,8 @@ class Elections(Teller):
         size = "higher" if number > own else "lower"
         does = "passes on" if number in sent else "replaces" if sent else "drops"
         instead = f" with {payload(sent[0])}" if does == "replaces" else ""
-        said = say(f"{node.id} {does} the {size} number {number}{instead}", "Only the highest number is to get round.")
+        said = say(f"{node.id} {does} the {size} number {number}{instead}",
+                   "Only the highest number should make it all the way round the ring.")
         return turning(said, f"{does} {size} number", why=does == "drops" and size == "lower")
 
     def tell_lull(self) -> Said | None:
@@ -324,17 +331,17 @@ class Elections(Teller):
             if period(rival) == period(leader):
                 return None
             if not uses_majorities(self.scene):
-                return say(f"{leader.id} and {rival.id} both lead", f"{rival.id} has not stepped down.")
+                return say(f"{leader.id} and {rival.id} are both leaders", f"{rival.id} has not stepped down.")
             stale = min(rival, leader, key=lambda node: node.era)
-            return say(f"{leader.id} and {rival.id} both believe that they lead", stale_leader(self.scene, stale))
-        leads = f"{leader.id} leads{period(leader)}"
+            return say(f"{leader.id} and {rival.id} both believe they are leader", stale_leader(self.scene, stale))
+        leads = f"{leader.id} is leader{period(leader)}"
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
             return say(leads, "But it cannot reach a majority.")
         beats = [timer for name, timer in leader.timers.items() if timer[2] == timer[3]]
         if not beats or self.facts.unreached(leader.id, filter(self.scene.is_up, self.scene.servers)):
-            return say(leads, "Every server that it reaches follows it.")
+            return say(leads, "Every server that it can reach is following it.")
         heartbeat = f"heartbeat every {beats[0][2] / 1000:g} ms"
-        return say(leads, (f"A {heartbeat} restarts each follower's election timer.", f"It sends a {heartbeat}."))
+        return say(leads, (f"A {heartbeat} resets each follower's election timer.", f"It sends a {heartbeat}."))
 
 
 def _with_term(headline: str, node: NodeScene, preposition: str = "in") -> tuple[str, str]:
@@ -342,9 +349,9 @@ def _with_term(headline: str, node: NodeScene, preposition: str = "in") -> tuple
 
 
 def period(node: NodeScene) -> str:
-    """ " term 3" or " with ballot 3.n1": what a leader leads; nothing where leaders have no number."""
+    """ " in term 3" or " with ballot 3.n1": when a leader leads; nothing where leaders have no number."""
     if node.term:
-        return f" {term_words(node)}"
+        return f" in {term_words(node)}"
     return f" with {named(node.fields['ballot'])}" if node.fields.get("ballot") is not None else ""
 
 
@@ -354,15 +361,15 @@ def stale_leader(scene: Scene, leader: Any) -> tuple[str, ...]:
         return (f"{why}, so it has not heard of the other leader.",)
     if scene.reaches_majority(leader.id):
         return (f"{leader.id} has not heard of the other leader yet.",)
-    return (f"{leader.id} still leads{period(leader)}, but it {_reaches(scene, leader.id)}.",
+    return (f"{leader.id} is still leader{period(leader)}, but it {_reaches(scene, leader.id)}.",
             f"{leader.id} cannot reach a majority.")
 
 
 def _reaches(scene: Scene, server: str) -> str:
     others = [name for name in scene.reach(server) if name != server]
     if any(name not in (server, *others) and not scene.obstacle(server, name) for name in scene.servers):
-        return f"gets answers only from {listed(others)}" if others else "gets no answers"
-    return f"reaches only {listed(others)}" if others else "reaches no other server"
+        return f"gets replies only from {listed(others)}" if others else "gets no replies"
+    return f"can reach only {listed(others)}" if others else "cannot reach any other server"
 
 
 def recency(node: NodeScene) -> tuple[int, int]:

@@ -32,7 +32,7 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
     if why:
         why = why.replace("is loyal", "is not faulty")  # the trace's words are part of its digest
         why = re.sub(r"no timer (.+) running", r"no `\1` timer running", why.replace("is crashed", "is down"))
-        why = why.replace("is not in flight", "is not in flight, or is bound to be lost")    # it is still drawn then
+        why = why.replace("is not in flight", "is not in transit, or is bound to be lost")    # it is still drawn then
         if event.kind == "restart":
             why = scene.condition(event.node or "") or why      # the trace calls a paused node running
         return say("Nothing happens", f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}.")
@@ -53,39 +53,41 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
             f"{node.id} crashes", "If it was waiting for a reply, it will never learn the result."
         )
     if "program" in node.shown_as and "which counts as a crash)" in str(node.state.get("logged")):
-        return say(f"The program of {node.id} ends",
-                   "That counts as a crash. Read its last lines in the tab Standard error.")
+        return say(f"{node.id}'s program exits",
+                   "This counts as a crash. See its last output in the Standard error tab.")
     if event.detail and "unsent" in event.detail:
         unsent = event.detail["unsent"]
         what = "message to {} is" if len(unsent) == 1 else "messages to {} are"
         return say(
-            f"{node.id} crashes while it sends",
-            (f"Its {what.format(listed([*dict.fromkeys(unsent)]))} never sent.", "The rest is never sent."),
+            f"{node.id} crashes while sending",
+            (f"Its {what.format(listed([*dict.fromkeys(unsent)]))} never sent.",
+             "The remaining messages are never sent."),
         )
     if "role" not in node.fields or not uses_majorities(scene):
         if node.role in LEADING:
-            return say(f"{node.id} crashes while it leads", "Nobody is told. The others only stop hearing from it.")
-        return say(f"{node.id} crashes", "Its timers and everything that it has not saved are gone.")
+            return say(f"{node.id}, the leader, crashes",
+                       "The other servers are not told. They simply stop hearing from it.")
+        return say(f"{node.id} crashes", "It loses its timers and everything it has not saved to disk.")
     return _voter_crashes(node, scene)
 
 
 def _voter_crashes(node: NodeScene, scene: Scene) -> Said:
     left, total, crashes = len(scene.running()), len(scene.voters), f"{node.id} crashes"
     if not is_majority(left, scene):
-        return say(crashes, f"That leaves {left} of {total} running, which is not a majority.")
+        return say(crashes, f"That leaves {left} of {total} servers running, which is not a majority.")
     if not any(map(scene.reaches_majority, scene.servers)):
-        return say(crashes, f"{left} of {total} servers still run, but none of them reaches a majority.")
+        return say(crashes, f"{left} of {total} servers are still running, but none can reach a majority.")
     if node.role in ("leader", "primary"):
-        term = f" {term_words(node)}" if node.term else ""
-        headline = (f"{crashes} while it leads{term}", f"{node.id}, the leader, crashes")
+        term = f" in {term_words(node)}" if node.term else ""
+        headline = (f"{node.id}, the leader{term}, crashes", f"{node.id}, the leader, crashes")
         if other := next((leader for leader in scene.leaders() if leader.status == "up"), None):
             if other.era > node.era:
-                return say(crashes, f"It believed that it led, but {other.id} had replaced it already.")
-            return say(headline, f"{other.id} still believes that it leads.")
-        return say(headline, "Nobody sends heartbeats now, so a follower's timer will run out.")
+                return say(crashes, f"It believed it was leader, but {other.id} had already replaced it.")
+            return say(headline, f"{other.id} still believes it is leader.")
+        return say(headline, "No server is sending heartbeats now, so a follower's timer will expire.")
     if node.role in STANDING:
-        return say(f"{crashes} during its election", "Another server can start an election when its timer runs out.")
-    return say(crashes, f"{left} of {total} servers still run, and they are a majority.")
+        return say(f"{crashes} during its election", "Another server can start an election when its timer expires.")
+    return say(crashes, f"{left} of {total} servers are still running, which is a majority.")
 
 
 def _restart(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -101,8 +103,8 @@ def _restart(event: Event, scene: Scene, reading: Reading) -> Said:
         kept = f" and {counted(len(node.log), 'entry', 'entries')}" if "log" in node.fields else ""
         if node.base:
             kept = f", a snapshot{kept}" if node.log else " and a snapshot"
-        return say(f"{node.id} restarts", f"It comes back with {term_words(node)}{kept} from its disk.")
-    return say(f"{node.id} restarts", "It keeps only what it had saved on its disk.")
+        return say(f"{node.id} restarts", f"It recovers {term_words(node)}{kept} from its disk.")
+    return say(f"{node.id} restarts", "It keeps only what it had saved to disk.")
 
 
 def _join(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -110,17 +112,17 @@ def _join(event: Event, scene: Scene, reading: Reading) -> Said:
     if contact is None and "hash_ring" not in scene.nodes[event.node or ""].shown_as:
         return say(f"{event.node} joins", "It starts with an empty disk.")
     if contact is None:
-        return say(f"{event.node} joins", "It knows no other server, so it starts alone.")
+        return say(f"{event.node} joins", "It does not know any other server, so it starts on its own.")
     if why := scene.silence(event.node or "", contact):
         return say(f"{event.node} tries to join through {contact}", f"But {why}.")
     if "hash_ring" not in scene.nodes[contact].shown_as:
         return say(f"{event.node} joins through {contact}", "It starts with an empty disk.")
-    return say(f"{event.node} joins through {contact}", f"At first, {contact} is the only server that it knows.")
+    return say(f"{event.node} joins through {contact}", f"Initially, {contact} is the only server that it knows.")
 
 
 def _leave(event: Event, scene: Scene, reading: Reading) -> Said:
     if not any(m.source == event.node and m.sent_us == event.time_us for m in reading.messages):
-        return say(f"{event.node} leaves", "It tells nobody. To the others, this looks like a crash.")
+        return say(f"{event.node} leaves", "It does not tell the others, so to them this looks like a crash.")
     return say(f"{event.node} leaves", "Unlike a server that crashes, it can send its last messages first.")
 
 
@@ -133,7 +135,7 @@ def _resume(event: Event, scene: Scene, reading: Reading) -> Said:
     if node.leads and any(other.era > node.era for other in scene.leaders()):
         return say(
             f"{node.id} resumes",
-            "It has not heard of the new leader yet, so it believes that it still leads.",
+            "It has not heard of the new leader yet, so it believes it is still leader.",
         )
     return say(f"{node.id} resumes", "It now handles any messages that arrived during the pause.")
 
@@ -156,10 +158,9 @@ def _skew(event: Event, scene: Scene, reading: Reading) -> Said:
             f"{event.node}'s clock is {abs(offset):g} ms {'ahead' if offset > 0 else 'behind'}",
             "The clock shows the wrong time, but its timers run at normal speed.",
         )
-    pace = f"{rate:g} times as fast" if rate > 1 else f"at {rate:g} of its speed"
     return say(
-        f"{event.node}'s clock runs {pace}",
-        f"The timers that it sets from now on run out too {'early' if rate > 1 else 'late'}.",
+        f"{event.node}'s clock runs at {100 * rate:g}% speed",
+        f"Any timers it sets from now on will expire too {'early' if rate > 1 else 'late'}.",
     )
 
 
@@ -167,16 +168,16 @@ def _turn_traitor(event: Event, scene: Scene, reading: Reading) -> Said:
     node, detail = event.node, event.detail
     some = f" to {listed(detail['to'])}" if "to" in detail else ""
     told = detail.get("fields", {}).items()
-    lies = listed([f"{field.replace('_', ' ')} `{shorten(in_words(lie), 16)}`" for field, lie in told])
+    lies = listed([f"{field.replace('_', ' ')} = `{shorten(in_words(lie), 16)}`" for field, lie in told])
     does, why = {
         "silent": (f"sends nothing{some}", "It still receives messages, but its silence looks like a crash."),
-        "delay": (f"holds back what it sends{some}", f"Every message leaves {detail.get('by', 0):g} ms late."),
+        "delay": (f"delays its messages{some}", f"Every message is sent {detail.get('by', 0):g} ms late."),
         "corrupt": (
-            "lies to everybody",
+            "lies to everyone",
             (f"Its messages now carry {lies}.", "Its messages now carry false values."),
         ),
         "equivocate": (
-            f"lies{some} only",
+            f"lies only{some}",
             (f"It sends {lies}{some}, and the truth to the others.", "It tells the truth to the other servers."),
         ),
     }[detail["behaviour"]]
@@ -187,7 +188,7 @@ def _load_dice(event: Event, scene: Scene, reading: Reading) -> Said:
     outcomes = listed([str(outcome) for outcome in event.detail["outcomes"]])
     return say(
         (f"{event.node}'s next random choices are {outcomes}", f"{event.node}'s next random choices are fixed"),
-        "The schedule sets these results. Later choices are random again.",
+        "The schedule fixes these outcomes. Later choices are random again.",
     )
 
 
@@ -205,25 +206,26 @@ def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
     )
     if len(sides) < 2 and alone:
         cut_off = f"{listed(alone)} {'are' if alone[1:] else 'is'} cut off from the servers"
-        return say((cut_off, f"{len(alone)} clients are cut off"), "The partition separates no servers.")
+        return say((cut_off, f"{len(alone)} clients are cut off"),
+                   "The partition does not separate the servers from each other.")
     if len(sides) < 2:
-        return say("The partition separates no servers for now", "All that are present are in one group.")
+        return say("No servers are separated for now", "All current servers are in the same group.")
     if not uses_majorities(scene):
-        return say(headline, "Messages between the groups do not arrive until it heals.")
+        return say(headline, "Messages between the groups are lost until the network heals.")
     big = next((side for side in sides if any(map(scene.reaches_majority, side))), None)
     if big is None:
         if scene.running() != scene.voters:
             return say(headline, f"No side has a majority running, since {stopped_servers(scene)}.")
-        return say(headline, "No server reaches a majority." if scene.cuts or scene.configuration else
+        return say(headline, "No server can reach a majority." if scene.cuts or scene.configuration else
                    "No side has a majority of the servers.")
     leader = next(iter(scene.leaders()), None)
     if leader is None or leader.status != "up":
-        return say(headline, (f"Only the side of {listed(big)} has a majority.", "Only one side has a majority."))
+        return say(headline, (f"Only the side with {listed(big)} has a majority.", "Only one side has a majority."))
     if not scene.reaches_majority(leader.id):
-        return say(headline, f"{leader.id} still leads, but it can no longer reach a majority.")
+        return say(headline, f"{leader.id} is still leader, but it can no longer reach a majority.")
     if any(scene.nodes[name].era > leader.era for name in scene.reach(leader.id)):
-        return say(headline, f"{leader.id} believes that it leads, but a newer election has begun on its side.")
-    return say(headline, f"{leader.id} leads, and it can still reach a majority.")
+        return say(headline, f"{leader.id} believes it is leader, but a newer election has begun on its side.")
+    return say(headline, f"{leader.id} is leader and can still reach a majority.")
 
 
 def stopped_servers(scene: Scene) -> str:
@@ -234,38 +236,38 @@ def stopped_servers(scene: Scene) -> str:
     if len(names) < 2:
         return str(scene.condition(names[0])) if names else ""
     who = listed(names) if len(names) <= 3 else f"{number_word(len(names))} servers"
-    return f"{who} are {'down' if all(scene.nodes[name].status == 'crashed' for name in names) else 'stopped'}"
+    return f"{who} are {'down' if all(scene.nodes[name].status == 'crashed' for name in names) else 'not running'}"
 
 
 def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
     leaders = [leader for leader in scene.leaders() if leader.status == "up"]
     if uses_majorities(scene) and len(leaders) > 1 and leaders[0].term > leaders[-1].term:
         return say(
-            "The network heals", f"{leaders[-1].id} steps down once it hears of term {{term:{leaders[0].term}}}."
+            "The network heals", f"{leaders[-1].id} will step down once it learns of term {{term:{leaders[0].term}}}."
         )
     if stopped := stopped_servers(scene):
-        return say("The network heals", f"No link is cut any more, but {stopped}.")
-    return say("The network heals", "No link is cut any more.")
+        return say("The network heals", f"All links are restored, but {stopped}.")
+    return say("The network heals", "All links are restored.")
 
 
 def _cut(event: Event, scene: Scene, reading: Reading) -> Said:
     source, target = event.detail["source"], event.detail["target"]
-    headline = f"{source} no longer reaches {target}"
+    headline = f"{source} can no longer reach {target}"
     if scene.is_cut(target, source):
         return say(headline, f"The link from {target} to {source} is cut too.")
     if why := scene.condition(source) or scene.condition(target):
         return say(headline, f"Only this direction is cut, but {why}.")
-    return say(headline, f"Only this direction is cut: {target} still reaches {source}.")
+    return say(headline, f"Only this direction is cut: {target} can still reach {source}.")
 
 
 def _mend(event: Event, scene: Scene, reading: Reading) -> Said:
     source, target = event.detail["source"], event.detail["target"]
     if scene.is_cut(source, target):
-        return say(f"{source} to {target} stays cut", "The partition between them is still there.")
+        return say(f"{source} still cannot reach {target}", "The partition between them is still there.")
     if why := scene.condition(source) or scene.condition(target):
         return say(f"The link from {source} to {target} works again", f"But {why}.")
     return say(
-        f"{source} reaches {target} again", "New messages get through, but the lost ones do not come back."
+        f"{source} can reach {target} again", "New messages get through, but those already lost stay lost."
     )
 
 
@@ -274,16 +276,16 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
     link = link_words(source, target)
     link = link[0].upper() + link[1:]
     if not changes:
-        return say(f"{link} stays the same", "Nothing about it is different.")
+        return say(f"{link} stays the same", "None of its settings has changed.")
     also = f"It also {listed(changes[1:])}. " if changes[1:] else ""
     if "*" in (source, target):
         return say((f"{link} now {changes[0]}", f"{link} {changes[0]}", f"{link} changes"),
-                   also.strip() or "This applies to messages that are sent from now on.")
+                   also.strip() or "This applies to messages sent from now on.")
     return say(
         (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"{source} to {target} {changes[0]}"),
         (f"{also}But {why}.", f"But {why}.") if (why := scene.obstacle(source, target)) else
         (f"From now on it {listed(changes)}.", f"It also {listed(changes[1:])}.") if changes[1:]
-        else f"This applies to what {source} sends to {target} from now on.",
+        else f"This applies to messages that {source} sends to {target} from now on.",
     )
 
 
@@ -299,7 +301,7 @@ def link_changes(detail: dict[str, Any]) -> list[str]:
         elif share is not None:
             others.append(f"{verb} nothing")
     if detail.get("fifo") is not None:
-        others.append("keeps the order" if detail["fifo"] else "may reorder")
+        others.append("preserves order" if detail["fifo"] else "may reorder")
     return faults + others
 
 
@@ -323,12 +325,12 @@ def _message(event: Event, scene: Scene, reading: Reading) -> Said:
     record = reading.messages[event.detail["message"]]
     done, reason = {
         "hold": ("is held", "It does not arrive until you release it."),
-        "release": ("is released", "It now travels the rest of its way."),
+        "release": ("is released", "It now continues to its destination."),
         "delay": (
             "is delayed",
             f"It arrives {event.detail.get('by', 0):g} ms later; other messages may overtake it.",
         ),
-        "duplicate": ("is duplicated", "Two copies of the message are now on their way."),
+        "duplicate": ("is duplicated", "Two copies of the message are now in transit."),
         "deliver_now": ("arrives now", "It is the next message to arrive."),
     }[event.kind]
     if event.kind in ("release", "deliver_now", "delay") and (why := scene.condition(record.target)):
@@ -340,7 +342,7 @@ def _delay_next(event: Event, scene: Scene, reading: Reading) -> Said:
     source, target, latency = (event.detail[name] for name in ("source", "target", "latency"))
     return say(
         (f"{source}'s message to {target} takes {latency:g} ms", f"A message takes {latency:g} ms"),
-        f"{target} cannot see that it is on the way.",
+        f"{target} cannot tell that the message is in transit.",
     )
 
 
@@ -349,7 +351,7 @@ def _request(event: Event, scene: Scene, reading: Reading) -> Said | None:
         return None
     return say(
         f"{event.node} queues `{payload(event.detail['command'])}`",
-        "It sends one request at a time, and it is still waiting for a reply.",
+        "It sends one request at a time and is still waiting for a reply.",
     )
 
 
@@ -369,27 +371,27 @@ def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
     if server is None or server.role is None or "shop" in server.shown_as:
         return say(headline, f"Now {event.node} waits for the reply{f', but {why}' if why else ''}.")
     if why:
-        return say(headline, f"{why}, so {event.node} will have to ask somebody else.")
+        return say(headline, f"{why}, so {event.node} will have to try another server.")
     if doubt := _doubt(server, scene):
         return say(headline, doubt)
     if server.role in CHAIN:
         return say(headline, f"{to} is {'in' if server.role == 'middle' else 'at'} the {server.role} of the chain.")
     if server.leads:
         first = "appends the command to its log first" if "log" in server.fields else "handles the request itself"
-        return say(headline, f"{to} leads, so it {first}.")
+        return say(headline, f"{to} is leader, so it {first}.")
     leader, primary = server.fields.get("leader"), server.fields.get("primary")
     if isinstance(primary or leader, str) and (why := scene.obstacle(to, str(primary or leader))):
-        return say(headline, f"{to} believes that {primary or leader} leads, but {why}.")
+        return say(headline, f"{to} believes that {primary or leader} is leader, but {why}.")
     if primary == to:
         return say(headline, f"{to} cannot order requests until its view has begun.")
     if primary:
-        return say(headline, f"{to} does not lead, so it passes the request on to {primary}.")
+        return say(headline, f"{to} is not the primary, so it forwards the request to {primary}.")
     if "leader" not in server.fields:
         return say(headline, f"Now {event.node} waits for the reply.")
     return say(
         headline,
-        f"{to} does not lead and "
-        + (f"believes that {leader} does." if leader else "knows no leader."),
+        f"{to} is not the leader and "
+        + (f"believes that {leader} is." if leader else "does not know who is."),
     )
 
 
@@ -400,11 +402,11 @@ def _doubt(server: NodeScene, scene: Scene) -> str | None:
     if not server.leads:
         return None
     if (newest := scene.leaders()[0]).era > server.era:
-        return f"{server.id} believes that it leads, but {newest.id} has replaced it."
+        return f"{server.id} believes it is leader, but {newest.id} has replaced it."
     if uses_majorities(scene) and not scene.reaches_majority(server.id):
-        return f"{server.id} believes that it leads, but it cannot reach a majority."
+        return f"{server.id} believes it is leader, but it cannot reach a majority."
     if rival := next((leader for leader in scene.leaders() if leader is not server and leader.era == server.era), None):
-        return f"{server.id} believes that it leads, and so does {rival.id}."
+        return f"{server.id} and {rival.id} both believe they are leader."
     return None
 
 

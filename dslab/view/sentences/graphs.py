@@ -23,7 +23,7 @@ class Graphs(Teller):
         if kind == "crash" and event.node in self.nodes:
             return say(f"{event.node} crashes", self._connection())
         if kind == "heal":
-            return say("All cut links work again", self._connection())
+            return say("All cut links are restored", self._connection())
         if kind == "partition" and len(scene.sides()) > 1:
             return say("The links across the partition are cut", self._connection())
         if kind in ("cut", "mend"):
@@ -40,7 +40,7 @@ class Graphs(Teller):
         parts = components(self.scene.topology or {})       # apart by design, as the groups of shards are
         if len(parts) > 1 and len(groups) == sum(not links.keys().isdisjoint(part) for part in parts):
             running = sum(map(self.scene.is_up, links))
-            return f"{running} of {len(self.scene.servers)} servers still run, and no group of them is split."
+            return f"{running} of {len(self.scene.servers)} servers are still running, and no group is split."
         if len(parts) > 1:
             pieces = ([" ".join(group) for group in groups if group[0] in part] for part in parts)
             splits = [" | ".join(sides) for sides in pieces if len(sides) > 1]
@@ -59,10 +59,10 @@ class Graphs(Teller):
         for name in links:
             if name not in there or name not in here:
                 source, target = (name, first) if name in there else (first, name)
-                return f"No way leads from {source} to {target}, not even through other servers."
+                return f"There is no path from {source} to {target}, not even through other servers."
         if why := next(filter(None, map(self.scene.condition, links)), None):
             return f"The links still connect all remaining servers, but {why}."
-        return "There is a way from each running server to every other one."
+        return "There is a path from each running server to every other one."
 
 
 class Trees(Teller):
@@ -79,16 +79,16 @@ class Trees(Teller):
         servers, parent = self.scene.servers, node.fields.get("parent")
         outside = [name for name in servers if self.scene.nodes[name].fields.get("parent") is None]
         inside = len(servers) - len(outside)
-        count = f"The tree has {inside} of the {len(servers)} servers."
+        count = f"The tree contains {inside} of the {len(servers)} servers."
         if why := next(filter(None, (self.scene.condition(name) for name in servers if name not in outside)), None):
-            count = f"The tree has {inside} of the {len(servers)} servers, but {why}."
+            count = f"The tree contains {inside} of the {len(servers)} servers, but {why}."
         if "done" in changed and node.fields["done"] and parent == node.id:
-            said = say(f"{node.id} says that the tree is complete",
+            said = say(f"{node.id} declares the tree complete",
                        (f"But {listed(outside)} {_are(outside)} not in the tree.", count) if outside else count)
             return turning(said, "tree complete", major=True, why=True)
         if "parent" in changed and parent in servers and parent != node.id:
             was = old.get("parent")
-            said = say(f"{node.id} takes {parent} as its parent", count if was is None else f"Its parent was {was}.")
+            said = say(f"{node.id} adopts {parent} as its parent", count if was is None else f"Its parent was {was}.")
             return turning(said, "parent" if was is None else "new parent", parent, why=was is not None)
         if event.message is not None and not event.patch and parent is not None:
             record = self.reading.messages[event.message]
@@ -106,9 +106,9 @@ class Trees(Teller):
         sender, heard = str(self.facts.sender(event)), self._heard.setdefault(me, set())
         heard.add(sender)
         if "parent" in changed_state(event):
-            reason = f"Its first wave came from {sender}."
+            reason = f"The wave first reached it from {sender}."
             if targets := [m.target for m in sent if m.type == "Wave"]:
-                reason += f" It passes the wave on to {few(targets)}."
+                reason += f" It forwards the wave to {few(targets)}."
             return turning(say(said[0], reason), "parent", sender, why=True) if said and len(heard) == 1 else None
         if sent and sent[0].type == "Echo":
             silent = [peer for peer in (self.scene.topology or {}).get(me, self.nodes) if peer not in (me, *heard)]
@@ -119,11 +119,12 @@ class Trees(Teller):
         if self.facts.before.get(me, {}).get("parent") and self.reading.messages[event.message or 0].type == "Wave":
             relays = any(m.type == "Wave" for m in sent)
             if relays and self._repeats:
-                said = say(f"The waves go on: {self._sent} messages so far", f"{me} passes on yet another wave.")
+                said = say(f"The waves continue: {self._sent} messages so far", f"{me} forwards yet another wave.")
                 return turning(said, "waves go on", self._sent.bit_length(), times=6)
             self._repeats |= relays
-            reason = f"It is already in the tree, {'but passes it on' if relays else 'and does not pass it on'}."
-            return turning(say(f"{me} gets another wave", reason), "second wave", relays, major=True, why=True)
+            reason = ("It is already in the tree, "
+                      f"{'but forwards the wave anyway' if relays else 'so it does not forward the wave'}.")
+            return turning(say(f"Another wave reaches {me}", reason), "second wave", relays, major=True, why=True)
         return None
 
     def tell_situation(self) -> str | None:
@@ -132,7 +133,7 @@ class Trees(Teller):
         if root is None:
             return None
         if self._repeats:
-            return "Waves have been passed on by servers that were already in the tree."
+            return "Waves have been forwarded by servers that were already in the tree."
         outside = [me for me in parents if parents[me] is None]
         if not outside:
             return "The wave has reached every running server, and each has a parent."
@@ -140,8 +141,8 @@ class Trees(Teller):
             self._reached[root] = set(hops(self.scene.open_links(), root) if self.scene.topology else self.nodes)
         if apart := [me for me in outside if me not in self._reached[root]]:
             names = listed(apart) if len(apart) <= 6 else few(apart)
-            return f"No way leads from {root} to {names}, which {_are(apart)} not in the tree."
-        return f"Some running servers have not joined the tree of {root}."
+            return f"There is no path from {root} to {names}, which {_are(apart)} not in the tree."
+        return f"Some running servers have not joined the tree rooted at {root}."
 
 
 def _are(names: list[str]) -> str:

@@ -25,7 +25,7 @@ class Groups(SoleTeller):
             role, sender = node.state["role"], self.facts.sender(event)
             return say(
                 f"{me} becomes {'the' if role == 'leader' else 'a'} {role} in its group",
-                f"It does so after a message from {sender}." if sender else "Its election timer has run out.",
+                f"It does so after receiving a message from {sender}." if sender else "Its election timer has expired.",
             )
         if "serves" in changed:
             return say(
@@ -53,7 +53,7 @@ class Groups(SoleTeller):
         old = self.facts.state_before.get(me, {})
         now, before = _shards(state), _shards(old)
         if moved := sorted(now ^ before):
-            does = "takes over" if moved[0] in now else "gives away"
+            does = "takes over" if moved[0] in now else "hands over"
             said = say(f"{me}'s group {does} shard `{moved[0]}`", said[1])
             return turning(said, "moves shard", event.id, major=True, why=moved[0] in now, times=4)
         if "store" in changed and isinstance(state["store"], dict) and isinstance(old.get("store"), dict):
@@ -68,7 +68,7 @@ class Groups(SoleTeller):
         if not isinstance(parcel, dict) or "shard" not in parcel:
             return None
         table = "and the table of" if parcel.get("replies") else "but no"
-        said = say(f"{me} gets the parcel of shard `{parcel['shard']}`", f"It has the keys, {table} past replies.")
+        said = say(f"{me} gets the data for shard `{parcel['shard']}`", f"It contains the keys {table} past replies.")
         return turning(said, "parcel", parcel["shard"], why=True)
 
     def _replies(self, event: Event, me: str) -> Said | None:
@@ -79,11 +79,11 @@ class Groups(SoleTeller):
         client, fields, has_written = replies[0].target, replies[0].fields, "store" in changed_state(event)
         holds = replica_holds(self.scene.nodes[me].state.get("store"))
         if fields["result"] == "wrong group":
-            said = say(f"{me} refuses {client}'s request", "Its group does not serve that shard now.")
+            said = say(f"{me} rejects {client}'s request", "Its group does not serve that shard now.")
             return turning(said, "refuses", me, why=True)
         if first := self.writers.get((client, fields["number"])):
             does = "does not recognise" if has_written else "writes nothing for"
-            said = say(f"{me} {does} {client}'s retry", f"That request has run at {first} already. {holds}")
+            said = say(f"{me} {does} {client}'s retry", f"That request has already run at {first}. {holds}")
             return turning(said, "retried", does, major=True, why=True)
         if not has_written:
             return None

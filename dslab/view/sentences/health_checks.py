@@ -18,10 +18,10 @@ class HealthChecks(SoleTeller):
 
     def tell_event(self, event: Event) -> Said | None:
         if event.id == self.facts.first_start:
-            return say("The balancer and its servers start", "At first, no server is marked down.")
+            return say("The balancer and its servers start", "Initially, no server is marked down.")
         if event.kind == "crash" and "load" in (fields := self.scene.nodes[str(event.node)].fields):
-            lost = f"It loses its queue of {fields['load']}. " if fields["load"] else ""
-            return say(f"{event.node} crashes", f"{lost}Nobody tells the balancer.")
+            lost = f"It loses {fields['load']} queued request{'s' * (fields['load'] != 1)}. " if fields["load"] else ""
+            return say(f"{event.node} crashes", f"{lost}The balancer is not told.")
         return super().tell_event(event)
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
@@ -30,17 +30,21 @@ class HealthChecks(SoleTeller):
         if about is None:
             return self._decision(node)
         if about.type not in ("Request", "Reply"):
-            return say(f"{node.id} sends health checks", "It asks every server.") if about is sent else None
+            return say(f"{node.id} sends health checks", "It checks every server.") if about is sent else None
         request = f"request {about.fields['number']}"
         if about.type == "Request" and sent and "used" in node.fields:
             if sent.type == "Reply":
-                return turning(say(f"{node.id} refuses {request}", "It has no server left."), "refuses", major=True)
+                return turning(
+                    say(f"{node.id} rejects {request}", "It has no servers left to use."), "refuses", major=True
+                )
             if why := self.scene.obstacle(node.id, sent.target):
-                said = say(f"{node.id} still passes {request} to {sent.target}", f"But {why}.")
+                said = say(f"{node.id} still forwards {request} to {sent.target}", f"But {why}.")
                 return turning(said, "passes in vain", request)
         if about.type == "Request" and node.fields.get("load") in (LONG_QUEUE, 2 * LONG_QUEUE):
             load = node.fields["load"]
-            said = say(f"{node.id}'s queue grows to {load}", "Requests have come faster than it finishes them.")
+            said = say(
+                f"{node.id}'s queue grows to {load}", "Requests have been arriving faster than it can finish them."
+            )
             return turning(said, "queue grows", node.id, load, major=True, why=load == LONG_QUEUE)
         return tell_request(self.facts, event, node, request)
 
@@ -52,14 +56,17 @@ class HealthChecks(SoleTeller):
         for servers, mark, result in (down, "down", "failed"), (up, "up", "passed"):
             if servers:
                 reason = f"{listed(servers)} {result} {old['streaks'][servers[0]] + 1} checks in a row."
-                said = say(f"{node.id} marks {listed(servers)} {mark}", reason)
+                said = say(f"{node.id} marks {listed(servers)} as {mark}", reason)
                 return turning(said, "marks", servers, mark, major=True, why=True)
         doubtful = [server for server in streaks if streaks[server]]
         if failing := [server for server in doubtful if server in used]:
-            said = say(f"{listed(failing)} failed a health check", f"{node.id} has seen no answer in time.")
+            said = say(f"{listed(failing)} failed a health check", f"{node.id} did not receive a reply in time.")
             return turning(said, "fails check", failing)
         if doubtful:
-            said = say(f"{listed(doubtful)} passed a health check", "One check is not enough to be marked up.")
+            said = say(
+                f"{listed(doubtful)} passed a health check",
+                "A server must pass more than one check to be marked as up.",
+            )
             return turning(said, "passes check", doubtful)
         return None
 
@@ -69,10 +76,10 @@ class HealthChecks(SoleTeller):
             return None
         me, used = balancer.id, balancer.fields["used"]
         if not used:
-            return f"{me} has marked every server down, so it refuses all requests."
+            return f"{me} has marked every server as down, so it rejects all requests."
         for server in used:
             if self.scene.silence(me, server):
-                return f"{me} still uses {server}, from which no new answer can come."
+                return f"{me} is still using {server}, although it can no longer get replies from it."
         if len(used) == 1:
-            return f"{me} passes all requests to {used[0]}."
-        return f"{me} passes requests to {listed(used)} in turn."
+            return f"{me} forwards all requests to {used[0]}."
+        return f"{me} forwards requests to {listed(used)} in turn."

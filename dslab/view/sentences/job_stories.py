@@ -45,7 +45,7 @@ class Appends(Teller):
             if count > 1:
                 sentences.insert(0, f"{first} has the record `{shorten(record, 12)}` more than once.")
         is_equal = all(chunk == chunks[first] for chunk in chunks.values())
-        return " ".join(sentences) or f"The replicas of the chunk {'are equal' if is_equal else 'differ'}."
+        return " ".join(sentences) or f"The replicas of the chunk {'are identical' if is_equal else 'differ'}."
 
 
 class Tasks(Teller):
@@ -79,13 +79,13 @@ class Tasks(Teller):
             self._is_finished = True
             return turning(said, "job finished", major=True)
         if m.type == "Write" and m.fields.get("append"):
-            headline = f"{m.source} appends straight to the file {m.fields['file']}"
+            headline = f"{m.source} appends directly to the file {m.fields['file']}"
             return turning(say(headline, said[1]), "appends to output", m.source, m.fields["file"])
         if m.type != "Rename":
             return SILENT
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
-        reason = f"{file} was there already, and {'stays the same' if old == new else 'changes'}." if old else said[1]
+        reason = f"{file} already existed, and it {'stays the same' if old == new else 'changes'}." if old else said[1]
         said = say(f"{m.source} renames its temporary file to output {file}", reason)
         return turning(said, "renames", m.source, file, major=bool(old), why=bool(old))
 
@@ -96,22 +96,24 @@ class Tasks(Teller):
             self._open.append(task)
         maps = [other for other in self._open if other.startswith("m")]
         if kind == "reduce" and maps:
-            self._early = self._early or f"Reduce task {task} was handed out before map task {maps[0]} was reported."
+            self._early = (
+                self._early or f"Reduce task {task} was assigned before map task {maps[0]} was reported as done."
+            )
         if previous is None:
             is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
-            reason = f"It needs the pairs of all map tasks. {'Not all' if maps else 'All'} that began have reported."
+            reason = f"It needs every map task's pairs. {'Not all' if maps else 'All'} started map tasks have reported."
             return turning(
-                say(f"{worker} is given {kind} task {task}", reason),
+                say(f"{worker} is assigned {kind} task {task}", reason),
                 f"{kind} task",
                 task,
                 major=is_next_phase,
                 why=is_next_phase,
             )
         self._repeated[task] = None
-        reason = f"No report has come from {previous}." if was_open else f"Its pairs were kept only on {previous}."
+        reason = f"{previous} has not reported back." if was_open else f"Its pairs were stored only on {previous}."
         reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
         return turning(
-            say(f"{task} is handed out again, to {worker}", reason),
+            say(f"{task} is reassigned to {worker}", reason),
             "task again",
             task,
             major=True,
@@ -122,11 +124,14 @@ class Tasks(Teller):
         if self._early:
             return self._early
         if self._is_finished and self._open:
-            return f"The job counts as finished, but {self._workers[self._open[0]]} has not reported {self._open[0]}."
+            return (
+                f"The job counts as finished, but {self._workers[self._open[0]]} has not reported {self._open[0]} as "
+                "done."
+            )
         if self._is_finished:
             repeated = listed(list(self._repeated)) if len(self._repeated) <= 4 else "several tasks"
-            return f"The job is finished, with {repeated or 'no task'} handed out again."
+            return f"The job is finished, with {repeated or 'no tasks'} reassigned."
         for task in self._open:
             if why := self.scene.condition(self._workers[task]):
-                return f"No report of {task} has come from {self._workers[task]}, and {why}."
+                return f"{self._workers[task]} has not reported {task} as done, and {why}."
         return None

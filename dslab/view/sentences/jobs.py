@@ -27,11 +27,12 @@ class Jobs(Teller):
             return say(f"{event.node} wants to append {_code(event.detail['command'])}",
                        "It needs the master only if it does not know the primary.")
         if event.kind in ("invoke", "complete") and "job" in words:
-            return say(f"{event.node} sends no request", "This client only submits its job, and takes no commands.")
+            return say(f"{event.node} does not send a request",
+                       "This client only submits its job and does not accept commands.")
         if event.node == self.coordinator and not self.client.fields.get("finished"):
             if event.kind == "crash":
                 return say("The coordinator crashes",
-                           f"The job is lost with its memory, and {self.client.id} does not send it again.")
+                           f"The job in its memory is lost, and {self.client.id} does not resubmit it.")
             if event.kind == "restart":
                 return say("The coordinator restarts", "The job is lost, unless the coordinator has saved it on disk.")
         if event.kind not in ("deliver", "timer"):
@@ -50,7 +51,7 @@ class Jobs(Teller):
         if me == self.coordinator:
             told = _coordinator(m, sent)
             jobless = not sent and not _has_job(self._job_events, event.id)
-            return say(told[0], "The coordinator knows of no job, so it has no task to give.") if jobless else told
+            return say(told[0], "The coordinator has no job, so it has no tasks to assign.") if jobless else told
         if m is None:
             return _worker_timer(me, event.detail, sent, self.scene.nodes[me].state.get("task"))
         if m.type in ("Write", "Rename"):
@@ -65,7 +66,7 @@ def lost_job(trace: Trace) -> str | None:
         return None
     if not trace.schedule or _has_job(_job_events(trace), last.id):
         return None
-    return "The job is lost. MapReduce assumes that the coordinator gets the job first, and never crashes"
+    return "The job is lost. MapReduce assumes that the coordinator receives the job first and never crashes"
 
 
 def _coordinator_of(trace: Trace) -> str | None:
@@ -93,11 +94,14 @@ def _code(value: object) -> str:
 
 def _append(me: str, m: MessageRecord, sent: list[MessageRecord]) -> Said | None:
     if m.type == "Locate":
-        return say(f"The master tells {m.source} the primary", "It also sends the lease. It never sees a record.")
+        return say(f"The master tells {m.source} who the primary "
+                   "is",
+                   "It also grants the lease. Records never pass through the master.")
     if m.type == "Lease":
-        return say(f"{me} gets the lease", "As the primary, it chooses the position of each record.")
+        return say(f"{me} is granted the lease", "As the primary, it chooses the position of each record.")
     if m.type == "Location":
-        return say(f"{me} learns that {m.fields['primary']} is the primary", "Its records go straight there.")
+        return say(f"{me} learns that {m.fields['primary']} is the primary",
+                   "It sends its records directly to the primary.")
     if m.type == "Append" and not sent:
         return say(f"{me} ignores an append", "It does not hold the lease.")
     if m.type in ("Append", "Put"):
@@ -108,72 +112,76 @@ def _append(me: str, m: MessageRecord, sent: list[MessageRecord]) -> Said | None
     if m.type == "PutReply":
         return say(f"{m.source} confirms position {m.fields['position']}",
                    "All replicas have the record, so the append succeeds." if sent else
-                   "Success needs a reply from every replica, in time.")
+                   "The append succeeds only if every replica replies in time.")
     if m.type == "AppendReply":
-        return say(f"{me} hears that its append {'succeeded' if m.fields['ok'] else 'failed'}",
-                   "The record is at this position in all replicas." if m.fields["ok"] else
-                   "It sends the same record again." if sent else "It no longer waits for this reply.")
+        return say(f"{me} learns that its append {'succeeded' if m.fields['ok'] else 'failed'}",
+                   "The record is at the same position on every replica." if m.fields["ok"] else
+                   "It sends the same record again." if sent else "It is no longer waiting for this reply.")
     return None
 
 
 def _append_timer(me: str, timer: str) -> Said | None:
-    return {"wait": say(f"{me} reports a failed append", "A replica has not replied. What was written stays."),
-            "lease": say(f"The lease of {me} ends", "It takes no append until the master grants a new lease."),
-            "retry": say(f"{me} asks the master again", "It has had no reply for a second.")}.get(timer)
+    return {"wait": say(f"{me} reports a failed append",
+                        "A replica has not replied. Copies already written are not removed."),
+            "lease": say(f"{me}'s lease expires", "It does not accept appends until the master grants a new lease."),
+            "retry": say(f"{me} asks the master again", "It has waited a second without a reply.")}.get(timer)
 
 
 def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
     runs = [f"{_code(one.fields['task'])} to {one.target}" for one in sent if one.type == "Run"]
     client = next((record.target for record in sent if record.type == "Finished"), None)
     does = (f"The coordinator tells {client} that the job is finished." if client else
-            f"The coordinator gives {listed(runs)}." if runs else "")
+            f"The coordinator assigns {listed(runs)}." if runs else "")
     if m is None:
-        return say("The coordinator's timer runs out", does or "It hands out no task in this step.")
+        return say("The coordinator's timer expires", does or "It does not assign a task in this step.")
     task = m.fields.get("task")
     headline, otherwise = {
-        "Job": ("The coordinator gets the job", "No task has run yet."),
-        "Idle": (f"{m.source}'s request for work arrives", "The coordinator gives it no task now."),
+        "Job": ("The job reaches the coordinator", "No task has run yet."),
+        "Idle": (f"{m.source}'s request for work arrives", "The coordinator does not assign it a task for now."),
         "Done": (f"{m.source} reports that {task} is done", "A worker sends this report only once."),
-        "Missing": (f"{m.source} reports that {task} lacks pairs", f"They did not come from {m.fields.get('worker')}."),
-    }.get(m.type, (f"The coordinator hears from {m.source}", "It hands out no task in this step."))
+        "Missing": (f"{m.source} reports that {task} is missing pairs",
+                    f"They did not arrive from {m.fields.get('worker')}."),
+    }.get(m.type, (f"The coordinator hears from {m.source}", "It does not assign a task in this step."))
     return say(headline, does or otherwise)
 
 
 def _store(m: MessageRecord, changed: bool) -> Said:
     if m.type == "Write":
-        return say(f"{m.source} writes {_code(m.fields['line'])}", f"The line is for the file `{m.fields['file']}`.")
+        return say(f"{m.source} writes {_code(m.fields['line'])}", f"The line goes into the file `{m.fields['file']}`.")
     return say(f"{m.source} renames its file to {m.fields['to']}",
-               f"`{m.fields['file']}` replaces any file of that name." if changed else "No file changes now.")
+               f"`{m.fields['file']}` replaces any file of that name." if changed else "This does not change any file.")
 
 
 def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) -> Said | None:
     if timer == "idle":
-        return say(f"{me} asks for work", "It has no task, and asks again and again.")
+        return say(f"{me} asks for work", "It has no task, so it keeps asking.")
     if timer == "map":
         return say(f"{me} completes {sent[0].fields['task']}", "The pairs stay on this worker.")
     if timer == "reduce":
-        return say(f"{me} has added up the pairs of {task}", "Now it sends its result to the store, line by line.")
+        return say(f"{me} has added up the pairs for {task}", "Now it sends its result to the store, line by line.")
     if timer == "fetch" and sent and sent[0].type == "Missing":
-        return say(f"{me} gives up {sent[0].fields['task']}", f"It gets no pairs from {sent[0].fields['worker']}.")
-    return say(f"{me} asks again", "It has had no reply.") if timer in ("fetch", "write") else None
+        return say(f"{me} gives up on {sent[0].fields['task']}",
+                   f"It cannot fetch the pairs from {sent[0].fields['worker']}.")
+    return say(f"{me} asks again", "It has not received a reply.") if timer in ("fetch", "write") else None
 
 
 def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) -> Said | None:
     if m.type == "Finished":
-        return say(f"{me} hears that the job is finished", "It may read the output files now.")
+        return say(f"{me} learns that the job is finished", "It may read the output files now.")
     if m.type == "Run":
-        return say(f"{me} gets the task {_code(m.fields['task'])}",
-                   "A map task turns one line into pairs." if str(m.fields["task"]).startswith("m") else
-                   "A reduce task first fetches its pairs from the workers that made them.")
+        return say(f"{me} starts task {_code(m.fields['task'])}",
+                   "A map task turns one line of input into key-value "
+                   "pairs." if str(m.fields["task"]).startswith("m") else
+                   "A reduce task first fetches its pairs from the workers that produced them.")
     if m.type == "Fetch":
-        return say(f"{me} is asked for pairs by {m.source}",
-                   f"It sends the share of {m.fields['task']}." if sent else "It does not have them.")
+        return say(f"{m.source} asks {me} for its pairs",
+                   f"The pairs for {m.fields['task']} are sent back." if sent else f"{me} does not have them.")
     if m.type == "Pairs":
-        return say(f"{me} gets pairs from {m.source}", f"They come from {listed(list(m.fields['pairs']))}.")
+        return say(f"{me} receives pairs from {m.source}", f"They were produced by {listed(list(m.fields['pairs']))}.")
     if sent and sent[0].type == "Done":
         return say(f"{me} completes {sent[0].fields['task']}", "Its result is in the store.")
     if m.type == "Written" and sent:
-        return say(f"{me} hears that its line is written",
-                   "That was the last, so it asks for the rename." if sent[0].type == "Rename" else
+        return say(f"{me} learns that its line was written",
+                   "That was the last line, so it asks the store to rename the file." if sent[0].type == "Rename" else
                    f"It sends the next line of {task}.")
     return None

@@ -56,7 +56,7 @@ class Leaders(Teller):
             return self._rivals(leaders[0], leaders[1])
         leader = leaders[0].id if leaders else None
         if leader and not scene.is_up(leader):
-            return f"The leader {leader} is paused."
+            return f"The leader, {leader}, is paused."
         if not uses_majorities(scene):
             return self._without_majorities(leader)
         if leader is None:
@@ -64,37 +64,37 @@ class Leaders(Teller):
         why = out_of_reach(scene, scene.voters_of(leader), leader)
         if not scene.reaches_majority(leader):
             stuck = _stuck_change(scene, leaders[0])
-            return stuck or (f"{why}, so {leader} has no majority." if why else f"{leader} leads.")
+            return stuck or (f"{why}, so {leader} cannot reach a majority." if why else f"{leader} is leader.")
         self.working = leaders[0]
         if self.lossy:
-            return f"{why}, and {leader} leads." if why else f"{leader} leads."
+            return f"{why}, and {leader} is leader." if why else f"{leader} is leader."
         if why:
-            return f"{why}, but {leader} leads with a majority."
+            return f"{why}, but {leader} is leader and can reach a majority."
         misses_client = any(scene.is_cut(leader, client) for client in scene.clients)
-        return f"{leader} leads." if misses_client else f"{leader} leads, and reaches all the others."
+        return f"{leader} is leader." if misses_client else f"{leader} is leader and can reach all the other servers."
 
     def _leaderless(self) -> str:
         scene = self.scene
         why = out_of_reach(scene, scene.voters)
         if not any(map(scene.reaches_majority, scene.servers)):
             if why and len(scene.running()) < scene.majority:
-                return f"{why}, so no server has a majority. Nobody leads."
-            return "Nobody leads, and no server reaches a majority."
+                return f"{why}, so no server can reach a majority. There is no leader."
+            return "There is no leader, and no server can reach a majority."
         if self.failed_elections >= 3:
-            return "Nobody leads, because candidates keep timing out before they win."
-        return f"{why}, and nobody leads." if why else "Nobody leads."
+            return "There is no leader, because candidates keep timing out before they win."
+        return f"{why}, and there is no leader." if why else "There is no leader."
 
     def _rivals(self, new: NodeScene, old: NodeScene) -> str:
         if stuck := _stuck_change(self.scene, old):
-            return f"{new.id} leads. {stuck}"
+            return f"{new.id} is leader. {stuck}"
         if self.scene.voters_of(new.id) != self.scene.voters_of(old.id) and self.scene.reaches_majority(old.id):
-            return f"{old.id} and {new.id} both lead, and count majorities of different members."
+            return f"{old.id} and {new.id} are both leaders, each counting a majority of a different configuration."
         if new.era == old.era or not uses_majorities(self.scene):
-            return f"{new.id} and {old.id} both believe that they lead."
+            return f"{new.id} and {old.id} both believe they are leader."
         if self.scene.reaches_majority(old.id):
-            return f"{new.id} leads. {old.id} believes that it still leads."
+            return f"{new.id} is the new leader, but {old.id} believes it is still leader."
         why = "has no majority" if old.status == "up" else "is paused"
-        return f"{new.id} leads. {old.id} believes that it still leads, but {why}."
+        return f"{new.id} is leader. {old.id} believes it is still leader, but {why}."
 
     def _without_majorities(self, leader: str | None) -> str | None:
         scene = self.scene
@@ -104,14 +104,14 @@ class Leaders(Teller):
         running = [scene.nodes[name] for name in members if scene.is_up(name)]
         if leader:
             if all(node.fields.get("leader") == leader for node in running):
-                return f"{leader} leads, and all running servers know it."
+                return f"{leader} is leader, and all running servers know it."
             why = out_of_reach(scene, members, leader)
-            return f"{why}, and {leader} leads." if why else f"{leader} leads."
+            return f"{why}, and {leader} is leader." if why else f"{leader} is leader."
         for node in running:
             if "successor" in node.fields and (gap := scene.obstacle(node.id, str(node.fields["successor"]))):
-                return f"{gap}, so no message gets round the ring. Nobody leads."
+                return f"{gap}, so no message can get round the ring. There is no leader."
         why = out_of_reach(scene, members)
-        return f"{why}, and nobody leads." if why else "Nobody leads."
+        return f"{why}, and there is no leader." if why else "There is no leader."
 
 
 def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> str:
@@ -123,7 +123,7 @@ def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> st
     words = {"crashed": "down", "paused": "paused", "absent": "absent", "up": "unreachable"}
     conditions = {words[scene.nodes[name].status] for name in names}
     how = conditions.pop() if len(conditions) == 1 else "unreachable"
-    who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)}"
+    who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)} servers"
     return f"{who} {'are' if names[1:] else 'is'} {how}"
 
 
@@ -131,7 +131,7 @@ def _stuck_change(scene: Scene, leader: NodeScene) -> str | None:
     members = leader.fields.get("configuration")
     old = members.get("outgoing") if isinstance(members, dict) else None
     if old and 2 * len({*old} & {*scene.reach(leader.id)}) <= len(old):
-        return f"{leader.id}'s change of members has no majority of the old members."
+        return f"{leader.id}'s membership change lacks a majority of the old members."
     return None
 
 
@@ -139,17 +139,17 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
     """Says what a leader has not finished, other than the usual wait for copies."""
     members = leader.fields.get("configuration")
     if isinstance(members, dict) and members.get("outgoing"):
-        return f"{leader.id} leads a joint configuration of the old and the new members."
+        return f"{leader.id} is leader in a joint configuration of the old and new members."
     entry = leader.entry_at(leader.committed + 1)
     if "commit_index" in leader.fields and 0 < term_of(entry) < leader.term:
-        what = f"`{payload(entry)}` of an older term"
+        what = f"`{payload(entry)}` from an earlier term"
         if is_majority(len(scene.holders(leader.committed + 1, entry)), scene):
             return f"A majority holds {what}, but {leader.id} has not committed it yet."
-        return f"{leader.id} leads, and {what} is not committed yet."
+        return f"{leader.id} is leader, and {what} is not committed yet."
     slots = leader.fields.get("slots")
     if isinstance(slots, dict):
         chosen = {str(number) for number, slot in slots.items() if isinstance(slot, dict) and slot.get("chosen")}
         for number in range(1, len(chosen) + 1):
             if str(number) not in chosen:
-                return f"{leader.id} leads, but has a gap at slot {number}, for which later chosen slots must wait."
+                return f"{leader.id} is leader, but has a gap at slot {number} that holds up the chosen slots after it."
     return None

@@ -30,7 +30,8 @@ class LocalReads(SoleTeller):
         if "applied" not in changed_state(event):
             if event.message is not None and self.reading.messages[event.message].type == "Ordered":
                 return say(
-                    f"{node.id} gets log entries from {self.facts.sender(event)}", "It applies none of them now."
+                    f"{node.id} receives log entries from {self.facts.sender(event)}",
+                    "It does not apply any of them in this step.",
                 )
             return tell_plainly(self.facts, event, node, values=False)
         return say(
@@ -63,7 +64,7 @@ class LocalReads(SoleTeller):
         if got.type == "Order" or (got.source in self.scene.clients and "applied" in changed):
             return self._orders(me, got, "applied" in changed)
         if got.source in self.scene.clients and "readers" in changed:
-            said = say(f"{me} lets the read wait", f"{got.source} has already seen more than {me} has applied.")
+            said = say(f"{me} delays the read", f"{got.source} has already seen more than {me} has applied.")
             return turning(said, "read waits", me, major=True, why=True)
         is_answered = any(reply.target == got.source for reply in self.facts.sent_in.get(event.id, []))
         if got.source not in self.scene.clients or not is_answered or _request(got) in self.ordered:
@@ -94,9 +95,9 @@ class LocalReads(SoleTeller):
         if (client, number) not in self.stale:
             return None
         if place < self.seen_before[client]:
-            reason = "It misses a write that a client knew of before this request began."
+            reason = "It misses a write that a client knew about before this request began."
         else:
-            reason = "It overlaps the write that it misses, so linearizability allows this."
+            reason = "The read overlaps the write that it misses, so linearizability allows this."
         return turning(say(headline, reason), "stale reply", client, number, major=True, why=True)
 
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:
@@ -107,7 +108,7 @@ class LocalReads(SoleTeller):
             return turning(said, "late copy", command, major=True, why=True)
         self.ordered.add(_request(got))
         self.places[_request(got)] = self._applied(me)
-        return turning(say(f"{me} puts `{command}` next in the common order", ""), "orders", command)
+        return turning(say(f"{me} puts `{command}` next in the total order", ""), "orders", command)
 
     def tell_situation(self) -> str | None:
         who = listed(self.lagging) if len(self.lagging) <= 3 else f"{len(self.lagging)} replicas"

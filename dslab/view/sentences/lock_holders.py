@@ -47,42 +47,44 @@ class LockHolders(Teller):
 
     def _action(self, event: Event, me: str, old: State) -> Said | None:
         if event.kind == "crash" and me in self.scene.clients:
-            return say(f"{me} crashes", "It sends no pings from now on.")
+            return say(f"{me} crashes", "It stops sending pings.")
         command = event.detail["command"] if event.kind == "request" else None
         if command == "lock" and old["job"] in ("idle", "leaving"):
             return turning(say(f"{me} wants the lock", "It needs an ephemeral node for that."), "wants", event.id)
         if command == "unlock" and old["job"] in ("waiting", "working"):
-            return turning(say(f"{me} no longer wants the lock", "It will write no more lines."), "unlocks", event.id)
+            return turning(
+                say(f"{me} no longer wants the lock", "It will not write any more lines."), "unlocks", event.id
+            )
         if command in ("lock", "unlock"):
-            return turning(say("Nothing changes", f"{me} is {old['job']} already."), "as before", event.id, why=True)
+            return turning(say("Nothing changes", f"{me} is already {old['job']}."), "as before", event.id, why=True)
         return None
 
     def _connection(self, event: Event, me: str, new: State, old: State) -> Said:
         server, worked = old["server"], old["job"] == "working"
         if new["state"] == "SUSPENDED":
             why = (
-                f"It has no answer from {server}."
+                f"It has not received a reply from {server}."
                 if event.kind == "timer"
                 else f"Its connection to {server} has closed."
             )
-            said = say(f"{me} is SUSPENDED{', and stops writing' if worked else ''}", why)
+            said = say(f"{me} is SUSPENDED{' and stops writing' if worked else ''}", why)
         elif new["state"] == "LOST":
-            then = "It gives up its job." if worked else "It asks for a new session."
-            said = say(f"{me} hears that its session is LOST", then)
+            then = "It abandons its job." if worked else "It asks for a new session."
+            said = say(f"{me} learns that its session is LOST", then)
         elif old["state"] == "SUSPENDED":
-            said = say(f"{me} is CONNECTED again, to {server}", "It goes on with the same session.")
+            said = say(f"{me} is CONNECTED again, via {server}", "It continues with the same session.")
         else:
-            return say(f"{me} has a new session, at {server}", "It pings that server to keep the session open.")
+            return say(f"{me} has a new session on {server}", "It pings that server to keep the session open.")
         return turning(said, new["state"], me, major=worked, why=worked)
 
     def _job(self, me: str, new: State, old: State) -> Said:
         if new["job"] == "working" and old["job"] != "working":
             woken, self._woken = self._woken, []
-            why = "It has created `/lock`." if new["node"] == "/lock" else "It has seen its node first in line."
+            why = "It has created `/lock`." if new["node"] == "/lock" else "It has seen that its node is first in line."
             if woken:
                 why = f"Watches woke {counted(len(woken), 'client')}: {listed(sorted(woken))}."
-            token = "" if new["token"] is None else f", with token {new['token']}"
-            said = say(f"{me} takes the lock{token}", why)
+            token = "" if new["token"] is None else f" with token {new['token']}"
+            said = say(f"{me} acquires the lock{token}", why)
             return turning(said, "takes", me, self._committed, major=True, why=bool(woken), times=8)
         if new["wakeups"] > old["wakeups"]:
             self._woken = list(dict.fromkeys([*self._woken, me]))
@@ -95,37 +97,37 @@ class LockHolders(Teller):
         if new["node"] and not old["node"]:
             return say(f"{me} has joined the line", f"Its node is `{new['node']}`.")
         if new["server"] != old["server"]:
-            return say(f"{me} tries {new['server']}", f"It got no connection to {old['server']}.")
+            return say(f"{me} tries {new['server']}", f"It could not connect to {old['server']}.")
         return SILENT
 
     def _line(self, lines: list[State], highest: int | None) -> Said:
         client, text, token = (lines[-1][field] for field in ("client", "text", "token"))
         if not lines[-1]["stored"]:
             said = say(
-                f"The file refuses {text} of {client}", f"Its token is {token}, and the file has seen {highest}."
+                f"The file rejects {text} from {client}", f"Its token is {token}, and the file has seen {highest}."
             )
             return turning(said, "refuses", client, token, major=True, why=True)
-        why = "It carries no fencing token." if token is None else f"The file has seen no higher token than {token}."
-        return say(f"The file stores {text} of {client}", why)
+        why = "It carries no fencing token." if token is None else f"The file has not seen a token higher than {token}."
+        return say(f"The file stores {text} from {client}", why)
 
     def tell_situation(self) -> str | None:
         clients = [self.scene.nodes[name] for name in self.scene.clients if self.scene.nodes[name].status != "crashed"]
         for client in clients:
             if client.state["holding"] and self._owners.get(client.state["node"]) != client.id:
-                return f"{client.id} has not heard that its session has ended. {self._obstacle(client.id)}".strip()
+                return f"{client.id} does not know that its session has ended. {self._obstacle(client.id)}".strip()
         leaders = [n.id for n in self.scene.leaders() if n.status == "up" and n.state["phase"] == "broadcast"]
         if not leaders:
-            return "No leader is at work, so no session can end."
+            return "There is no active leader, so no session can expire."
         if not any(map(self.scene.reaches_majority, leaders)):
             return f"{leaders[0]} still acts as leader, but without a majority."
         owner = next(iter(self._owners.values()), None)
         if owner is None:
             return "The lock is free."
         if obstacle := self._obstacle(owner):
-            return f"The lock still belongs to {owner}. {obstacle}"
+            return f"{owner} still holds the lock. {obstacle}"
         waiting = [client.id for client in clients if client.state["job"] == "waiting" and client.id != owner]
-        others = f" {listed(waiting)} {'wait' if waiting[1:] else 'waits'} for it." if 0 < len(waiting) < 7 else ""
-        return f"The lock belongs to {owner}.{others}"
+        others = f" {listed(waiting)} {'are' if waiting[1:] else 'is'} waiting for it." if 0 < len(waiting) < 7 else ""
+        return f"{owner} holds the lock.{others}"
 
     def _obstacle(self, client: str) -> str:
         """Says what keeps a client's pings from the leader, if anything does."""
@@ -136,10 +138,10 @@ class LockHolders(Teller):
             return f"{client} has no connection."
         server = state["server"]
         if self.scene.silence(client, server):
-            return f"{client} has lost touch with {server}."
+            return f"{client} has lost contact with {server}."
         leader = self.scene.nodes[server].state["leader"]
         return (
-            f"Its server {server} has lost touch with {leader}."
+            f"Its server {server} has lost contact with {leader}."
             if leader and self.scene.silence(server, leader)
             else ""
         )

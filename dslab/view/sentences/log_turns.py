@@ -72,19 +72,19 @@ class LogTurns(Teller):
         if lost := [parts[name] for name in had if not node.fields.get(name)]:
             return _major(
                 (f"{me} restarts without its {listed(lost)}", f"{me} restarts without its {lost[-1]}"),
-                f"Its disk did not keep its {listed(lost)}.",
+                f"It could not recover its {listed(lost)} from disk.",
                 "fault",
             )
         if node.base and node.log and node.log[0] == self.committed.get(1):
             return _major(
-                f"{me} restarts with a snapshot and its uncut log",
-                f"It takes entry 1 for entry {node.base + 1}.",
+                f"{me} restarts with a snapshot and its full log",
+                f"It mistakes entry 1 for entry {node.base + 1}.",
                 "fault",
             )
         if node.base:
             return _major(f"{me} restarts", f"It loads its snapshot of entries 1 to {node.base}.", "fault")
         kept = listed([parts[name] for name in had])
-        reason: tuple[str, ...] = (f"Its disk has kept its {kept}.",)
+        reason: tuple[str, ...] = (f"It recovers its {kept} from disk.",)
         if old.get("store") and not node.fields.get("store") and not node.committed:
             reason = (f"It keeps its {kept}, but not its store or commit index.", *reason)
         return _major(f"{me} restarts", reason, "fault") if kept else None
@@ -105,7 +105,7 @@ class LogTurns(Teller):
             has_voted = voter.term == node.term and voter.fields.get("voted_for") == me
             is_older = 0 < recency(voter)[0] < recency(node)[0] < node.term and voter.last_index > node.base
             if has_voted and is_older and voter.log[-1] != node.entry_at(voter.last_index):
-                reason = f"Unlike {voter.id} it lacks {_command(voter.log[-1])}, but its last entry has a newer term."
+                reason = f"Unlike {voter.id}, it lacks {_command(voter.log[-1])}, but its last entry has a newer term."
                 return _major(said[0], reason, "wins", me, node.era)
         return None
 
@@ -117,9 +117,9 @@ class LogTurns(Teller):
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
                 does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
                 reason = (
-                    f"Another entry was committed at index {index} before."
+                    f"A different entry was already committed at index {index}."
                     if node.role in LEADING
-                    else f"It follows the leader's commit index, but holds another entry at index {index}."
+                    else f"It follows the leader's commit index, but its own entry {index} is different."
                 )
                 return _major((f"{does} in place of {other}", does), reason, "commits another")
         if node.role not in LEADING or not entries:
@@ -133,18 +133,22 @@ class LogTurns(Teller):
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
             return _major(
-                (f"{headline[0]} of an older term", *headline),
-                f"{copies.removesuffix(' it')} the entry, and it counts copies of any term.",
+                (f"{headline[0]} from an earlier term", *headline),
+                f"{copies.removesuffix(' it')} the entry, and it counts copies from any term.",
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:
-            return _minor(headline, "The last is of its own term, and commits the older ones with it.", "commits old")
+            return _minor(
+                headline, "The last entry is from its own term, so the earlier ones commit with it.", "commits old"
+            )
         if payload(entries[-1]) == "no-op":
-            return _minor(headline, "With this empty entry, a new leader learns what is committed.", "opens term", me)
+            return _minor(
+                headline, "Committing this empty entry tells a new leader what is committed.", "opens term", me
+            )
         if "walkthrough" in self.reading.trace.shown_as[me]:
             known = [peer for peer, match in node.fields["match_index"].items() if match >= last]
             only = "only " if len(known) < len(node.fields["match_index"]) else ""
-            reason = f"It has heard from {only}{listed(known)}. With its own copy, that is a majority." if known else ""
+            reason = f"It has {only}heard from {listed(known)}. With its own copy, that is a majority." if known else ""
             return _major((f"{me} commits and applies {list_commands(entries)}", *headline), reason, "commits", last)
         is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
         said = say(headline, f"{copies}, and a majority is enough.")
@@ -164,13 +168,13 @@ class LogTurns(Teller):
         if not (lost := before[same:]):
             return None
         what, was, sender = list_commands(lost), "were" if lost[1:] else "was", self.facts.sender(event)
-        headline: tuple[str, ...] = (f"{node.id} throws away {what}", f"{node.id} throws away the end of its log")
+        headline: tuple[str, ...] = (f"{node.id} discards {what}", f"{node.id} discards the end of its log")
         if sender and not node.log[same:]:
             headline = (f"A shorter message makes {node.id} delete {what}", *headline)
         if lost[0] == self.committed.get(node.base + same + 1):
             said = say(headline, f"But {_command(lost[0])} had been committed, so this must never happen.")
         elif old.get("role") in LEADING and node.role not in LEADING:
-            said = say(f"{node.id} steps down", f"It throws away {what}, which {was} never committed.")
+            said = say(f"{node.id} steps down", f"It discards {what}, which {was} never committed.")
         else:
             instead = f", and {sender} has {_command(node.log[same])} there" if sender and node.log[same:] else ""
             said = say(headline, f"{'They' if lost[1:] else 'It'} {was} never committed{instead}.")
@@ -190,7 +194,7 @@ class LogTurns(Teller):
             new = node.log[common_prefix(event, old["log"], node.log) :]
             return _minor(
                 (f"{me} catches up with {list_commands(new)}", f"{me} catches up"),
-                f"This message from {got.source} begins where their logs agree.",
+                f"This message from {got.source} starts at a point where their logs match.",
                 "catches up",
             )
         request = got.source, index_of(got.fields.get("number"))
@@ -214,29 +218,33 @@ class LogTurns(Teller):
         if not any(reply.target == client and reply.fields.get("ok") is True for reply in sent):
             return self._confirms(node) if sent and sent[0].type == "Confirm" else None
         if (client, index_of(got.fields.get("number"))) in self.requests:
-            reason = f"It has run {_command(got.fields)} already, so it only repeats the saved result."
+            reason = f"It has already run {_command(got.fields)}, so it just returns the saved result."
             return _major(f"{me} recognises {client}'s retry", reason, "recognises retry", client)
         how = "under its lease" if self.has_leases else "from its own store"
         headline: tuple[str, ...] = (f"{me} answers {client} {how}",)
-        reason = "It does not wait for a majority to confirm that it leads."
+        reason = "It does not wait for a majority to confirm that it is still leader."
         if newer := [leader.id for leader in self.scene.leaders() if leader.term > node.term]:
-            reason = f"It asks nobody, so it does not notice that {newer[0]} leads a newer term."
+            reason = f"It does not ask the others, so it is unaware of the newer leader {newer[0]}."
         elif node.committed < len(self.committed) and (missed := self.committed.get(len(self.committed))):
             headline = (f"{me} answers before it has applied {_command(missed)}", *headline)
-            reason = "It takes the value from its own store at once."
+            reason = "It reads the value straight from its own store."
         if self.has_leases:
-            reason = "By its own clock the lease still holds, so it asks nobody."
+            reason = "By its own clock the lease is still valid, so it does not ask the others."
         return _major(headline, reason, "answers alone", headline)
 
     def _confirms(self, leader: NodeScene) -> Said:
         has_expired = self.has_leases and term_of(leader.entry_at(leader.committed)) == leader.term
         waits = "With no valid lease, the read waits" if has_expired else "The read waits"
-        whom = "a majority's answers" if self.scene.reaches_majority(leader.id) else "a majority, which is out of reach"
-        return _minor(f"{leader.id} first asks whether it still leads", f"{waits} for {whom}.", "confirms", leader.id)
+        whom = "replies from a majority" if self.scene.reaches_majority(leader.id) else "a majority it cannot reach"
+        return _minor(
+            f"{leader.id} first checks that it is still leader", f"{waits} for {whom}.", "confirms", leader.id
+        )
 
     def _hears_follower(self, node: NodeScene, got: MessageRecord, sent: list[MessageRecord]) -> Said | None:
         if got.type == "Confirmed" and sent:
-            return _minor(f"{node.id} answers the read", "A majority has confirmed that it still leads.", "confirmed")
+            return _minor(
+                f"{node.id} answers the read", "A majority has confirmed that it is still leader.", "confirmed"
+            )
         is_old = "commit_index" in node.fields and node.committed < node.last_index and 0 < recency(node)[0] < node.term
         if is_old and is_majority(len(self.scene.holders(node.last_index, node.log[-1])), self.scene):
             if self.committed.get(node.last_index) == node.log[-1]:
@@ -245,12 +253,12 @@ class LogTurns(Teller):
                         f"{node.id} does not know that {_command(node.log[-1])} is committed",
                         f"{node.id} does not know what is committed",
                     ),
-                    "A new leader learns that only by committing an entry of its own term.",
+                    "A new leader finds that out only by committing an entry from its own term.",
                     "old term",
                 )
             return _minor(
                 f"{node.id} does not commit {_command(node.log[-1])} yet",
-                "A majority holds it, but a leader counts copies only for its own term.",
+                "A majority has it, but a leader only counts copies of current-term entries.",
                 "old term",
             )
         return None
@@ -264,19 +272,19 @@ class LogTurns(Teller):
             self.mismatched.add(me)
             matched = self.scene.nodes[sender].fields.get("match_index")
             if isinstance(matched, dict) and index_of(matched.get(me)) > node.last_index:
-                mismatch = f"It lacks entry {matched[me]}, but {sender} believes that {me} has it already."
-            return _minor(f"{me} refuses {sender}'s {what}", mismatch, "refuses entries")
+                mismatch = f"It lacks entry {matched[me]}, but {sender} believes that {me} already has it."
+            return _minor(f"{me} rejects {sender}'s {what}", mismatch, "refuses entries")
         if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
             what = "snapshot" if got.type == "InstallSnapshot" else "message"
             return _minor(
-                f"{me} gets a late {what}, up to entry {_last_index(got)}",
+                f"{me} gets a late {what} up to entry {_last_index(got)}",
                 f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.",
                 "late",
             )
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
             return _minor(
                 f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
-                f"{sender}'s commit index is higher, but counts only where logs are known to agree.",
+                f"{sender}'s commit index is higher, but only covers entries known to match.",
                 "holds back",
             )
         return None
@@ -294,12 +302,12 @@ def _reconfigures(leader: str, old: dict[str, Any], new: dict[str, Any]) -> Said
     voters = " ".join(new["voters"])
     if new["outgoing"]:
         return _major(
-            f"{leader} begins a joint change of members",
+            f"{leader} switches to a joint configuration",
             f"It needs majorities of both `{' '.join(new['outgoing'])}` and `{voters}`.",
             "joint",
             voters,
         )
-    does = "commits the joint configuration" if old["outgoing"] else "changes members without a joint step"
+    does = "commits the joint configuration" if old["outgoing"] else "switches configuration in a single step"
     return _major(f"{leader} {does}", f"Now it needs only a majority of `{voters}`.", "new members", voters)
 
 
@@ -309,12 +317,12 @@ def _compares_logs(voter: NodeScene, request: MessageRecord) -> Said | None:
     own, term = recency(voter), index_of(request.fields["last_term"])
     if own <= (term, index_of(request.fields.get("last_index"))) or vote not in (None, candidate) or not voter.log:
         return None
-    reason = f"{candidate}'s log is shorter, and lacks {_command(voter.log[-1])}."
+    reason = f"{candidate}'s log is shorter and lacks {_command(voter.log[-1])}."
     if 0 < term < own[0]:
-        reason = f"{me}'s log ends with a newer term, which counts more than length."
+        reason = f"{me}'s log ends with a newer term, which matters more than length."
     if vote:
-        return _major(f"{me} votes for {candidate}, whose log is older", reason, "votes for older log")
-    return _minor(f"{me} will not vote for {candidate}'s older log", reason, "no vote")
+        return _major(f"{me} votes for {candidate}, whose log is behind", reason, "votes for older log")
+    return _minor(f"{me} denies its vote: {candidate}'s log is behind", reason, "no vote")
 
 
 def _last_index(got: MessageRecord) -> int:
@@ -333,8 +341,8 @@ def _mismatch(node: NodeScene, got: MessageRecord, leader: NodeScene) -> str | N
         return None
     expected = leader.entry_at(index)
     what = f"{_command(expected)} at index" if expected and term_of(expected) == got.fields["prev_term"] else "entry"
-    differs = f"which {node.id} lacks" if entry is None else f"where {node.id} has another term"
-    return f"The message builds on {what} {index}, {differs}."
+    differs = f"which {node.id} lacks" if entry is None else f"but {node.id} has a different term there"
+    return f"The message expects {what} {index}, {differs}."
 
 
 def _command(entry: Any) -> str:

@@ -66,7 +66,7 @@ class Lookups(Rings):
             return None
         silence = self.facts.unanswered(node.id, targets)
         whom = listed(["itself" if target == node.id else target for target in targets])
-        said = say((f"{node.id} passes `{shorten(command, 16)}` to {whom}", f"{node.id} passes the request on"),
+        said = say((f"{node.id} forwards `{shorten(command, 16)}` to {whom}", f"{node.id} forwards the request"),
                    unaware(node.id, silence) if silence
                    else "The key's hash tells it where the key belongs.")
         return turning(said, "passes on", bool(silence), major=bool(silence), why=True, times=1)
@@ -96,8 +96,8 @@ class Lookups(Rings):
         silent = [name for name in waited if name not in waiting] if event.kind == "timer" else []
         why = self._why_silent(me, silent) if silent else ()
         if lookup.get("state") == "failed":
-            said = say(f"{me} finds no way into the ring" if search.joins else f"{me} gives up on key {key}",
-                       why or "The answers have led it round in a circle.")
+            said = say(f"{me} fails to join the ring" if search.joins else f"{me} gives up on key {key}",
+                       why or "The replies have led it round in a circle.")
             return turning(said, "lookup fails", key, major=True, why=True, times=2)
         if lookup.get("state") == "refused":
             said = say(f"{owner} refuses to store key {key}", "It is not sure that it owns the key.")
@@ -108,12 +108,12 @@ class Lookups(Rings):
         if search.missed:
             if not asked:
                 return None
-            said = say(f"{me} tries {asked[0]} for a replica of key {key}", why or "It has found no value so far.")
+            said = say(f"{me} tries {asked[0]} for a replica of key {key}", why or "It has not found a value yet.")
             return turning(said, "tries replica", asked, why=True, times=2)
         ends = node.fields.get("metric") == "xor" and lookup.get("state") == "found" != was.get("state")
         has_value = event.message is not None and "value" in self.reading.messages[event.message].fields
         if ends and search.reads and not has_value and owner not in self._holders(lookup["key"]):
-            said = say(f"{me} ends its search for key {key}", why or "No server has answered with a value.")
+            said = say(f"{me} ends its search for key {key}", why or "No server has returned a value.")
             return turning(said, "lookup fails", key, major=True, why=True, times=2)
         if isinstance(owner, str) and owner != was.get("owner"):
             said = self._owner_named(node, search, lookup["key"], owner)
@@ -122,7 +122,7 @@ class Lookups(Rings):
                 self.reasons[event.id] = self._why_found(event, node, search, lookup, silent)
                 return turning(said, "finds owner", key, owner, major=True, why=True, times=2)
             if search.joins and node.fields.get("successors") == [owner]:
-                self.reasons[event.id] = f"It enters the ring at once, with only {owner} in its successor list."
+                self.reasons[event.id] = f"It joins the ring immediately, with only {owner} in its successor list."
             return turning(said, "finds successor", times=1) if search.joins else said
         return self._next_hop(event, node, search, lookup, was, silent)
 
@@ -139,11 +139,11 @@ class Lookups(Rings):
         teller = sender if sender != me and sender in [*search.hops, *waiting] else None
         if asked:
             others = f"{asked[0]} and {len(asked) - 1} more" if len(asked) > 2 else " and ".join(asked)
-            source = f"{teller} named {'them' if len(asked) > 1 else 'it'}." if teller else "It uses its own table."
+            source = f"{teller} suggested {'them' if len(asked) > 1 else 'it'}." if teller else "It uses its own table."
             if not teller and search.joins:
-                return say(f"{me} asks {others} for key {key}", why or "It looks up its own position, to join.")
+                return say(f"{me} asks {others} for key {key}", why or "It looks up its own position in order to join.")
             if event.kind == "timer" and waited and not why:
-                why = ("An earlier question has had no answer in time.",)
+                why = ("An earlier query timed out.",)
             if search.command and not was and not search.command.startswith("#"):
                 source = f"`{shorten(search.command.partition('=')[0], 16)}` hashes to {key}."
             left = self._distance_left(teller or me, lookup["key"], asked)
@@ -151,12 +151,12 @@ class Lookups(Rings):
             if not search.command:
                 return said
             if not was and search.command.startswith("#") and self._is_best_finger(node, asked[0], lookup["key"]):
-                self.reasons[event.id] = f"It takes its best shortcut. {left}"
+                self.reasons[event.id] = f"It uses its best finger. {left}"
             if why or not was:
                 return turning(said, "detour" if why else "first hop", silent, major=True, why=True, times=2)
             return turning(said, "hop", key, asked, why=True, times=4)
         if teller and node.fields.get("metric") == "xor" and lookup.get("state") != "found":
-            return say(f"{teller} answers {me} about key {key}", f"{me} asks no further server for now.")
+            return say(f"{teller} replies to {me} about key {key}", f"{me} does not query any more servers for now.")
         if not silent:
             return None
         said = say(f"{me} stops waiting for {listed(silent)}", why)
@@ -174,13 +174,13 @@ class Lookups(Rings):
         is_right = not self._doubt(node.id, owner, key)
         if node.fields.get("metric") == "xor":
             if silent:
-                return f"It stops waiting for {listed(silent)}, and {owner} is the nearest that has answered."
+                return f"It stops waiting for {listed(silent)}, and {owner} is the nearest to have replied."
             if is_right and not search.reads:
-                return "The nearest servers that it has heard of have all answered or timed out."
+                return "The nearest servers it knows of have all replied or timed out."
         elif last in search.hops and names_in(self.scene.nodes[str(last)].fields.get("successors"))[:1] == [owner]:
             if is_right:
                 hops = counted(len(search.hops), "hop")
-                return f"It lies between {last} and its successor {owner}. The lookup took {hops}."
+                return f"The key lies between {last} and its successor {owner}. The lookup took {hops}."
             if (true_owner := self._true_owner(key)) not in (None, owner):
                 return f"{last} still has {owner} as its successor, but the key belongs to {true_owner}."
         return ""
@@ -194,7 +194,7 @@ class Lookups(Rings):
         return f"On the ring, {owner} at {at} is the first running server at or after key {text}."
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
-        silence, fact = self.facts.unanswered(me, names), f"No answer came from {listed(names)}"
+        silence, fact = self.facts.unanswered(me, names), f"No reply came from {listed(names)}"
         if silence == f"{listed(names)} are down":
             return (f"{fact}, which are down.",)
         return (f"{fact}: {silence}.", f"{fact}.") if silence else (f"{fact} in time.",)
@@ -209,17 +209,18 @@ class Lookups(Rings):
         if min(far) >= before and self.scene.nodes[teller].fields.get("metric") == "xor":
             return "A lookup asks several of the nearest servers."
         if min(far) >= before:
-            return f"The distance to the key is {left}, which is no less."
+            return f"The distance to the key is {left}, which is no closer."
         return f"The distance to the key falls from {was} to {left}."
 
     def _owner_named(self, node: NodeScene, search: Search, key: int, owner: str) -> Said:
         me, text, xor = node.id, key_text(key, node.fields), node.fields.get("metric") == "xor"
         doubt = self._doubt(me, owner, key)
         if search.joins and node.fields.get("successors"):
-            return say(f"{me} is told that {owner} comes after it",
-                       self.facts.unless_stopped(me, owner, f"It takes {owner} as its successor"))
+            return say(f"{me} is told that {owner} is its successor",
+                       self.facts.unless_stopped(me, owner, f"It adopts {owner} as its successor"))
         if search.joins:
-            return say(f"{me} is told that {owner} comes after it", doubt or f"It enters once {owner} has answered.")
+            return say(f"{me} is told that {owner} is its successor", doubt or
+                       f"It joins the ring once {owner} has replied.")
         if xor and search.reads and owner in self._holders(key):
             return say(f"{me} finds key {text} at {owner}", "A read ends at the first server that has the value.")
         if doubt:
@@ -229,9 +230,9 @@ class Lookups(Rings):
                        "No running server is nearer." if xor else "It is the first running server at or after the key.")
         hops, members = len(search.hops), len(self._members())
         word = ("answer", "answers") if xor else ("hop", "hops")
-        return say(f"Key {text} is found: {owner} owns it",
-                   f"With {members} running servers, it took {hops} {word[hops != 1]}, "
-                   f"and log2({members}) is {math.log2(max(1, members)):.1f}.")
+        return say(f"Lookup done: {owner} owns key {text}",
+                   f"With {members} running servers, it took {hops} {word[hops != 1]}. For comparison, log2({members}) "
+                   f"= {math.log2(max(1, members)):.1f}.")
 
     def _holders(self, key: int) -> list[str]:
         return [name for name in self.on_ring
@@ -246,22 +247,22 @@ class Lookups(Rings):
         if "=" in command:
             if str(result) != command.partition("=")[2]:
                 return None
-            return say(f"{event.node}'s put of `{shorten(command, 16)}` is acknowledged", "The operation is complete.")
+            return say(f"{event.node}'s write `{shorten(command, 16)}` is acknowledged", "The operation is complete.")
         key = self.keys_of_commands.get(command)
         if command.startswith("#") and key is not None and isinstance(result, str):
             server = self.facts.sender(self.reading.events[event.cause or 0])
             doubt = self._doubt(server or result, result, key)
-            return say(f"{event.node} gets the reply `{result}`", doubt) if doubt else None
+            return say(f"{event.node} receives the result `{result}`", doubt) if doubt else None
         if result is not None:
-            return say(f"{event.node} gets `{shorten(str(result), 12)}` for `{shorten(command, 16)}`",
+            return say(f"{event.node} reads the value `{shorten(str(result), 12)}` for `{shorten(command, 16)}`",
                        "The operation is complete.")
         holders = [name for name in self._members() if command in stored_of(self.scene.nodes[name].fields)]
         why = "The read has ended without finding a value."
         if holders:
-            why = f"But {holders[0]} has one, which the lookup did not find."
+            why = f"But {holders[0]} has a value, which the lookup did not find."
         elif key is not None and (near := self._holders(key)) and "stored" not in self.scene.nodes[near[0]].fields:
             why = f"It hashes to {key}. {near[0]} holds key {key}, but the read has found no value."
         elif key is not None:
             why = f"It hashes to {key}. {why}"
-        said = say(f"{event.node} gets no value for `{shorten(command, 16)}`", why)
+        said = say(f"{event.node} finds no value for `{shorten(command, 16)}`", why)
         return turning(said, "no value", command, major=True, why=bool(holders))

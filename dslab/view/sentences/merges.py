@@ -35,13 +35,13 @@ class Merges(Teller):
         sender = self.facts.sender(event)
         if event.kind == "timer" and "state" not in changed:
             why = self.facts.unreached(me, [record.target for record in self.facts.sent_in.get(event.id, [])])
-            return say(f"{me} tells the others what it holds",
+            return say(f"{me} tells the others what it has",
                        f"Its value is `{value}`{f', but {why}' if why else ''}.")
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
                 others = (f", although {with_pronoun(me, why)}." if why else
-                          ". The other replicas hear of the update later.")
+                          ". The other replicas learn of the update later.")
                 return say((f"{me} is updated: `{value}`", f"{me} is updated"), f"It replies at once{others}")
             return None
         sent = self.reading.messages[event.message or 0].fields
@@ -54,7 +54,7 @@ class Merges(Teller):
         merges = (f"{me} merges {sender}'s state: `{value}`", f"{me} merges {sender}'s state")
         updates = counted(new, "update")
         if new <= 0:
-            return say(merges, "The message has no new update, but the merge changes its state.")
+            return say(merges, "The message contains no new updates, but the merge changes its state.")
         if any(count > theirs.get(name, 0) for name, count in had.items()):
             return say(merges, f"Each had updates that the other lacked. {me} learns of {updates}.")
         catches_up = f"{me} catches up with {sender}"
@@ -66,7 +66,8 @@ class Merges(Teller):
             return SILENT       # the update itself has been told
         if event.kind == "complete" and event.detail["result"] == "refused":
             has_rights = any("rights" in table_in(self.scene.nodes[name].fields.get("state")) for name in self.nodes)
-            said = say(f"{event.node}'s update is refused", "A replica may spend only the rights that it holds itself.")
+            said = say(f"{event.node}'s update is "
+                       "rejected", "A replica may spend only the rights that it holds itself.")
             return turning(said, "refuses", major=True, why=has_rights)
         if event.node not in self.nodes:
             return None
@@ -80,8 +81,10 @@ class Merges(Teller):
         message = record.sent_event, event.node, repr(record.fields.get("effect"))
         if message in self.delivered and record.type != "Have":
             stays = old.get("value") == fields.get("value")
-            known = "It has had this operation before." if "effect" in record.fields else "Its state includes it."
-            rule = known if stays else "It does not recognise the copy."
+            known = ("It has seen this operation "
+                     "before.") if "effect" in record.fields else ("Its state already includes "
+                "it.")
+            rule = known if stays else "It does not recognise the duplicate."
             said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
                        f"{rule} {_effect(fields, old)}")
             return turning(said, "duplicate", stays, major=True, why=True)
@@ -101,7 +104,7 @@ class Merges(Teller):
             return turning(said, "no effect", command, major=True, why=argument in state.get("removed", ()), times=1)
         first, _, rest = argument.partition(" ")
         does = DOES.get(verb, "runs `{command}`").format(all=argument, first=first, rest=rest, command=command)
-        said = say(f"{me} {does}", f"{me} asks no other replica. Its value is now `{self.values[event.id]}`.")
+        said = say(f"{me} {does}", f"{me} does not ask other replicas. Its value is now `{self.values[event.id]}`.")
         return turning(said, "update", event.id, why=True, times=4)
 
     def _operation(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
@@ -110,16 +113,17 @@ class Merges(Teller):
         command, had = self.commands.get((origin, number)), _counts(old.get("seen"))
         what, is_applied = f"{origin}'s `{_short(command)}`", fields.get("seen") != old.get("seen")
         if lacks := [(name, n) for name, n in _counts(record.fields.get("after")).items() if n > had.get(name, 0)]:
-            said = say(f"{me} runs {what} too early" if is_applied else f"{me} holds back {what}",
+            said = say(f"{me} applies {what} too early" if is_applied else f"{me} holds back {what}",
                        f"It depends on {lacks[0][0]}'s `{_short(self.commands.get(lacks[0]))}`, which {me} lacks.")
             return turning(said, "early", command, major=True, why=True, times=2)
         if not is_applied and fields.get("value") == old.get("value"):
             return None
         headline, rule, state = f"{me} applies {what}", _effect(fields, old), fields.get("state")
         if isinstance(state, str):
-            headline = f"{me} applies {origin}'s position {effect[0]} to `{_short(old.get('value'))}`"
+            headline = f"{me} applies {origin}'s edit at index {effect[0]} to `{_short(old.get('value'))}`"
             if had.get(me, 0) > record.fields["after"].get(me, 0):
-                rule = f"{origin} chose it without seeing {me}'s edit. The result is `{_short(fields.get('value'))}`."
+                rule = (f"{origin} chose the index without seeing {me}'s edit. The result is "
+                        f"`{_short(fields.get('value'))}`.")
         elif isinstance(state, dict) and len(effect) == 4:      # a tag, the tag before it, a letter, is it deleted
             unseen = fields["issued"][record.fields["after"].get(me, 0):]
             rivals = (state.get(f"{tag[0]}.{me}") for _, _, tag, _ in unseen)
@@ -128,9 +132,9 @@ class Merges(Teller):
             elif self.commands.get((origin, number + 1)) == command and not effect[3]:
                 return None
             else:
-                rule = f"An edit names a letter by tag, not by position: `{_short(fields.get('value'))}`."
+                rule = f"Edits refer to tags, not positions. The result is `{_short(fields.get('value'))}`."
         elif sum(_counts(fields.get("seen")).values()) > sum(had.values()) + 1:
-            rule = f"Then it runs what it has held back. {rule}"
+            rule = f"It then applies what it held back. {rule}"
         return turning(say(headline, rule), "applies", command, rule, why=True, times=4)
 
     def _merge(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
@@ -142,7 +146,7 @@ class Merges(Teller):
         if now == sent and fields.get("seen") == theirs != old.get("seen"):
             said = say(f"{sender} sends its state, and {me} merges it", _effect(fields, old))
             return turning(said, "catches up", sum(theirs.values()), why=True)
-        headlines = f"{me} merges `{was}` and {sender}'s `{sent}` into `{now}`", f"{me}'s merge gives `{now}`"
+        headlines = f"{me} merges `{was}` and {sender}'s `{sent}` into `{now}`", f"{me}'s merge produces `{now}`"
         rule = self._removal(fields) or self._merge_rule(record, fields, old)
         values = f"It had `{was}`, and {sender} had `{sent}`."
         return turning(say(headlines, (rule or values, values)), "merges", was, now, major=True, why=True, times=2)
@@ -154,15 +158,15 @@ class Merges(Teller):
             return f"The write with the higher tag wins: `{plain_value(merged[0])}`."
         if isinstance(fields["value"], int) and merged and merged == _counts(merged):
             if any(merged.get(name, 0) > max(mine.get(name, 0), theirs.get(name, 0)) for name in self.nodes):
-                return "It adds counts that both states include, so these count twice."
+                return "It adds up counts that both states include, so they are counted twice."
             if all(name in self.nodes for name in merged):
                 counts = listed([f"{count} from {name}" for name, count in merged.items()])
-                return f"It keeps a count for each replica: {counts}."
+                return f"It keeps one count per replica: {counts}."
             if [*merged.values()] == [max([*mine.values(), *theirs.values()])]:
                 return "Its state is a single total, and the merge keeps only the larger one."
         had, heard = _counts(old.get("seen")), _counts(record.fields.get("seen"))
         own, other = self._unseen(had, heard), self._unseen(heard, had)
-        return f"{own[0]} and {other[0]} ran without knowing of each other." if own and other else ""
+        return f"{own[0]} and {other[0]} were concurrent." if own and other else ""
 
     def _unseen(self, seen: dict[str, int], by: dict[str, int]) -> list[str]:
         """Names the latest update of each replica that one state includes and another lacks."""
@@ -179,10 +183,10 @@ class Merges(Teller):
             if verb == "remove":
                 adders = [name for name, n, *did, _, _ in updates if did == ["add", element] and n > seen.get(name, 0)]
                 if adders:
-                    winner = "so the add wins" if element in fields["value"] else "but it is gone"
+                    winner = "so the add wins" if element in fields["value"] else "yet the item is gone"
                     return f"{remover}'s removal had not seen {adders[0]}'s new `add {element}`, {winner}."
                 if element in fields["value"]:
-                    return f"{remover} has removed `{element}`, but the merge takes it from the older state."
+                    return f"{remover} has removed `{element}`, but the merge restores it from the older state."
         return ""
 
     def tell_situation(self) -> str | None:
@@ -199,14 +203,16 @@ class Merges(Teller):
             return fit(ROOM, *(f"Not every replica has {updates}. {why}".strip() for updates in choices))
         first, *others = (fields.get("value") for fields in replicas.values())
         if all(value == first for value in others):
-            return f"All running replicas have the same updates, and show `{_short(first)}`."
+            return f"All running replicas have the same updates and show `{_short(first)}`."
         values = {name: f"`{_short(fields.get('value'))}`" for name, fields in replicas.items()}
-        return f"Despite the same updates, the value is {values_at(values)}." if len({*values.values()}) > 1 else None
+        return ("The replicas have the same updates, yet the value is "
+                f"{values_at(values)}.") if len({*values.values()}) > 1 else None
 
 
 def _effect(fields: dict[str, Any], old: dict[str, Any]) -> str:
     was, now = old.get("value"), fields.get("value")
-    return f"Its value stays `{_short(now)}`." if was == now else f"It goes from `{_short(was)}` to `{_short(now)}`."
+    return f"Its value is still `{_short(now)}`." if was == now else (f"Its value goes from `{_short(was)}` to "
+                                                                   f"`{_short(now)}`.")
 
 
 def _counts(value: Any) -> dict[str, int]:

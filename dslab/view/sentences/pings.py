@@ -19,7 +19,7 @@ class Pings(Teller):
         if event.message is None:
             if event.detail == "period" and "suspects" in changed and waited in servers:
                 stopped = "" if self.scene.is_up(waited) else f" {self.facts.really(me, waited)}"
-                said = say(f"{me} suspects {waited}", f"No ack has come in time.{stopped}")
+                said = say(f"{me} suspects {waited}", f"No ack arrived in time.{stopped}")
                 return turning(said, "suspects", waited, major=True, why=True, times=2)
             if event.detail == "period" and (target := str(node.fields.get("waits_for"))) in servers:
                 return turning(say(f"{me} pings {target}", "A new period begins."), "pings", self.scene.is_up(target))
@@ -39,12 +39,12 @@ class Pings(Teller):
             why = self.scene.silence(me, about)
             reason = f"Neither knows that {why}." if why else f"The links between {me} and {about} may still work."
             return turning(say(f"{m.source} asks {me} to ping {about}", reason), "helper", about, why=bool(why))
-        way = f"an ack from {about}" if about == m.source else f"{about}'s ack through {m.source}"
+        way = f"an ack from {about}" if about == m.source else f"{about}'s ack via {m.source}"
         if why := self.scene.condition(about):
-            return say(f"{me} receives {way}", f"The ack was sent earlier. Now {why}.")
+            return say(f"{me} receives {way}", f"The ack was sent earlier, and {why} now.")
         if "suspects" in changed:
             return turning(say(f"{me} receives {way}", f"It no longer suspects {about}."), "trusts", why=True)
-        said = say(f"{me} receives {way}", f"The ack says that {about} is running.")
+        said = say(f"{me} receives {way}", f"The ack shows that {about} is running.")
         return turning(said, "helped", me, about, major=True, why=True) if about == waited != m.source else said
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -54,7 +54,8 @@ class Pings(Teller):
         waited = self.facts.before[me]["waits_for"]
         if said.kind == "no ack":
             helpers = {m.target for m in self.facts.sent_in.get(event.id, ()) if m.type == "PingRequest"}
-            return said.retold(say(f"{me} lacks {waited}'s ack, and asks {counted(len(helpers), 'helper')}", said[1]))
+            asks = f"and asks {counted(len(helpers), 'helper')}" if helpers else "yet"
+            return said.retold(say(f"{me} has no ack from {waited} {asks}", said[1]))
         if self.scene.nodes[me].fields.get("waits_for") == waited:
             return None
         return said.retold(say(said[0], f"An ack on any path counts, so it has no reason to suspect {waited}."))
@@ -72,7 +73,7 @@ def suspicion(scene: Scene, watcher: str, suspect: Any) -> str | None:
     if suspect not in scene.servers:
         return None
     if scene.nodes[suspect].status in ("crashed", "absent"):
-        return f"{watcher} rightly suspects {suspect}: {scene.condition(suspect)}."
+        return f"{watcher} correctly suspects {suspect}: {scene.condition(suspect)}."
     why = scene.silence(watcher, suspect)
     return f"{watcher} wrongly suspects {suspect}: {why or f'{suspect} is running'}."
 
@@ -80,4 +81,4 @@ def suspicion(scene: Scene, watcher: str, suspect: Any) -> str | None:
 def no_suspicion(scene: Scene) -> str:
     """Tells that no running server has a suspect, and whom they overlook."""
     why = next(filter(None, map(scene.condition, scene.servers)), None)
-    return f"Nobody is suspected, although {why}." if why else "Nobody is suspected."
+    return f"No server is suspected, although {why}." if why else "No server is suspected."

@@ -26,8 +26,8 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
         changed = []  # what matters in a known protocol has its own sentence, and the rest is bookkeeping
     headline: tuple[str, ...]
     if event.kind == "timer":
-        named = [f"{node.id}'s {name} timer runs out" for name in timer_names(event.detail)]
-        headline = (*named, f"{node.id}'s timer runs out")
+        named = [f"{node.id}'s {name} timer expires" for name in timer_names(event.detail)]
+        headline = (*named, f"{node.id}'s timer expires")
     else:
         record = facts.reading.messages[event.message or 0]
         headline = (
@@ -73,7 +73,7 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
     if come and not gone:
         verb, value = "includes", _items(come)
     elif gone and not come and now:
-        verb, value = "no longer has", _items(gone)
+        verb, value = "no longer includes", _items(gone)
     if len(write(value)) > most and isinstance(now, list) and len(now) > 1:
         return f"{name} has {len(now)} items"
     return f"{name} {verb} `{shorten(write(value), most)}`"

@@ -21,5 +21,5 @@ class Programs(SoleTeller):
             more = f" and {counted(len(lines) - 1, 'more line')}" * (len(lines) > 1)
             reason = f"It logs `{shorten(as_written(lines[0]), REASON - len(more) - 9)}`{more}."
         elif event.kind == "timer" and set(changed_state(event)) <= {"logged"}:
-            reason = "A time for which its program waited has come."
+            reason = "The time that its program was waiting for has arrived."
         return say(headline, reason)

@@ -16,20 +16,20 @@ def tell_request(facts: Facts, event: Event, node: NodeScene, request: str) -> S
     sent = next(reversed(facts.sent_in.get(event.id, [])), None)
     got = None if event.message is None else facts.reading.messages[event.message]
     if "load" in node.fields:
-        does = "finishes" if got is None else "refuses" if sent else "gets"
+        does = "finishes" if got is None else "rejects" if sent else "accepts"
         load = node.fields["load"]
-        return say(f"{node.id} {does} {request}", f"It holds {load or 'no'} request{'s' * (load != 1)}.")
+        return say(f"{node.id} {does} {request}", f"It now has {load or 'no'} request{'s' * (load != 1)} to handle.")
     if got is None:
         balancer = facts.sent_in[event.id][-1].target
         return say(f"The users send {request}",
                    facts.unless_stopped(node.id, balancer, f"It goes to the balancer {balancer}"))
     what = request if got.type == "Request" else "the reply" if got.fields.get("ok") else "the error"
     if sent is None:
-        return say(f"The users get {what}", f"It belongs to {request}.")
+        return say(f"The users get {what}", f"It is the response to {request}.")
     if got.type == "Request":
-        return say(f"{node.id} passes {request} to {sent.target}",
-                   facts.unless_stopped(node.id, sent.target, "The balancer's rule has chosen this server"))
-    return say(f"{node.id} passes on {what} from {got.source}", f"It belongs to {request}.")
+        return say(f"{node.id} forwards {request} to {sent.target}",
+                   facts.unless_stopped(node.id, sent.target, "The balancing policy chose this server"))
+    return say(f"{node.id} forwards {what} from {got.source}", f"It is the response to {request}.")
 
 
 class Queues(SoleTeller):
@@ -50,7 +50,7 @@ class Queues(SoleTeller):
         about = got or sent
         if about is None:
             self._limit = "The users have held requests back."
-            return turning(say("The users send nothing now", "They wait for replies first."), "users wait",
+            return turning(say("The users hold off sending", "They wait for replies first."), "users wait",
                            major=True, why=True)
         number = about.fields.get("number")
         request = f"request {number + 1}" if isinstance(number, int) else "a request"
@@ -60,7 +60,7 @@ class Queues(SoleTeller):
         if said and event.kind == "timer" and event.node in self._began_us:
             took = (event.time_us - self._began_us[event.node]) // 1000
             self._began_us[event.node] = event.time_us
-            return turning(say(f"{event.node} has taken {took} ms for a request", ""), "speed", event.node)
+            return turning(say(f"{event.node} took {took} ms to handle a request", ""), "speed", event.node)
         if said is None or event.kind != "deliver" or self.reading.messages[event.message or 0].type != "Request":
             return None
         me, sent = str(event.node), next(reversed(self.facts.sent_in.get(event.id, [])), None)
@@ -69,15 +69,15 @@ class Queues(SoleTeller):
             return self._choice(event, sent.target, said) if sent else None
         self._received[me] += 1
         if sent and not sent.fields.get("ok", True):
-            self._limit = f"{me} has refused requests."
+            self._limit = f"{me} has rejected requests."
             return turning(said, "refuses", me, major=True, why=True)
         if load == 1:
             self._began_us[me] = event.time_us
         if load < self._mark:
             return None
         self._mark, self._limit = 2 * load, ""
-        self._growth = f"{me} got requests faster than it finished them: its queue reached {load}."
-        share = f"It has got {self._received[me]} of all {self._received.total()} requests."
+        self._growth = f"{me} received requests faster than it finished them: its queue reached {load}."
+        share = f"It has received {self._received[me]} of the {self._received.total()} requests so far."
         return turning(say(f"{me}'s queue grows to {load}", share), "queue grows", load, major=True, why=True)
 
     def _choice(self, event: Event, chosen: str, said: Said) -> Said:
@@ -89,11 +89,11 @@ class Queues(SoleTeller):
         load, other = nodes[chosen].fields.get("load"), nodes[due].fields.get("load", 0)
         if isinstance(load, int) and load < other:
             self._limit = self._limit or f"{event.node} has skipped {due} for a server with a shorter queue."
-            reason = f"It is {due}'s turn, but {due} holds {counted(other, 'request')} and {chosen} holds fewer."
+            reason = f"It is {due}'s turn, but {due} has {counted(other, 'request')} and {chosen} has fewer."
             return turning(say(said[0], reason), "skips", due, major=True, why=True)
-        reason = f"It came {gap} ms after the one before. It is {due}'s turn."
+        reason = f"It arrived {gap} ms after the previous request. It is {due}'s turn."
         return turning(say(said[0], reason), "balances", chosen, why=due == chosen and bool(self._received))
 
     def tell_situation(self) -> str | None:
-        growth = self._growth or f"No server has held {self._mark} requests at once."
+        growth = self._growth or f"No server has had {self._mark} requests at once."
         return (self._limit or growth) if self._received else None

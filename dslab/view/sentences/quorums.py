@@ -59,11 +59,11 @@ class Quorums(Teller):
         if event.kind == "restart" and event.node in self.nodes:
             had, has = self.facts.before.get(event.node, {}), self.scene.nodes[event.node].fields
             if any(had.get(name) and not has.get(name) for name in ("versions", "siblings")):
-                return turning(say(f"{event.node} restarts, and has lost its values", ""), "forgets", major=True)
+                return turning(say(f"{event.node} restarts without its stored values", ""), "forgets", major=True)
         if event.kind == "deliver" and event.node in self.scene.clients and "unknown" in changed_state(event):
             command = self.scene.nodes[event.node].state["unknown"][-1]
-            said = say(f"{event.node} hears that `{_short(command)}` has failed",
-                       "Too few replicas have answered, but any that has stored it keeps it.")
+            said = say(f"{event.node} learns that `{_short(command)}` has failed",
+                       "Too few replicas replied, but any that stored the value will keep it.")
             return turning(said, "hears of failure", command, why="=" in command, times=2)
         return self.retold.pop(event.id, None)
 
@@ -81,8 +81,8 @@ class Quorums(Teller):
                 need = call.get("need")
                 reached = sum(not self.scene.silence(me, name) for name in _names(call.get("asked")))
                 if isinstance(need, int) and reached < need:
-                    return (f"{me} needs {counted(need, 'replica')} of `{_short(call.get('key'))}` for a quorum, "
-                            f"but reaches {f'only {number_word(reached)}' if reached else 'none'}.")
+                    return (f"{me} needs {counted(need, 'replica')} of `{_short(call.get('key'))}` for a quorum, but "
+                            f"can reach {f'only {number_word(reached)}' if reached else 'none'}.")
         why = separation(self.scene, self.nodes)
         if self.writes_begun > MOST_FOLLOWED or "writes" not in self.latest:
             return None if why else self._sizes()
@@ -91,7 +91,7 @@ class Quorums(Teller):
                 return f"{me} is writing {_held(call['value'])} back before it answers a read. {why}".strip()
         if writes := [call for _, call in self._going(running, "writes")]:
             if writes[1:]:
-                return "Several writes are under way at the same time."
+                return "Several writes are in progress at the same time."
             key, value = str(writes[0].get("key")), writes[0].get("value")
             holders = [name for name in running if (writes[0].get("version"), value) in self._copies(name, key)]
             is_alone = self.is_disturbed and len(holders) == 1 and running == self.nodes
@@ -121,7 +121,7 @@ class Quorums(Teller):
         if r + w <= len(_names(self.latest["writes"].get("asked"))):
             return f"A read quorum of {r} can miss a write quorum of {w}."
         has_stand_ins = "hints" in self.scene.nodes[self.nodes[0]].fields
-        return "" if has_stand_ins else f"A read quorum of {r} meets every write quorum of {w}."
+        return "" if has_stand_ins else f"A read quorum of {r} overlaps every write quorum of {w}."
 
     def _copies(self, replica: str, key: str) -> list[tuple[Any, Any]]:
         """Returns each (version, value) that a replica has of a key."""
@@ -163,13 +163,13 @@ class Quorums(Teller):
             return told
         added = [other for other in _names(call.get("asked")) if other not in _names(was.get("asked"))]
         if was and added:
-            said = say(f"{node.id} asks {listed(added)}, too", "Too few replicas have answered in time.")
+            said = say(f"{node.id} also asks {listed(added)}", "Too few replicas replied in time.")
             return turning(said, "asks others", why=True, times=1)
         if event.kind == "timer":
             why = self.facts.unanswered(node.id, _names(call.get("asked")))
             self._note_session(event, call)
             return say(f"{node.id} asks again for {_short(call.get('key'))}",
-                       f"Some replicas have not answered yet{f', and {why}' if why else ''}.")
+                       f"Some replicas have not replied yet{f', and {why}' if why else ''}.")
         return None
 
     def _note_session(self, event: Event, call: dict[str, Any]) -> None:
@@ -178,7 +178,8 @@ class Quorums(Teller):
         seen = table_in(client.state.get("seen")).get(str(call.get("key"))) if client else None
         if answers and call.get("version") is None and all(_is_newer(seen, version) for version, _ in answers):
             said = say(f"{event.node} holds back its reply",
-                       f"{call['client']}'s request says that it has seen a newer version than {event.node} finds.")
+                       f"{call['client']}'s request shows that it has seen a newer version than {event.node} has "
+                       "found.")
             self.retold[event.id] = turning(said, "holds back", major=True, why=True)
 
     def _note_write(self, event: Event, name: str, call: dict[str, Any], was: dict[str, Any]) -> None:
@@ -189,9 +190,9 @@ class Quorums(Teller):
         if not (version := call.get("version")) or was.get("version"):
             return
         if first := self.versions.get(name):
-            now = "keeps it" if first == version else f"now gets {version_words(version)}"
+            now = "keeps it" if first == version else f"gets {version_words(version)}"
             said = say(f"{event.node} writes `{_short(call.get('value'))}` again for a retry",
-                       f"The same request had version {version_words(first)}, and {now}.")
+                       f"The original request had version {version_words(first)}; the retry {now}.")
             self.retold[event.id] = turning(said, "writes twice", major=True, why=True)
         self.versions[name] = version
 
@@ -200,7 +201,7 @@ class Quorums(Teller):
         answers, version, value = _answers(call), call.get("version"), _held(call.get("value"))
         sources = listed(["itself" if name == event.node else name for name in answers])
         if len(answers) == 1:
-            sources += " alone"
+            sources = "its own replica" if event.node in answers else f"{sources} only"
         headlines: tuple[str, ...] = (f"{event.node} reads {value} from {sources}", said[0])
         older = [name for name in answers if _is_newer(version, answers[name][0])]
         if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
@@ -211,8 +212,8 @@ class Quorums(Teller):
         elif value.endswith("siblings"):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
-            headlines = (f"{event.node} hears from {sources}, and takes {value}", *headlines)
-            reason = f"{older[0]} has answered with {_held(answers[older[0]][1])}, but the newer version wins."
+            headlines = (f"{event.node} hears from {sources} and picks {value}", *headlines)
+            reason = f"{older[0]} returned {_held(answers[older[0]][1])}, but the newer version wins."
         else:
             return turning(say(headlines, ""), "reads", event.node, value, times=2)
         return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
@@ -222,28 +223,29 @@ class Quorums(Teller):
         if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
             return f"{misses}. That is allowed: the write is not complete."
         if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
-            return f"{misses}, which an earlier read has returned."
+            return f"{misses}, which an earlier read already returned."
         for replica in _answers(call):
             if record := self.sent.get((replica, repr(version))):
                 if record.end_event is None or record.end_event > event.id:
-                    return f"{misses}. That write is still on its way to {replica}."
+                    return f"{misses}. That write is still in transit to {replica}."
                 if record.fate == "dropped":
                     return f"{misses}. That write was lost on its way to {replica}."
-        return f"{misses}, because it does not wait for that answer."
+        return f"{misses}, because it does not wait for that reply."
 
     def _write_turn(self, said: Said, call: dict[str, Any]) -> Said:
         """Explains on whom a write rests, and why it is lost at once."""
         acks, asked, own = _names(call.get("acks")), _names(call.get("asked")), call.get("version")
         if isinstance(own, list) and (newer := self._newer_copy(call, acks)):
             holder, version, value = newer
-            why = "has the same counter and a higher name" if _pair(version)[0] == _pair(own)[0] else "is higher"
+            why = "wins the tie by server name" if _pair(version)[0] == _pair(own)[0] else "is higher"
             said = say(said[0], f"But {holder} keeps {value}, whose version {why}.")
             return turning(said, "lost write", major=True, why=True)
         if stand_ins := [name for name in acks if name not in asked]:
             said = say(f"The write counts the stand-in {listed(stand_ins)}",
-                       f"It is complete, though the key's replicas are {listed(asked)}.")
+                       f"It is complete, although the key's replicas are {listed(asked)}.")
         elif acks:
-            said = say(said[0], f"Of {counted(len(asked), 'replica')}, it has waited for {listed(acks)}.")
+            said = say(said[0],
+                       f"It waited for {number_word(len(acks))} of {counted(len(asked), 'replica')}: {listed(acks)}.")
         return turning(said, "completes", call.get("value"), major=bool(stand_ins) or len(acks) == 1, why=True, times=2)
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
@@ -251,9 +253,10 @@ class Quorums(Teller):
         need, value = call.get("need"), _held(call.get("value"))
         repairs = [name for name in _names(call.get("repairs")) if name not in _names(was.get("repairs"))]
         if call.get("state") != was.get("state") and call.get("state") == "done":
-            takes = f"After {counted(len(answers), 'answer')}, it takes version {version_words(call.get('version'))}"
+            takes = (f"After {counted(len(answers), 'reply', 'replies')}, it picks version "
+                     f"{version_words(call.get('version'))}")
             if was.get("repairs"):
-                takes = f"It chose version {version_words(call.get('version'))} earlier, and has written it back"
+                takes = f"It chose version {version_words(call.get('version'))} earlier and has written it back"
             others = [name for name in repairs if name != me]
             reason = (f"{takes} and sends it to {listed(others)}.", f"{takes}.") if others else f"{takes}."
             if call.get("value") in (None, []):
@@ -262,31 +265,31 @@ class Quorums(Teller):
                 reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            said = say(f"{me} gives up reading {key}", _have(answers, call, "answered"))
+            said = say(f"{me} gives up reading {key}", _have(answers, call, "replied"))
             return turning(said, "gives up", key, major=True, why=True, times=2)
         if repairs and call.get("state") == "going":
             has, quorum = len(_names(call.get("acks"))), self.latest.get("writes", {}).get("need")
             reason = "It holds back its reply until enough replicas have confirmed this value."
             if isinstance(quorum, int) and 0 < has < quorum:
                 need = number_word(quorum)
-                reason = f"Its reply waits: it has {counted(has, 'confirmation')}, and a write needs {need}."
-            said = say(f"{me} finds {value} for {call.get('client')}, and writes it back", reason)
+                reason = f"It cannot reply yet: it has {counted(has, 'confirmation')}, and a write needs {need}."
+            said = say(f"{me} finds {value} for {call.get('client')} and writes it back", reason)
             self.retold[event.id] = turning(said, "writes back", value, major=True, why=True, times=1)
         if why := self.facts.unreached(me, repairs):
             return say(f"{me} tries to repair {listed(repairs)}", f"It sends {value}, but {why}.")
         if repairs:
             return say(f"{me} repairs {listed(repairs)}",
-                       f"It sends {value} where that version may be missing.")
+                       f"It sends {value} to replicas that may lack that version.")
         if not was:
             return say(f"{me} asks {counted(len(_names(call.get('asked'))), 'replica')} for {key}", _waits(need))
         heard = [name for name in answers if name not in table_in(was.get("answers"))]
         if heard:
             version, held = _pair(answers[heard[-1]])
-            headline, have = f"{heard[-1]} answers {me}", _have(answers, call, "answered")
+            headline, have = f"{heard[-1]} replies to {me}", _have(answers, call, "replied")
             return say((f"{headline}: {_held(held)}", headline), (f"{_its(version)} {have}", have))
         if call.get("acks") != was.get("acks"):
             replica = self.facts.sender(event) or "A replica"
-            return say(f"{replica} has stored what {me} sent it", f"It confirms {value} for {key}.")
+            return say(f"{replica} has stored what {me} sent it", f"It acknowledges storing {value} for {key}.")
         return None
 
     def _write(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
@@ -302,11 +305,11 @@ class Quorums(Teller):
             return say(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
             said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
-            reason = said[1] if call.get("version") else _have(_answers(call), call, "answered")
+            reason = said[1] if call.get("version") else _have(_answers(call), call, "replied")
             self.retold[event.id] = turning(say(said[0], reason), "gives up", what, major=True, why=True, times=2)
             return said
         if call.get("version") is not None and was.get("version") is None:
-            waits = f" and waits for {number_word(need)}" if isinstance(need, int) else ""
+            waits = f" and waits for {counted(need, 'ack')}" if isinstance(need, int) else ""
             headlines = f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"
             said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
             turn = turning(said, "gives version", what, call["version"], times=2)
@@ -314,7 +317,8 @@ class Quorums(Teller):
             return turn
         if not was:
             return say(
-                f"{me} starts the write {what}", "It first asks the replicas for their versions, to choose a newer one."
+                f"{me} starts the write {what}",
+                "It first asks the replicas for their versions so it can pick a newer one."
             )
         stored = [name for name in acks if name not in _names(was.get("acks"))]
         if stored:
@@ -324,7 +328,7 @@ class Quorums(Teller):
         tells, (version, _) = f"{heard[-1]} tells {me} its version", _answers(call)[heard[-1]]
         if was.get("version") is None:
             return say(f"{tells} of {key}", f"{_its(version)} The write needs a newer one.")
-        return say(f"{tells} late", "The write already has its version, so this answer changes nothing.")
+        return say(f"{tells} too late", "The write already has its version, so this reply changes nothing.")
 
     # ---- what replicas hold
 
@@ -364,7 +368,7 @@ class Quorums(Teller):
         if len(held) > 1 and len(held) > len(had):
             keeps = f"{node.id} keeps {number_word(len(held))} siblings of {_short(key)}"
             if any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(held, 2)):
-                said = say(keeps, "The vector of one covers that of another.")
+                said = say(keeps, "One sibling's vector dominates another's.")
             else:
                 said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
             return turning(said, "siblings", len(held), major=True, why=True, times=2)
@@ -373,7 +377,7 @@ class Quorums(Teller):
             said = say(headlines, "The new version replaces all of them.")
             return turning(said, "resolves siblings", values, major=True, why=True)
         if had and len(held) == 1 and _loses(had[0], held[0]):
-            rule = "the later clock time wins" if "time" in table_in(_pair(held[0])[0]) else "it keeps no sibling"
+            rule = "the later timestamp wins" if "time" in table_in(_pair(held[0])[0]) else "no sibling is kept"
             drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
                         f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
@@ -384,8 +388,8 @@ class Quorums(Teller):
         now, before = table_in(node.fields.get("hints")), table_in(old.get("hints"))
         home = next((home for home in reversed(_changed(now, before)) if now[home]), "")
         if keys := _changed(table_in(now.get(home)), table_in(before.get(home))):
-            said = say(f"{node.id} keeps {_short(keys[-1])} for {home}",
-                       f"{home} has not answered. It will get this hint when it can be reached.")
+            said = say(f"{node.id} stores {_short(keys[-1])} as a hint for {home}",
+                       f"{home} has not replied. It will be sent the hint once it is reachable.")
             return turning(said, "keeps hint", major=True, why=True)
         gone = [home for home in before if before[home] and not now.get(home)]
         if gone:
@@ -412,7 +416,7 @@ def _why_version(call: dict[str, Any]) -> str:
     if counter <= max(heard):
         return f"That does not exceed the counter {max(heard)}, which a replica has reported."
     if max(heard) and counter == max(heard) + 1:
-        return f"Its counter is one above the highest at {listed([*_answers(call)])}."
+        return f"Its counter is one more than the highest reported by {listed([*_answers(call)])}."
     return ""
 
 
@@ -460,20 +464,20 @@ def _pair(item: Any) -> tuple[Any, Any]:
 
 
 def _have(items: Any, call: dict[str, Any], done: str) -> str:
-    """ "Two of three have answered, and it needs two." """
+    """ "Two of three have replied; the quorum is two." """
     need, asked = call.get("need"), len(_names(call.get("asked")))
     verb = "has" if len(items) == 1 else "have"
     number = number_word(len(items)).capitalize() if items else "None"
     have = f"{number} of {number_word(max(asked, len(items)))} {verb} {done}"
-    return f"{have}, and it needs {number_word(need)}." if isinstance(need, int) else f"{have}."
+    return f"{have}; the quorum is {number_word(need)}." if isinstance(need, int) else f"{have}."
 
 
 def _waits(need: Any) -> str:
     if not isinstance(need, int):
-        return "The newest of their answers counts."
+        return "It uses the newest version among the replies."
     if need == 1:
-        return "The first answer counts."
-    return f"It waits for {number_word(need)} answers and takes the newest."
+        return "It uses the first reply."
+    return f"It waits for {number_word(need)} replies and picks the newest version."
 
 
 def _held(value: Any) -> str:

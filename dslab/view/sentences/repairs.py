@@ -30,7 +30,7 @@ class Repairs(SoleTeller):
         if event.message is None:
             sent = self.facts.sent_in.get(event.id, [])
             if change:
-                return say(f"{me} tidies its store", change)
+                return say(f"{me} cleans up its store", change)
             if not sent:
                 return None
             partners = list(dict.fromkeys(m.target for m in sent))
@@ -40,26 +40,26 @@ class Repairs(SoleTeller):
         m = self.reading.messages[event.message]
         if m.source in self.scene.clients:
             return say(f"{me} runs `{shorten(as_written(m.fields.get('command')), 20)}` for {m.source}",
-                       change or "Its store stays as it is.")
+                       change or "Its store does not change.")
         if "knew" in m.fields:
             knew = m.fields["knew"]
             old = all(knew.values()) if isinstance(knew, dict) else knew
             stops = node.state.get("hot") == {} != self.facts.state_before[me].get("hot")
-            return say(f"{me} hears that {m.source} {'knew it already' if old else 'did not know it'}",
-                       f"{me} loses interest, and stops telling the rumour." if stops else
-                       "This call was useless." if old else "This call has spread the rumour.")
-        return say((f"{me} gets {_cargo(m)} from {m.source}", f"{me} gets {_cargo(m)}"),
+            return say(f"{me} learns that {m.source} {'already knew' if old else 'did not know'} the rumour",
+                       f"{me} loses interest and stops spreading the rumour." if stops else
+                       "This call was wasted." if old else "This call has spread the rumour.")
+        return say((f"{me} receives {_cargo(m)} from {m.source}", f"{me} receives {_cargo(m)}"),
                    change or self._reaction(event, node, m))
 
     def _reaction(self, event: Event, node: NodeScene, m: MessageRecord) -> str:
         if "knows" in node.state:
             knew = self.facts.state_before[node.id].get("knows")
-            return "It knew it already." if knew else "It had not heard it before."
+            return "It already knew the rumour." if knew else "It had not heard the rumour before."
         if m.type == "Rumour":
-            return "It knew it already."
+            return "It already knew the rumour."
         if sent := self.facts.sent_in.get(event.id):
-            return self.facts.unless_stopped(node.id, sent[0].target, f"It answers with {_cargo(sent[0])}")
-        return "It asks for nothing more." if m.type == "Hashes" else "No value in its store changes."
+            return self.facts.unless_stopped(node.id, sent[0].target, f"It replies with {_cargo(sent[0])}")
+        return "It does not ask for anything else." if m.type == "Hashes" else "No value in its store changes."
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         changed = changed_state(event)
@@ -74,8 +74,8 @@ class Repairs(SoleTeller):
             self.quiet ^= {me}
             self.situation = None
             if said is None and isinstance(useless := state.get("useless"), int):
-                said = say(f"{me} no longer tells the rumour",
-                           f"It has counted {counted(useless, 'call')} to peers that knew it already.")
+                said = say(f"{me} stops spreading the rumour",
+                           f"It has made {counted(useless, 'call')} to peers that already knew the rumour.")
                 return turning(said, "loses interest", major=True, why=useless > 0)
         if said is None:
             return None
@@ -95,11 +95,12 @@ class Repairs(SoleTeller):
         answer = next((m.fields for m in self.facts.sent_in.get(event.id, ())), {})
         level, sender = len(str(next(iter(hashes)))), str(self.facts.sender(event))
         if level:
-            said = say(f"{me} gets {counted(len(hashes), 'hash', 'hashes')} of level {level} from {sender}", "")
+            said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "")
         if followed := {str(child)[:-1] for child in answer.get("nodes", ())}:
             which = counted(len(followed), "hash", "hashes") if level else "the root"
             are_equal = self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store")
-            reason = f"The stores {'are equal, yet' if are_equal else 'differ, and'} it asks for what is below {which}."
+            reason = (f"The stores {'are equal, yet' if are_equal else 'differ, so'} it asks for the children of "
+                      f"{which}.")
         elif leaves := answer.get("leaves"):
             reason = f"It sends only the entries of {counted(len(leaves), 'differing leaf', 'differing leaves')}."
         elif not level and self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store"):
@@ -164,7 +165,7 @@ def _spread(states: dict[str, dict[str, Any]], quiet: set[str]) -> str:
     if not missed:
         return "The rumour has reached every running peer."
     if all(states[name].get("hot") == {} or name in quiet for name in news if news[name]):
-        return f"No running peer tells the rumour any more, and it has missed {counted(len(missed), 'peer')}."
+        return f"No running peer is spreading the rumour any more, and {counted(len(missed), 'peer')} never heard it."
     share = "most running peers, but not all" if len(known) > len(missed) else "at most half of the running peers"
     return f"The rumour has reached {share}."
 

@@ -51,19 +51,20 @@ class Replication(Teller):
         self.committed += [None] * (node.base - len(self.committed))
         sender = self.facts.sender(event)
         if sender:
-            return say(f"{node.id} takes {sender}'s snapshot up to {node.base}", f"Its log has {left} after that.")
-        headline = (f"{node.id} puts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
+            return say(f"{node.id} installs {sender}'s snapshot up to entry {node.base}",
+                       f"Its log has {left} after the snapshot.")
+        headline = (f"{node.id} compacts entries 1 to {node.base} into a snapshot", f"{node.id} takes a snapshot")
         said = say(headline, f"They are committed and applied. The log keeps {left}.")
         return turning(said, "takes snapshot", why=True)
 
     def _needs(self, leader: str) -> str:
         total = len(self.scene.voters_of(leader))
         if not self.scene.reaches_majority(leader):
-            return f"It is safe only once a majority hold it, and {leader} cannot reach a majority."
+            return f"It is safe only once a majority holds it, and {leader} cannot reach one."
         if self._changing():
             return "It is safe only once majorities of the old and the new servers hold it."
         if total == 1:
-            return "It is the only server, so it waits for no other copy."
+            return "It is the only server, so it does not wait for other copies."
         return f"It is safe only once a majority of the {number_word(total)} servers hold it."
 
     def _changing(self) -> bool:
@@ -79,7 +80,7 @@ class Replication(Teller):
             return f"{held_by(held, total)}, which is not a majority."
         if 0 < term_of(entry) < term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
-            return "A majority holds it, but it is from an older term, so it is not safe yet."
+            return "A majority holds it, but as an old-term entry it is not yet safe."
         return f"{held_by(held, total)}{'' if held == total else ', which is a majority'}."
 
     def _truncates(self, event: Event, node: NodeScene, before: list[Any], same: int) -> Said:
@@ -87,13 +88,13 @@ class Replication(Teller):
         gone = f"entries {base + same + 1} to {base + len(before)}" if several else f"entry {base + same + 1}"
         term = term_of(before[same])
         of_term = f" of term {{term:{term}}}" if term and not several else ""
-        headline = f"{node.id} throws away {gone}{of_term}"
+        headline = f"{node.id} discards {gone}{of_term}"
         if before[same] == (self.committed[base + same] if 0 <= base + same < len(self.committed) else None):
             return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, "
                                  "so this must never happen.")
         they, sender = "They were" if several else "It was", self.facts.sender(event)
         if sender and len(node.log) > same:
-            return say(headline, f"{they} never committed, and {sender} has another entry there.")
+            return say(headline, f"{they} never committed, and {sender} has a different entry there.")
         return say(headline, f"{they} never committed.")
 
     def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -109,7 +110,7 @@ class Replication(Teller):
             return say(headline, _about_last(self._why_safe(index, entry, node.term), index, several))
         source = node.fields.get("leader") or "Another server"
         applied = entry is not None and node.fields.get("last_applied") == index
-        now = f" Now it applies `{payload(entry)}`." if applied else ""
+        now = f" {node.id} now applies `{payload(entry)}`." if applied else ""
         learns = f"{node.id} learns that {what} {'are' if several else 'is'} committed"
         return say(learns, f"{source} has sent its commit index.{now}")
 
@@ -120,7 +121,7 @@ class Replication(Teller):
         if not is_majority(held, self.scene):
             return f"Only {held_by(held, total).lower()}, so a later leader may lack it."
         if 0 < term_of(entry) < term:
-            return f"It is from the older term {{term:{term_of(entry)}}}, so a later leader may still erase it."
+            return f"It is from old term {{term:{term_of(entry)}}}, so a later leader may still erase it."
         return f"{held_by(held, total)}, so every later leader must keep it."
 
 

@@ -80,7 +80,7 @@ class Placements(Teller):
         each = f" Each has {counted(min(points), 'point')} on the ring." if len(points) == 1 and min(points) else ""
         if self.moved:
             count = f"{len(self.moved)} of {len(self.before_join)} " if with_counts else ""
-            where = f"all to {self.newcomer}" if self.receivers == {self.newcomer} else "also to other servers"
+            where = f"all to {self.newcomer}" if self.receivers == {self.newcomer} else "some of them to other servers"
             ringless = " No ring is used." if points == {0} else ""
             return f"Since {self.newcomer} joined, {count}keys have moved, {where}.{ringless}"
         if not with_counts:
@@ -133,8 +133,8 @@ class Successors(Teller):
         if self.flaw or len(self.ring) < 2:
             return self.flaw
         if any(self.wrong_fingers.values()):
-            return "All successors are right. Some fingers are wrong, which can cost hops."
-        return "Each running server has the right successor." if self.had_flaw else None
+            return "All successors are correct. Some fingers are wrong, which can cost extra hops."
+        return "Every running server has the correct successor." if self.had_flaw else None
 
     def _has_wrong_finger(self, name: str) -> bool:
         return any(
@@ -147,7 +147,7 @@ class Successors(Teller):
         for _, name in self.ring:
             before = str(self.scene.nodes[name].fields.get("predecessor"))
             if why := self.scene.condition(before):
-                return f"The ring is not mended: {name} still has {before} as its predecessor, but {why}."
+                return f"The ring is not yet repaired: {name} still has {before} as its predecessor, but {why}."
         return None
 
     def _find_flaw(self) -> str | None:
@@ -163,13 +163,13 @@ class Successors(Teller):
         if alone := [name for name in wrong if following[name] == name]:
             before = str(self.scene.nodes[alone[0]].fields.get("predecessor"))
             if why := self.scene.condition(before):
-                return f"{alone[0]} knows no successor, and still has {before} as its predecessor, but {why}."
-            return f"{alone[0]} knows no successor, so it is in no ring with the others."
+                return f"{alone[0]} has no successor and still lists {before} as its predecessor, but {why}."
+            return f"{alone[0]} has no successor, so it is not in a ring with the others."
         if (rings := _count_cycles(following)) > 1:
-            whole = "" if self.scene.groups or self.scene.cuts else ", although the network is whole"
+            whole = "" if self.scene.groups or self.scene.cuts else ", although the network is connected"
             return f"The successors form {rings} separate rings{whole}."
         if wrong[1:]:
-            return "Several servers have a wrong successor, so lookups can go wrong."
+            return "Several servers have the wrong successor, so lookups can go wrong."
         return f"{wrong[0]}'s successor is {following[wrong[0]]}, so the ring skips {right[wrong[0]]}."
 
 

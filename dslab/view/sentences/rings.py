@@ -41,8 +41,8 @@ class Rings(Teller):
         sender, kept = self.facts.sender(event), self.scene.nodes[str(event.node)].fields.get("predecessor")
         if kept == sender or not (why := self.scene.condition(str(kept))):
             return None
-        said = say(f"{event.node} does not take {sender} as its predecessor",
-                   f"It keeps {kept} in that place, and has not noticed that {why}.")
+        said = say(f"{event.node} does not accept {sender} as its predecessor",
+                   f"It keeps {kept} as its predecessor and has not noticed that {why}.")
         return turning(said, "refuses predecessor", major=True, why=True, times=1)
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -75,7 +75,7 @@ class Rings(Teller):
         me, others = event.node, {name: self.scene.nodes[name].fields for name in self._members()}
         before = [name for name, fields in others.items() if names_in(fields.get("successors"))[:1] == [me]]
         if before:
-            return say(f"{me} crashes", f"{before[0]} has not noticed, and still has {me} as its successor.")
+            return say(f"{me} crashes", f"{before[0]} has not noticed and still has {me} as its successor.")
         fields = self.facts.before.get(me, {})
         keys = numbers_in(fields.get("keys"))
         if not others or not keys or "successors" in fields:
@@ -84,7 +84,7 @@ class Rings(Teller):
         lost, had = sum(key not in held for key in keys), f"It held {counted(len(keys), 'key')}"
         if not lost:
             return say(f"{me} crashes",
-                       f"{had}, and {'each' if keys[1:] else 'that'} has a replica on a running server.")
+                       f"{had}, and {'each' if keys[1:] else 'that key'} has a replica on a running server.")
         return say(f"{me} crashes", f"{had}, which no running server has now." if lost == len(keys) else
                                     f"{had}, including {counted(lost, 'key')} that no running server has now.")
 
@@ -159,7 +159,7 @@ class Rings(Teller):
     def _membership(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         self.held.update(dict.fromkeys(numbers_in(old.get("keys")), node.id))
         said = say(f"{node.id} now knows of {counted(len(names_in(node.fields['members'])), 'server')}",
-                   "From this list, it computes again where each key belongs.")
+                   "It uses this list to recompute where each key belongs.")
         if node.fields.get("tokens"):
             self.reasons[event.id] = "Each key belongs to the server with the next point on the ring."
         elif "tokens" in node.fields and node.id in names_in(node.fields["members"]):
@@ -178,7 +178,7 @@ class Rings(Teller):
         where = f"It is now on {self._listed(holders)}." if holders else "No running server has it now."
         if paused := [other.id for other in self.scene.nodes.values()
                       if other.status == "paused" and name in stored_of(other.fields)]:
-            where += f" A replica is on the paused {self._listed(paused)}."
+            where += f" There is also a replica on {self._listed(paused)} (paused)."
         if not new:
             return say(f"{me} drops its spare replica of {what}", where)
         if event.message is not None and "value" in self.reading.messages[event.message].fields:
@@ -207,13 +207,13 @@ class Rings(Teller):
             return None
         what = f"key {key_text(keys[0], node.fields)}" if len(keys) == 1 else f"{len(keys)} keys"
         if not new:
-            return say(f"{me} gives up {what}", has)
+            return say(f"{me} drops {what}", has)
         stuck, sender = self._stuck_replica(event), self.facts.sender(event)
         handed = event.message is not None and "items" in self.reading.messages[event.message].fields
         if stuck or not source or not sender or not handed:
             if isinstance(k := node.state.get("k"), int):
                 self.reasons[event.id] = f"A key is stored on the nearest {counted(k, 'server')} that a lookup finds."
-            return turning(say(f"{me} keeps {what}", stuck or has), "keeps key", me)
+            return turning(say(f"{me} stores {what}", stuck or has), "keeps key", me)
         if self.scene.is_up(sender) and new[0] in numbers_in(self.scene.nodes[sender].fields.get("keys")):
             return turning(say(f"{me} gets {what} from {sender}", has), "hands over", sender, me, times=2)
         said = say(f"{what.capitalize()} {'moves' if len(new) == 1 else 'move'} from {sender} to {me}", has)
@@ -234,26 +234,26 @@ class Rings(Teller):
         if was[:1] == now[:1]:
             if was == now or "stored" in node.fields or self._ring_shape():
                 return None
-            return say(f"{me} renews its list of successors", f"The list is now {self._listed(now)}.")
+            return say(f"{me} updates its successor list", f"The list is now {self._listed(now)}.")
         shape = self._ring_shape()
         if not now:
-            said = say(f"{me} knows no successor any more", f"{shape or 'It acts as a ring of its own'}.")
+            said = say(f"{me} no longer has a successor", f"{shape or 'It acts as a ring of its own'}.")
             if len(was) == 1:
                 self.reasons[event.id] = f"It has given up on {was[0]}, and its successor list has no other server."
             return turning(said, "loses successors", me, major=True, why=True)
         silence = self.scene.silence(me, now[0])
         if not was:
             returns = old.get("predecessor") or any(name for _, name in pairs_in(old.get("fingers")))
-            does = "turns to" if returns else "enters the ring before"
+            does = "falls back on" if returns else "joins the ring just before"
             said = say(f"{me} {does} {now[0]}",
                        f"But {silence}." if silence else f"{shape or 'It now knows a successor'}.")
             if now[0] == old.get("predecessor") and not silence:
-                self.reasons[event.id] = f"It had no successor, so it takes its predecessor {now[0]} as one."
+                self.reasons[event.id] = f"It had no successor, so it uses its predecessor {now[0]} instead."
             elif not returns and not silence:
-                self.reasons[event.id] = f"Its successor list has {'' if now[1:] else 'only '}{listed(now)}."
+                self.reasons[event.id] = f"Its successor list contains {'' if now[1:] else 'only '}{listed(now)}."
             return turning(said, "enters ring", me, major=True)
         why = self.scene.silence(me, was[0]) or (
-            f"{was[0]} has not answered in time" if event.kind == "timer" else f"Its old successor was {was[0]}")
+            f"{was[0]} did not reply in time" if event.kind == "timer" else f"Its old successor was {was[0]}")
         if self._nearer(node, now[0], was[0]):
             why = f"{now[0]} is nearer than {was[0]}"
         elif was[0] in self.scene.nodes and self.scene.nodes[was[0]].status == "absent":
@@ -265,7 +265,7 @@ class Rings(Teller):
         self.reasons[event.id] = self._why_successor(event, node, was, now[0])
         if self.scene.condition(now[0]) and (sender := self.facts.sender(event)) not in (None, now[0]):
             if (me, now[0]) in self.misled:
-                self.reasons[event.id] = f"{me} keeps going back to {now[0]}, because {sender} still names it."
+                self.reasons[event.id] = f"{me} keeps going back to {now[0]}, because {sender} still points to it."
                 return turning(said, "goes back to successor", major=True, why=True, times=1)
             self.misled.add((me, now[0]))
         return turning(said, "changes successor", me, now[0], major=True, why=True, times=4)
@@ -273,13 +273,13 @@ class Rings(Teller):
     def _why_successor(self, event: Event, node: NodeScene, was: list[str], new: str) -> str:
         """Says how a server has come by its new successor, where the run shows that."""
         if event.message is None:
-            return f"{was[0]} has not answered, and {new} is next in its successor list." if was[1:2] == [new] else ""
+            return f"{was[0]} has not replied, and {new} is next in the successor list." if was[1:2] == [new] else ""
         record = self.reading.messages[event.message]
         if record.type != "PredecessorIs" or not self._nearer(node, new, was[0]):
             return ""
         if record.source != new and (why := self.scene.condition(new)):
-            return f"{record.source} names {new} as its predecessor. {node.id} does not check it, but {why}."
-        return f"It has asked who stands before its successor, and {new} is nearer than {was[0]}."
+            return f"{record.source} reports {new} as its predecessor. {node.id} does not check, and {why}."
+        return f"It asked for its successor's predecessor, and {new} is nearer than {was[0]}."
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
         here = positions_of(node.fields)
@@ -289,7 +289,7 @@ class Rings(Teller):
         return distance(here[0], places[0][0], node.fields) < distance(here[0], places[1][0], node.fields)
 
     def _listed(self, names: list[str]) -> str:
-        return ", ".join(names[:8]) + (" and more" if len(names) > 8 else "")
+        return ", ".join(names[:8]) + " and more" if len(names) > 8 else listed(names)
 
     def _predecessor(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         was, now = old.get("predecessor"), node.fields.get("predecessor")
@@ -300,15 +300,15 @@ class Rings(Teller):
                 return say(fact, f"It claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
             said = say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
             if not shape and event.message is not None and self.reading.messages[event.message].type == "Notify":
-                instead = f"takes the place of {was}" if was else f"{node.id} had no predecessor"
+                instead = f"replaces {was}" if was else f"{node.id} had no predecessor"
                 self.reasons[event.id] = f"{now} has notified it, and {instead}."
             return turning(said, "closes ring" if shape else "changes predecessor", why=bool(shape), times=1)
         if isinstance(was, str):
-            why = self.scene.silence(node.id, was) or f"It has had no answer from {was}"
+            why = self.scene.silence(node.id, was) or f"It has had no reply from {was}"
             outlook = shape or f"{node.id} waits for a new one"
             said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
             if event.kind == "timer":
-                self.reasons[event.id] = f"{was} has not answered its check. Now another server can take that place."
+                self.reasons[event.id] = f"{was} did not reply to a check. Another server can now take its place."
             return turning(said, "drops predecessor", why=True, times=1)
         return None
 
@@ -321,8 +321,9 @@ class Rings(Teller):
         if name is None:
             dropped = sum(not isinstance(now[i][1], str) for i in new)
             what, they = ("a finger", "it") if dropped == 1 else (f"{dropped} fingers", "they")
-            return say(f"{node.id} drops {what}", f"The server that {they} pointed to has not answered in time."
-                       if event.kind == "timer" else f"It does so after a message from {self.facts.sender(event)}.")
+            return say(f"{node.id} drops {what}", f"The server that {they} pointed to did not reply in time."
+                       if event.kind == "timer" else
+                       f"It does so after receiving a message from {self.facts.sender(event)}.")
         new = [i for i in new if now[i][1] == name]
         what = f"finger {new[-1]}"
         if len(new) > 1:
@@ -330,12 +331,13 @@ class Rings(Teller):
             what = f"fingers {new[0]} to {new[-1]}" if together else f"{len(new)} fingers"
         if not isinstance(start, int) or not isinstance(name, str):
             return None
-        right, shape = f"It is the first running server at or after {key_text(start, node.fields)}.", self._ring_shape()
+        right, shape = ("That is the first running server at or after position "
+                        f"{key_text(start, node.fields)}."), self._ring_shape()
         starts = [now[i][0] for i in reversed(new) if isinstance(now[i][0], int)]
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
         said = say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
                    (f"{why} {shape}.", why) if shape and shape != WHOLE else why)
-        self.reasons[event.id] = "Fingers are shortcuts for lookups, which each server renews in turn."
+        self.reasons[event.id] = "Fingers are shortcuts for lookups. Each server refreshes its own in turn."
         return turning(said, "changes finger", why=True, times=1) if why == right else said
 
     def _buckets(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -348,7 +350,7 @@ class Rings(Teller):
                            self.facts.unless_stopped(node.id, new[0], f"Their positions share {alike}"))
             gone = [n for n in was.get(shared, []) if n not in names]
             if gone:
-                said = say(f"{node.id} drops {gone[0]} from bucket {shared}", "It has not answered.")
+                said = say(f"{node.id} drops {gone[0]} from bucket {shared}", "That server has not replied.")
                 return turning(said, "drops contact", gone[0], why=True, times=2)
         return None
 

@@ -27,22 +27,23 @@ class Rounds(Teller):
         if "round" in changed and "step" in fields:
             value = brief(fields.get("value"))
             if not old.get("round"):
-                said = say(f"{me} starts: it prefers `{value}`", "It tells the others and waits for their values.")
+                said = say(f"{me} starts out preferring `{value}`", "It tells the others and waits for their values.")
                 return turning(said, "prefers", value)
             reason = (
-                "It heard no proposal with a value, so it tossed a coin."
+                "No proposal that it received had a value, so it tossed a coin."
                 if fields.get("tossed")
-                else f"A server has proposed `{value}`, so it takes this value."
+                else f"A server proposed `{value}`, so {me} adopts that value."
             )
-            said = say(f"{me} goes to round {fields['round']} with `{value}`", reason)
+            said = say(f"{me} moves to round {fields['round']} with `{value}`", reason)
             return turning(said, "next round", bool(fields.get("tossed")), why=True)
         if "step" in changed and fields["step"] == "propose" and isinstance(fields.get("proposals"), dict):
             mine = _latest(fields["proposals"]).get(me)
             if mine is None:
-                said = say(f"{me} proposes nothing in round {fields.get('round')}", "It saw no majority for a value.")
+                said = say(f"{me} proposes nothing in round {fields.get('round')}",
+                           "It did not see a majority for any value.")
                 return turning(said, "proposes nothing", why=True)
             headline = f"{me} proposes `{brief(mine)}` in round {fields.get('round')}"
-            return turning(say(headline, "Most servers prefer this value."), "proposes", mine, why=True)
+            return turning(say(headline, "A majority of the servers prefer this value."), "proposes", mine, why=True)
         if ("reports" in changed or "proposals" in changed) and event.message is not None:
             record = self.reading.messages[event.message]
             sent = record.fields.get("value")
@@ -89,7 +90,7 @@ class Rounds(Teller):
             elif 2 * max(counts.values(), default=0) <= len(heard):
                 headline = f"{node.id} falls back on `{decision}` in a tie"
         values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
-        return say(headline, f"It has heard {listed(values) or 'nothing'}.")
+        return say(headline, f"It has received {listed(values) or 'nothing'}.")
 
     def tell_situation(self) -> str | None:
         nodes = [self.scene.nodes[name] for name in self.nodes]
@@ -99,19 +100,19 @@ class Rounds(Teller):
         for name, value in decided:
             first, expected = decided[0]
             if value != expected:
-                return f"{faulty}{first} has decided `{brief(expected)}`, but {name} `{brief(value)}`."
+                return f"{faulty}{first} has decided `{brief(expected)}`, but {name} has decided `{brief(value)}`."
         if decided and len(decided) == len(correct):
-            return f"{faulty}All correct servers that run have decided `{brief(decided[0][1])}`."
+            return f"{faulty}All correct running servers have decided `{brief(decided[0][1])}`."
         if "step" in nodes[0].fields and 2 * len(self.scene.running()) <= len(nodes):
-            return f"{out_of_reach(self.scene, self.nodes)}, so no server has a majority."
+            return f"{out_of_reach(self.scene, self.nodes)}, so no server can reach a majority."
         return faulty.strip()
 
     def _decides(self, event: Event, node: NodeScene, what: str) -> Said:
         if isinstance(node.fields.get("heard"), dict) and node.fields["heard"]:
-            return say(f"{node.id} decides: `{what}`", "It works this out from the values that it has heard.")
+            return say(f"{node.id} decides on `{what}`", "It works this out from the values that it has received.")
         if event.message is None:
-            return say(f"{node.id} decides: `{what}`", self.facts.sends(event, node.id) or "Its timer has run out.")
-        return say(f"{node.id} decides: `{what}`", "It has heard this value from enough servers.")
+            return say(f"{node.id} decides on `{what}`", self.facts.sends(event, node.id) or "Its timer has expired.")
+        return say(f"{node.id} decides on `{what}`", "It has received this value from enough servers.")
 
     def _hears_of(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         before = old.get("heard") if isinstance(old.get("heard"), dict) else {}
@@ -122,10 +123,10 @@ class Rounds(Teller):
         sender, said = self.facts.sender(event), brief(node.fields["heard"][new[0]])
         if len(path) == 1:
             others = [key for key in node.fields["heard"] if key != node.id]
-            return say(f"{node.id} hears from {sender}: `{said}`", f"It has heard from {listed(others)} so far.")
+            return say(f"{node.id} hears `{said}` from {sender}", f"It has heard from {listed(others)} so far.")
         return say(
-            f"{sender} tells {node.id}: {path[-2]} said `{said}`",
-            f"{node.id} knows this only from {sender}.",
+            f"{sender} tells {node.id} that {path[-2]} said `{said}`",
+            f"{node.id} has only {sender}'s word for this.",
         )
 
 

@@ -49,7 +49,7 @@ class Shards(Teller):
             return None
         if event.kind == "complete":
             took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
-            return turning(say(f"{node.id} hears of its commit after {took_ms:.0f} ms", ""), "commits", event.id)
+            return turning(say(f"{node.id}'s commit is confirmed after {took_ms:.0f} ms", ""), "commits", event.id)
         changed = changed_state(event)
         if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
             _, name, timestamp = proposal
@@ -64,7 +64,7 @@ class Shards(Teller):
             self.logged.add((name, step, timestamp))
             if step == "prepared" and is_new:
                 self.prepared[name] = timestamp
-                said = say(said[0], f"It asks for a timestamp of at least {timestamp}, above all that it has used.")
+                said = say(said[0], f"It asks for a timestamp of at least {timestamp}, higher than any it has used.")
                 return turning(said, "prepares", name, why=True, times=2)
             if step == "decided" and is_new:
                 self._note_decision(name, timestamp)
@@ -85,23 +85,23 @@ class Shards(Teller):
 
     def _why_chosen(self, event: Event, name: str, timestamp: float) -> str:
         if timestamp == self.prepared.get(name):
-            return "The other group's vote allows no lower one."
+            return "The other group's vote rules out a lower one."
         if timestamp == self.facts.before[str(event.node)]["highest"] + 1:
             return "That is just above its group's highest so far."
         if (clock := self._clock(event)) is None:
             return ""
         if (margin := round(timestamp) - clock) > 0:
-            return f"It adds {margin} ms for clock error to its time, {clock}."
-        return f"It adds nothing for clock error to its time, {clock}."
+            return f"Its clock reads {clock}, plus {margin} ms of uncertainty."
+        return f"Its clock reads {clock}, with no margin added."
 
     def _why_past(self, event: Event) -> Iterator[str]:
         """Compares the timestamp that a leader has waited for with its clock, and with the true time."""
         at = self.decided[self.scene.nodes[str(event.node)].state["waited"][-1]]
         now, clock = event.time_us / 1000, self._clock(event)
         if at >= now:
-            yield f"It takes timestamp {at} to be past, but the true time is only {now:.0f}."
+            yield f"It assumes timestamp {at} has passed, but the true time is only {now:.0f}."
         elif clock is not None and clock > at:
-            yield f"Its clock shows {clock}, so {at} is past if it errs by less than {clock - at:.0f} ms."
+            yield f"Its clock reads {clock}, so {at} has passed if the error is under {clock - at:.0f} ms."
 
     def _why_seen(self, event: Event) -> Iterator[str]:
         """Compares a read's timestamp with those of the writes of its keys."""
@@ -113,14 +113,14 @@ class Shards(Teller):
             elif seen.keys() & self.writes[name].keys():
                 yield f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
         if missed := {key: newest[key] for key in seen if newest.get(key, seen[key]) != seen[key]}:
-            yield f"Its timestamp {at} covers {_code(missed)}, which it misses."
+            yield f"It misses {_code(missed)}, although its timestamp {at} covers that."
         else:
             yield f"It gets the newest versions up to its timestamp {at}."
 
     def _note_decision(self, name: str, timestamp: float) -> None:
         if self.decided:
             earlier = next(reversed(self.decided.values()))
-            verb = "rise" if timestamp > earlier else "do not rise"
+            verb = "increase" if timestamp > earlier else "do not increase"
             self.order = f"The timestamps of the last two commits {verb}: {earlier}, then {timestamp}."
         else:
             self.order = f"A transaction has committed with timestamp {timestamp}."
@@ -137,7 +137,7 @@ class Shards(Teller):
             if not node.leads or name in node.state.get("waited", ()):
                 del self.waiting[name]
             elif not self.anomaly:
-                return f"{leader} is in the commit wait for timestamp {self.decided[name]}, and keeps its locks."
+                return f"{leader} is in the commit wait for timestamp {self.decided[name]} and still holds its locks."
         return self.anomaly or self.order
 
     def tell_event(self, event: Event) -> Said | None:
@@ -154,7 +154,7 @@ class Shards(Teller):
         if event.kind == "invoke":
             command = str(event.detail["command"])
             return say(f"{me} {'writes' if '=' in command else 'reads'} {_code(command)}",
-                       "It asks the coordinator's group." if "=" in command else "It takes no locks.")
+                       "It asks the coordinator's group." if "=" in command else "It does not acquire any locks.")
         if event.kind == "complete":
             result = event.detail["result"]
             if "read" in result:
@@ -178,7 +178,7 @@ class Shards(Teller):
         if 2 * len(reached) > len(group):
             return None
         whom = "no other replica" if len(reached) == 1 else "too few replicas"
-        return f"It needs a majority of its group, but it reaches {whom}."
+        return f"It needs a majority of its group, but it can reach {whom}."
 
     def _group_stops(self, event: Event) -> Said | None:
         """Tells a crash after which no replica of that group reaches a majority."""
@@ -214,10 +214,10 @@ class Shards(Teller):
             words = {"writes": _code(entry["writes"]), "timestamp": entry["timestamp"]}
             return say(f"Group {group} {does.format(**words)}", reason.format(**words))
         if now["highest"] != before.get("highest"):
-            return say(f"Group {group} notes timestamp {now['highest']}", "A read has asked for this timestamp.")
+            return say(f"Group {group} records timestamp {now['highest']}", "A read has asked for this timestamp.")
         if "proposal" in changed_state(event) and now["proposal"]:
             return say(f"{me} proposes {PROPOSED[now['proposal'][0]]}",
-                       self._group_shortfall(me) or "It counts once a majority has accepted it.")
+                       self._group_shortfall(me) or "The proposal takes effect once a majority has accepted it.")
         if "waited" in changed_state(event):
             said = say(f"{me} ends the commit wait", "Now its group may apply the writes.")
             return turning(said, "ends wait", event.id, times=2)
@@ -226,11 +226,11 @@ class Shards(Teller):
     def _shard_paxos(self, event: Event, me: str) -> Said | None:
         changed, role = changed_state(event), self.scene.nodes[me].fields["role"]
         if "role" in changed and role == "leader":
-            said = say(f"{me} leads its group",
-                       self._group_shortfall(me) or "It goes on from what the group's log holds.")
+            said = say(f"{me} becomes leader of its group",
+                       self._group_shortfall(me) or "It resumes from the state in the group's log.")
             return turning(said, "leads", me, why=bool(self.scene.nodes[me].fields["ledger"]))
         if "role" in changed and role == "candidate":
-            return say(f"{me} wants to lead its group",
+            return say(f"{me} tries to become leader of its group",
                        self._group_shortfall(me) or "It needs promises from a majority of the group.")
         if "role" in changed:
             return say(f"{me} is a follower again", "It has heard of another replica's ballot.")
@@ -241,7 +241,7 @@ class Shards(Teller):
     def _shard_hears(self, m: MessageRecord) -> Said | None:
         me, timestamp = m.target, m.fields.get("timestamp")
         if m.type == "Accept":
-            return say(f"{me} gets a record for the log", f"{m.source} has proposed it.")
+            return say(f"{me} receives a log record", f"{m.source} has proposed it.")
         if self.scene.nodes[me].fields["role"] != "leader":
             return None
         if m.type in ("Write", "PrepareWrites"):
@@ -250,7 +250,7 @@ class Shards(Teller):
         if m.type == "Read":
             return say(f"{me} is asked for {_code(m.fields['key'])}", f"{m.source} reads at timestamp {timestamp}.")
         if m.type == "Prepared":
-            return say(f"{me} gets a yes from {m.source}", f"The prepare timestamp is {timestamp}.")
+            return say(f"{me} gets a yes vote from {m.source}", f"The prepare timestamp is {timestamp}.")
         return say(f"{me} learns the decision", f"The timestamp is {timestamp}.") if m.type == "Commit" else None
 
 

@@ -11,7 +11,7 @@ from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
 from .teller import Teller, TurningPoint, turning
 
-HOW = {"at once": "It has asked no other server.", "waited": "No majority has answered in time.",
+HOW = {"at once": "It did not ask any other server.", "waited": "No majority replied in time.",
        "majority": "The request is committed, so a majority has it."}
 
 
@@ -21,16 +21,16 @@ class Shops(Teller):
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         for client, (_, result, how) in _new(node, old, "replied"):
             refuses = result == "refuse"
-            does = "refuses the request of" if refuses else f"replies `{shorten(in_words(result), 20)}` to"
+            does = "rejects the request from" if refuses else f"replies `{shorten(in_words(result), 20)}` to"
             said = say(f"{node.id} {does} {client}", HOW.get(str(how), ""))
             return turning(said, "replies", node.id, how, refuses, major=how != "majority", why=True, times=4)
         for client, (_, command, tries) in _new(node, old, "asking"):
             leader = node.fields.get("leader")
-            way = ("It knows no leader, so it will try again." if not leader else
+            way = ("It does not know of a leader, so it will try again." if not leader else
                    "The request is in its log, but not yet committed." if leader == node.id else
-                   self.facts.unless_stopped(node.id, leader, f"It passes the request of {client} on to {leader}"))
-            does = "waits" if tries == 1 else "still waits"
-            said = say(f"{node.id} {does} for the others: `{command}`", way)
+                   self.facts.unless_stopped(node.id, leader, f"It forwards {client}'s request to {leader}"))
+            does = "is waiting" if tries == 1 else "is still waiting"
+            said = say(f"{node.id} {does} to run `{command}`", way)
             return said if tries != 1 or self.scene.reaches_majority(node.id) else turning(said, "waits", command)
         return None
 
@@ -39,7 +39,7 @@ class Shops(Teller):
             return None
         sold = self.scene.nodes[str(event.node)].fields["store"]
         missed = sorted({seat for name in self.nodes for seat in self.scene.nodes[name].fields["store"]} - {*sold})
-        replica = f"has {listed(list(sold)) or 'no seat'} as sold"
+        replica = f"shows {listed(list(sold)) or 'no seat'} as sold"
         if missed:
             replica = f"{replica}, but not {listed(missed)}" if sold else f"lacks the sale of {listed(missed)}"
         return said.retold(say(said[0], (f"{said[1]} Its replica {replica}.", said[1])))

@@ -28,8 +28,11 @@ class SlotTurns(Teller):
         if got.type == "Accept" and is_below(got.fields.get("ballot"), old.get("ballot")):
             what = f"{got.source}'s `{payload(got.fields['value'])}`"
             accepts = has_changed or any(sent.type == "Accepted" for sent in self.facts.sent_in.get(event.id, []))
-            does = f"takes {what} against its promise" if accepts else f"ignores {what}"
-            said = say(f"{node.id} {does}", f"It promised {named(old['ballot'])}, above {named(got.fields['ballot'])}.")
+            does = f"accepts {what} despite its promise" if accepts else f"ignores {what}"
+            said = say(
+                f"{node.id} {does}",
+                f"It promised {named(old['ballot'])}, which is higher than {named(got.fields['ballot'])}.",
+            )
             return turning(said, "too late", does, major=True, why=True)
         if said is None or node.role not in LEADING:
             return None
@@ -41,7 +44,7 @@ class SlotTurns(Teller):
             reason = (
                 "Its promises cover all slots, so it skips phase 1 and sends only `Accept`."
                 if self.scene.reaches_majority(node.id)
-                else "Its `Accept` cannot get a majority's answers now."
+                else "It cannot get replies to its `Accept` from a majority at the moment."
             )
             return turning(say(said[0], reason), "proposes slot", said[0], why=True)
         return None
@@ -57,13 +60,13 @@ def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
     kept = [f"`{value}`" for value in again.values() if value != "no-op"]
     gaps = [str(number) for number, value in again.items() if value == "no-op"]
     if kept:
-        rest = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " again, which may be chosen"
+        rest = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " again, which may already be chosen"
         if len(leader.fields["slots"]) < max(map(int, again)):
             rest = ", but leaves an earlier slot empty"
         return f"It proposes the reported {listed(kept)}{rest}.", "It proposes what was reported."
     if promise.fields.get("accepted") and not gaps:
         return (f"It proposes none of the commands that {promise.source} has reported.",)
-    return ("It has enough promises, and they count for all later slots.",)
+    return ("It has enough promises, and they cover all later slots.",)
 
 
 def _chooses(leader: NodeScene, number: int) -> Said:

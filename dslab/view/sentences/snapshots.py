@@ -31,7 +31,7 @@ class Snapshots(Teller):
         markers = [m.target for m in sent if m.type == "Marker"]
         if fields.get("recorded") != old.get("recorded"):
             why = f"{got.source}'s marker has arrived." if got else f"{me} starts the snapshot."
-            sends = f"{me} sends a marker to {listed(markers)}." if markers else f"{me} sends no marker now."
+            sends = f"{me} sends a marker to {listed(markers)}." if markers else f"{me} does not send any markers now."
             if stopped := self.facts.unreached(me, markers):
                 sends = f"It sends markers, but {stopped}."
             return say(f"{me} records its balance: {fields.get('recorded')}", (f"{why} {sends}", why))
@@ -60,7 +60,7 @@ class Snapshots(Teller):
             return self._receipt(got, said, changed)
         if said and "recorded" in changed:
             if (old := self.facts.before.get(me, {}).get("recorded")) is not None:
-                said = say(said[0], f"It had recorded {old} already, and overwrites that.")
+                said = say(said[0], f"It had already recorded {old} and overwrites that value.")
             return turning(said, "records", event.id, major=len(self._saved_in) == 1, why=True, times=4)
         return turning(said, "pays", event.id, times=8) if said and got is None else None
 
@@ -79,49 +79,49 @@ class Snapshots(Teller):
         if self._saved_in and isinstance(waiting, list):
             headline += f" {'before' if m.source in waiting else 'after'} {m.source}'s marker"
         if sent_outside and (received_inside or is_recorded):
-            reason = f"{m.source} recorded before it paid. This money counts twice."
+            reason = f"{m.source} recorded its balance before paying. This money is counted twice."
         elif is_recorded and not received_inside:
-            reason = f"Neither recorded balance has this money, so {m.target} records it as on its way."
+            reason = f"Neither recorded balance includes this money, so {m.target} logs it as in transit."
         elif not sent_outside and not received_inside:
-            reason = f"Neither recorded balance has this money, but {m.target} does not record it."
+            reason = f"Neither recorded balance includes this money, but {m.target} does not record it."
         else:
             return turning(said, "is paid", m.id, why=sent_outside or is_recorded)
         return turning(say((headline, said[0]), reason), "crosses the cut", m.id, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         banks = {me: self.scene.nodes[me].fields for me in self.nodes}
-        began = f"The banks began with {sum(self._opening.values())}."
+        began = f"The banks started with a total of {sum(self._opening.values())}."
         if all(bank.get("recorded") is None for bank in banks.values()):
             for m in self._orphans:
                 return f"{m.target}'s checkpoint has an orphan message: {m.source} has saved nothing since it paid."
-            return f"{began} No snapshot is recorded."
+            return f"{began} No snapshot has been recorded."
         missing = [(me, str(peer)) for me, bank in banks.items() if isinstance(bank.get("waiting"), list)
                    for peer in bank["waiting"]]
         for me, peer in missing:
             if why := self.scene.condition(peer) or self.scene.obstacle(peer, me):
-                return f"{me} lacks {peer}'s marker, and {why}."
+                return f"{me} is waiting for {peer}'s marker, but {why}."
         if any(bank.get("recorded") is None for bank in banks.values()):
             return "Only some banks have recorded their balances."
         balances, links = (_money([bank.get(name) for bank in banks.values()]) for name in ("recorded", "channels"))
         if missing:
             return f"{began} The recorded balances add up to {balances}."
         excess = balances + links - sum(self._opening.values())
-        verdict = f"{abs(excess)} too {'much' if excess > 0 else 'little'}" if excess else "the right total"
-        return f"The snapshot has {balances} in balances and {links} on its way: {verdict}."
+        verdict = f"{abs(excess)} too {'much' if excess > 0 else 'little'}" if excess else "the correct total"
+        return f"The snapshot shows {balances} in balances and {links} in transit, which is {verdict}."
 
     def _marker(self, node: NodeScene, sender: str) -> Said | None:
         banks = [self.scene.nodes[name].fields for name in self.scene.servers]
         if all(bank.get("recorded") is not None and bank.get("waiting") == [] for bank in banks):
             balances, links = (_money([bank.get(name) for bank in banks]) for name in ("recorded", "channels"))
-            said = say(f"The snapshot is complete and shows {balances + links}",
-                       f"The banks have recorded {balances} as balances and {links} as money on its way.")
+            said = say(f"The snapshot is complete and totals {balances + links}",
+                       f"The banks have recorded {balances} in balances and {links} in transit.")
             return turning(said, "snapshot complete", major=True)
         waiting = node.fields.get("waiting")
         if not isinstance(waiting, list):
             return None
         return say(f"{node.id} receives {sender}'s marker",
-                   f"{node.id} still waits for a marker from {listed(list(map(str, waiting)))}." if waiting else
-                   f"{node.id} waits for no more markers.")
+                   f"{node.id} is still waiting for a marker from {listed(list(map(str, waiting)))}." if waiting else
+                   f"{node.id} is not waiting for any more markers.")
 
 
 def _money(value: Any) -> int:
@@ -133,7 +133,7 @@ def _money(value: Any) -> int:
 def _booked(sender: str, fields: dict[str, Any], old: dict[str, Any], begun: bool) -> str:
     has, waiting = f"It now has {fields.get('balance')}", fields.get("waiting")
     if (more := _money(fields.get("channels")) - _money(old.get("channels"))) > 0:
-        return f"{has}, and it records {more} as money on its way."
+        return f"{has}, and it records {more} as money in transit."
     if fields.get("checkpoints") and fields["checkpoints"] != old.get("checkpoints"):
         return f"{has}, and it saves a checkpoint."
     if not begun:

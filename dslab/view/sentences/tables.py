@@ -22,7 +22,8 @@ class Tables(Teller):
         if len(now) > len(was):
             moved = sum(key in after and after[key][0] != bucket for key, (bucket, _) in before.items())
             said = say(f"The table grows from {len(was)} to {len(now)} buckets",
-                       f"It had {counted(len(before), 'key')}, and it moves {counted(moved, 'key')} to another bucket.")
+                       f"It had {counted(len(before), 'key')}, and it moves {counted(moved, 'key')} to a different "
+                       "bucket.")
             return turning(said, "grows", len(now), major=True, why=True)
         size = f"The table has {counted(len(after), 'key')} in {counted(len(now), 'bucket')}."
         for key, (bucket, value) in (before | after).items():
@@ -39,7 +40,8 @@ class Tables(Teller):
         if len(self.nodes) > 1 or not self.scene.is_up(self.nodes[0]) or not isinstance(buckets, list):
             return None
         collide = any(isinstance(bucket, list) and len(bucket) > 1 for bucket in buckets)
-        return f"The table has {counted(len(buckets), 'bucket')}, and {'some' if collide else 'no'} keys share one."
+        return (f"The table has {counted(len(buckets), 'bucket')}, and {'some' if collide else 'no'} keys share a "
+                "bucket.")
 
 
 def _entries(buckets: list[Any]) -> dict[str, tuple[int, str]]:

@@ -18,8 +18,8 @@ class Takeovers(SoleTeller):
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
             return say(f"{node.id} takes over as the primary",
-                       "An action in the schedule made its timer run out early." if self.facts.hurried(event) else
-                       "No heartbeat came in time. It can't tell whether the other server crashed.")
+                       "A scheduled action made its timer expire early." if self.facts.hurried(event) else
+                       "No heartbeat arrived in time. It cannot tell if the other server crashed.")
         if event.message is None:
             return None
         m = self.reading.messages[event.message]
@@ -28,7 +28,8 @@ class Takeovers(SoleTeller):
         if m.type == "Stored" and "waiting" in node.state:
             return self._acknowledgement(node, m.source)
         if m.type == "Copy" and node.leads:
-            said = say(f"{node.id} ignores a copy from {m.source}", "It has taken over, so it acknowledges nothing.")
+            said = say(f"{node.id} ignores a copy from {m.source}",
+                       "It has taken over, so it no longer acknowledges copies.")
             return turning(said, "ignores copy", why=True)
         new = _orders(node.fields)[len(_orders(self.facts.before.get(node.id, {}))):]
         if not new and m.type == "Copy":
@@ -39,12 +40,12 @@ class Takeovers(SoleTeller):
         if m.type == "Copy":
             said = say(f"{node.id} stores {what}", self.facts.sends(event, node.id) or "")
         else:
-            said = say(f"{node.id} learns of {what}", f"A heartbeat from {m.source} has brought the orders.")
+            said = say(f"{node.id} learns of {what}", f"The orders arrived with a heartbeat from {m.source}.")
         return turning(said, "copies orders", new, times=5)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said and event.node in self.nodes and event.detail == "silence":
-            return turning(say(f"{event.node} times out, and takes over as the primary", said[1]), "takes over",
+            return turning(say(f"{event.node} times out and takes over as the primary", said[1]), "takes over",
                            major=True, why=True)
         return None
 
@@ -58,7 +59,7 @@ class Takeovers(SoleTeller):
         if primary.status == "up" and _waiting(primary.state):
             why = self.scene.silence(primary.id, other.id)
             if why or other.leads:
-                return f"{primary.id} waits for an acknowledgement, but {why or 'was replaced'}."
+                return f"{primary.id} is waiting for an acknowledgement, but {why or 'it has been replaced'}."
         if other.role != "primary":
             if why := self.scene.condition(primary.id) or self.scene.obstacle(primary.id, other.id):
                 return f"{other.id} is still the backup, and {why}."
@@ -76,16 +77,17 @@ class Takeovers(SoleTeller):
         before, now = _waiting(self.facts.state_before.get(node.id, {})), _waiting(node.state)
         orders = [order for client, (_, order) in before.items() if client not in now]
         if not orders:
-            return say(f"{node.id} gets an acknowledgement", "It names no order that still waits.")
+            return say(f"{node.id} receives an acknowledgement", "It does not cover any pending order.")
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
         said = say(f"{node.id} confirms {what}", f"It now knows that {backup} has a copy.")
         return turning(said, f"{node.id} confirms", orders, why=True, times=5)
 
     def _order(self, node: NodeScene, client: str, order: Any) -> Said:
         if not node.leads:
-            return say(f"{node.id} refuses {_named(order)}", "It is the backup, and only a primary takes orders.")
+            return say(f"{node.id} rejects {_named(order)}", "It is the backup, and only a primary takes orders.")
         if client in _waiting(node.state):
-            said = say(f"{node.id} does not confirm {_named(order)} yet", "It sends a copy, and waits for the answer.")
+            said = say(f"{node.id} does not confirm {_named(order)} yet",
+                       "It sends the backup a copy and waits for an acknowledgement.")
             return turning(said, "waits for backup", order, why=True)
         other = next((self.scene.nodes[name] for name in self.scene.servers if name != node.id), None)
         if other is None or other.status in ("crashed", "absent"):
@@ -93,9 +95,9 @@ class Takeovers(SoleTeller):
         elif order in _orders(other.fields):
             reason = f"{other.id} has this order too."
         elif other.leads:
-            reason = f"{other.id} also believes that it is the primary, and does not have this order."
+            reason = f"{other.id} also believes it is the primary and does not have this order."
         elif why := self.scene.obstacle(node.id, other.id):
-            reason = f"{other.id} does not have it, and gets no heartbeat while {why}."
+            reason = f"{other.id} does not have it and receives no heartbeats while {why}."
         else:
             reason = f"{other.id} does not have it yet. The next heartbeat will carry it."
         said = say(f"{node.id} confirms {_named(order)} to {client}", reason)
@@ -110,14 +112,14 @@ class Detectors(SoleTeller):
         suspect, timeout = node.fields.get("suspect"), node.fields.get("timeout")
         if sender is None:
             hurried = self.facts.hurried(event)
-            late = "Its timer ran out early." if hurried else f"No heartbeat came within {timeout} ms."
+            late = "Its timer expired early." if hurried else f"No heartbeat arrived within {timeout} ms."
             said = say(f"{node.id} suspects {suspect}", f"{late} {self.facts.really(node.id, suspect)}")
             return turning(said, "suspects", timeout, major=True, why=True)
         if suspect != sender and self.facts.before.get(node.id, {}).get("suspect") == sender:
-            said = say(f"{node.id} stops suspecting {sender}", f"A heartbeat has come. The timeout is {timeout} ms.")
+            said = say(f"{node.id} stops suspecting {sender}", f"A heartbeat has arrived. The timeout is {timeout} ms.")
             return turning(said, "trusts", timeout, why=True)
-        said = say(f"{node.id} gets a heartbeat from {sender}",
-                   f"It still suspects {sender}." if suspect == sender else "It suspects nobody.")
+        said = say(f"{node.id} receives a heartbeat from {sender}",
+                   f"It still suspects {sender}." if suspect == sender else "It does not suspect any server.")
         return turning(said, "keeps suspecting", why=True) if suspect == sender else said
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -126,7 +128,8 @@ class Detectors(SoleTeller):
         if event.kind == "deliver" and event.node in self.nodes:
             node = self.scene.nodes[event.node]
             if not node.timers and node.fields.get("suspect") not in self.scene.servers:
-                said = say(f"{node.id} gets a heartbeat", "It sets no timer, so it cannot notice a silence.")
+                said = say(f"{node.id} receives a heartbeat",
+                           "It does not set a timer, so it cannot notice if the heartbeats stop.")
                 return turning(said, "no timer", why=True)
         return None
 

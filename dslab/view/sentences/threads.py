@@ -38,7 +38,7 @@ def action(run: Interleaving, step: int) -> str:
     if verb == "compute":
         return f"{now.thread} computes {_code(values[0] if values else run.line_of(step))}"
     if verb in ("acquire", "release"):
-        return f"{now.thread} {'takes' if verb == 'acquire' else 'gives back'} the lock {_code(name)}"
+        return f"{now.thread} {'acquires' if verb == 'acquire' else 'releases'} the lock {_code(name)}"
     if before.cells == now.cells:
         return f"{now.thread} tests {_code(name)} and finds {_code(now.cells[name])}"
     return f"{now.thread} tests {_code(name)} and sets it to {_code(now.cells[name])}"
@@ -50,7 +50,7 @@ def hindrance(moment: Moment, thread: str) -> str:
     if lock is not None:
         holder = moment.locks[lock]
         return f"{thread} waits for the lock {_code(lock)}, which {'it' if holder == thread else holder} holds"
-    return "" if state["next"] else f"{thread} has {'failed' if state['failed'] else 'ended'}"
+    return "" if state["next"] else f"{thread} has {'failed' if state['failed'] else 'finished'}"
 
 
 def result(run: Interleaving) -> str:
@@ -93,7 +93,7 @@ def _trouble(run: Interleaving, step: int) -> Said | None:
     if len(now.waiting) == 1:
         return say(f"{now.waiting[0]} waits forever", f"{hindrance(now, now.waiting[0])}.")
     waits = [f"{name} waits for {now.locks[now.awaited(name) or '']}" for name in now.waiting]
-    return say("No thread can go on", (f"{listed(waits)}.", "Each waits for a lock that is never given back."))
+    return say("No thread can continue", (f"{listed(waits)}.", "Each is waiting for a lock that is never released."))
 
 
 def _ending(run: Interleaving) -> Said | None:
@@ -101,7 +101,7 @@ def _ending(run: Interleaving) -> Said | None:
     if run.idle_since is not None:
         left = [name for name in run.functions if last.threads[name]["next"]]
         since = f"step {run.idle_since}" if run.idle_since else "the start"
-        return say(f"{listed(left)} {'has' if len(left) == 1 else 'have'} still not ended",
+        return say(f"{listed(left)} {'has' if len(left) == 1 else 'have'} still not finished",
                    f"Memory has not changed since {since}. Later steps are not shown.")
     if not last.over or any(state["failed"] for state in last.threads.values()):
         return None
@@ -110,8 +110,9 @@ def _ending(run: Interleaving) -> Said | None:
         cell = wrong[0]
         lost = (f"In step {k}, {said[0]}." for k in range(step, 0, -1)
                 if run.moments[k].did[1] == cell and (said := _overwrites(run, k)))
-        return say(f"{_code(cell)} ends as {_code(last.cells[cell])}, not {_code(run.ends[cell])}", next(lost, final))
-    ended = "All threads have ended"
+        return say(f"{_code(cell)} ends up as {_code(last.cells[cell])}, not "
+                   f"{_code(run.ends[cell])}", next(lost, final))
+    ended = "All threads finished"
     return say((f"{ended} with {_values(run)}", ended) if run.ends else ended, final)
 
 
@@ -130,7 +131,7 @@ def _overwrites(run: Interleaving, step: int, soon: bool = False) -> Said | None
         what = "addition" if theirs > seen else "update"
         headline = f"{me} {'is about to wipe' if soon else 'wipes'} out {other}'s {what}"
     else:
-        headline = f"{me} has not seen {other}'s write" if soon else f"{me} writes over {other}'s write"
+        headline = f"{me} has not seen {other}'s write" if soon else f"{me} overwrites {other}'s write"
     why = f"It read {_code(seen)} from {_code(cell)} before {other} wrote {_code(theirs)}"
     return say(headline, (f"{why}, and {'will now write' if soon else 'now writes'} {_code(value)}.", f"{why}."))
 
@@ -141,7 +142,7 @@ def _effect(run: Interleaving, step: int) -> str:
     if stopped := [thread for thread in now.waiting if thread not in before.waiting]:
         return f"Now {hindrance(now, stopped[0])}."
     if freed := [thread for thread in before.waiting if thread not in now.waiting]:
-        return f"Now {' or '.join(freed)} can take it."
+        return f"Now {' or '.join(freed)} can acquire it."
     if (me in run.inside(step)) != (me in run.inside(step - 1)):
         return f"It {'enters' if me in run.inside(step) else 'leaves'} {_code(run.alone)}."
     if not now.threads[me]["next"]:
@@ -149,8 +150,8 @@ def _effect(run: Interleaving, step: int) -> str:
     if verb == "write":
         return f"Before this step, {_code(name)} was {_code(before.cells[name])}."
     return {
-        "read": "It goes on with this value, even if memory changes later.",
+        "read": "It continues with this value, even if memory changes later.",
         "compute": f"Only {me} knows the result. Memory does not change.",
-        "acquire": f"No other thread can take it until {me} gives it back.",
+        "acquire": f"No other thread can acquire it until {me} releases it.",
         "release": "The lock is free again.",
-    }.get(verb, "Testing and setting are one step, so no other thread can come between.")
+    }.get(verb, "Test-and-set is a single step, so no other thread can run in between.")

@@ -46,9 +46,9 @@ class Times(Teller):
             silence = self._why_no_reply(sent[-1])
             return say("The client asks for the time", f"The query carries t1 = {_ms(fields['t1'])}{silence}.")
         if {"waiting", "wall", "monotonic"} <= set(state):
-            return say("The client looks at its clocks" if state["waiting"] else "The client gives up",
-                       f"Its wall clock has counted {state['wall']} ms, and its monotonic clock "
-                       f"{state['monotonic']} ms.")
+            return say("The client checks its clocks" if state["waiting"] else "The client gives up",
+                       f"Its wall clock has advanced {state['wall']} ms and its monotonic clock {state['monotonic']} "
+                       "ms.")
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -66,7 +66,7 @@ class Times(Teller):
         if all(isinstance(state.get(clock), int) for clock in ("wall", "monotonic")):
             ahead, waits = state["wall"] - state["monotonic"], state.get("waiting")
             counted = "as much as" if abs(ahead) <= 1 else "more than" if ahead > 0 else "less than"
-            self._situation = f"At the last check, the wall clock had counted {counted} the monotonic clock."
+            self._situation = f"At the last check, the wall clock had advanced {counted} the monotonic clock."
             return turning(said, "checks clock", counted, waits, major=not waits, why=True)
         return turning(said, "query")
 
@@ -82,7 +82,7 @@ class Times(Teller):
             return None
         self._replies, self._has_news = self._replies + 1, True
         if "clock" in state and isinstance(state.get("sample"), list) and state["sample"][:1] != [m.fields.get("t1")]:
-            self._mistake = "The client has paired a reply with a query that it does not answer."
+            self._mistake = "The client has matched a reply to the wrong query."
         if "estimate" in state:
             self._situation = None
         if (query := self._queries.get(t1)) is None or m.copy_of is not None:
@@ -97,7 +97,7 @@ class Times(Teller):
         self._excesses_us.append((query.end_us or 0) - query.sent_us - (m.end_us or 0) + m.sent_us)
         if self._replies == 1:
             said = say(f"Sample 1 puts the clock offset at {state['estimate']} ms",
-                       "NTP assumes that the query and the reply took equally long.")
+                       "NTP assumes that the query and the reply took the same time.")
             return turning(said, "first sample", major=True, why=True)
         if len(self._excesses_us) == self._replies and (excess := sum(self._excesses_us)):
             slower, way = ("queries", "high") if excess > 0 else ("replies", "low")
@@ -110,7 +110,8 @@ class Times(Teller):
             self._width = None
             return SILENT
         before, width, holds = self._width, display[1] - display[0], display[0] <= time <= display[1]
-        reason = "A new reply has come." if self._has_news else "No new reply has come, and a clock may drift."
+        reason = "A new reply has arrived." if self._has_news else ("No new reply has arrived, and the clock may have "
+                                                                 "drifted.")
         self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
         if before is None or not holds:
@@ -125,7 +126,7 @@ class Times(Teller):
 
     def _time_reply(self, event: Event, state: dict[str, Any]) -> Said:
         if {"round_trip", "estimate", "average"} <= set(state):
-            return say(f"This sample gives the estimate {state['estimate']} ms",
+            return say(f"This sample gives an estimate of {state['estimate']} ms",
                        f"Its round-trip delay is {state['round_trip']} ms. The average estimate is "
                        f"{state['average']} ms.")
         fields = self.reading.messages[event.message or 0].fields
@@ -139,11 +140,11 @@ def _is_interval(display: Any) -> bool:
 
 def _interval(display: Any, time: float) -> Said:
     if not _is_interval(display):
-        return say("The client has no interval", f"It tried to compute one at the true time {time:.0f}.")
+        return say("The client has no interval", f"It tried to compute one at true time {time:.0f}.")
     earliest, latest = display
     width = f"The width is {latest - earliest} ms" if earliest <= latest else "The interval is empty"
     return say((f"The interval at {time:.0f} is [{earliest}, {latest}]", "The client computes its interval"),
-               f"{width}. The true time of that moment is {'inside' if earliest <= time <= latest else 'outside'}.")
+               f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} the interval.")
 
 
 def _ms(value: object) -> str:

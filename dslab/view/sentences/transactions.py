@@ -17,7 +17,7 @@ class Transactions(SoleTeller):
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, state, sender, changed = node.id, str(node.state["state"]), self.facts.sender(event), changed_state(event)
         if "state" in changed and state in DECIDES:
-            cause = f"It has heard the decision from {sender}." if sender else "It decides this by itself."
+            cause = f"It has received the decision from {sender}." if sender else "It decides this on its own."
             said = say(f"{me} {DECIDES[state]} the transaction", self.facts.sends(event, me) or cause)
             return turning(said, "decides", state, sender or me, major=not sender, why=not sender)
         if "state" in changed:
@@ -31,7 +31,7 @@ class Transactions(SoleTeller):
         votes = self.scene.nodes[event.node].state.get("prepared")
         if not isinstance(votes, (dict, list)):
             return None
-        return said.retold(say(said[0], f"It holds a yes from {len(votes)} of {len(self.nodes) - 1} participants."))
+        return said.retold(say(said[0], f"It has a yes vote from {len(votes)} of {len(self.nodes) - 1} participants."))
 
     def tell_situation(self) -> str | None:
         managers = [name for name in self.nodes if "prepared" in self.scene.nodes[name].state]
@@ -54,4 +54,4 @@ def commit_situation(scene: Scene, nodes: list[str], coordinator: str) -> str | 
         if why := scene.obstacle(coordinator, name) if scene.is_up(coordinator) else scene.condition(coordinator):
             blocked = [name] if scene.is_up(coordinator) else waiting[:3]
             return f"{listed(blocked)} voted yes and must wait for the decision, but {why}."
-    return "Those that voted yes are in doubt until they learn the decision." if waiting else None
+    return "Participants that voted yes are in doubt until they learn the decision." if waiting else None

@@ -22,11 +22,11 @@ class Transfers(SoleTeller):
         if sent and sent.type == "Vote" and "yes" in sent.fields:
             said = say(
                 f"{me} votes {'yes' if sent.fields.get('yes') else 'no'}",
-                self.facts.unless_stopped(me, sent.target, f"It is {state}, and tells {sent.target} its vote"),
+                self.facts.unless_stopped(me, sent.target, f"It is {state} and sends its vote to {sent.target}"),
             )
             return turning(said, "votes", me, major=not sent.fields["yes"])
         if "state" in changed and state in DECIDES:
-            cause = f"It has heard from {got.source}." if got else "Its timer has run out."
+            cause = f"It has heard from {got.source}." if got else "Its timer has expired."
             said = say(
                 f"{me} {DECIDES[state]} the transfer",
                 f"{cause} {balance}" if "balance" in node.state else self.facts.sends(event, me) or cause,
@@ -41,13 +41,13 @@ class Transfers(SoleTeller):
             why = self.scene.silence(me, sent.target)
             said = say(
                 f"{me} asks {sent.target} for the decision",
-                f"It is {state}, and gets no answer while {why}." if why else f"It is {state}, and waits.",
+                f"It is {state} and cannot get a reply while {why}." if why else f"It is {state} and keeps waiting.",
             )
             return turning(said, "asks for decision", why=True)
         if got and got.type == "Vote" and "yes" in got.fields:
             return say(
-                f"{me} hears that {got.source} votes {'yes' if got.fields.get('yes') else 'no'}",
-                f"It has {state} the transfer already." if state in DECIDES else "It has not decided yet.",
+                f"{me} learns that {got.source} voted {'yes' if got.fields.get('yes') else 'no'}",
+                f"It has already {state} the transfer." if state in DECIDES else "It has not decided yet.",
             )
         return tell_plainly(self.facts, event, node, values=False)
 
@@ -58,10 +58,15 @@ class Transfers(SoleTeller):
         state, was = self.scene.nodes[me].state.get("state"), self.facts.state_before.get(me, {}).get("state")
         got = {} if event.message is None else self.reading.messages[event.message].fields
         if event.kind == "restart":
-            headline = f"{me} restarts, and has lost its decision" if state != was and str(was) in DECIDES else said[0]
-            said = say(headline, f"It is still `{was}`." if state == was else f"It was `{was}`, and is now `{state}`.")
+            headline = (
+                f"{me} restarts and has forgotten its decision" if state != was and str(was) in DECIDES else said[0]
+            )
+            said = say(
+                headline,
+                f"Its state is still `{was}`." if state == was else f"Its state was `{was}` and is now `{state}`.",
+            )
             if (was, state) == ("asking", "aborted"):
-                said = say(f"{me} restarts, and aborts the transfer", "It finds no decision on its disk.")
+                said = say(f"{me} restarts and aborts the transfer", "It finds no decision on its disk.")
         elif state == "aborted" != was and "change" in got and self.scene.nodes[me].state["balance"] < -got["change"]:
             said = say(said[0], f"Its balance is too low to pay {-got['change']}.")
         elif state == was or str(state) not in DECIDES:
@@ -69,9 +74,17 @@ class Transfers(SoleTeller):
         elif event.kind == "timer" and event.detail == "votes":
             said = say(said[0], "Not all votes have arrived in time.")
         elif event.kind == "timer" and was == "prepared":
-            said = say(f"{me} stops waiting, and {DECIDES[str(state)]} alone", "It voted yes, and knows no decision.")
+            said = say(
+                f"{me} stops waiting and {DECIDES[str(state)]} on its own",
+                "It voted yes and does not know the decision.",
+            )
         elif (vote := got.get("yes")) is not None:
-            said = say(said[0], "Each vote that it waited for is a yes." if vote else f"The no of {sender} is enough.")
+            said = say(
+                said[0],
+                "All the votes that it waited for are yes."
+                if vote
+                else f"{sender} voted no, and one no vote is enough.",
+            )
         else:
             return None
         return turning(said, "decides", me, state, major=True, why=True)

@@ -18,7 +18,7 @@ class TwoGenerals(SoleTeller):
             return tell_plainly(self.facts, event, node, values=False)
         return say(
             f"{node.id} decides: `{as_written(node.state['decision'])}`",
-            "It can go only by the messages that have reached it.",
+            "It can rely only on the messages that have reached it.",
         )
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -31,7 +31,7 @@ class TwoGenerals(SoleTeller):
                 said[0],
                 "A message that it expects has not arrived."
                 if missing > 0
-                else "It misses no message, but cannot know whether the other does.",
+                else "It is not missing any messages, but cannot know if the other general is.",
             )
         return turning(said, "decides", event.node, major=True, why=True)
 
@@ -39,4 +39,7 @@ class TwoGenerals(SoleTeller):
         decisions = [self.scene.nodes[name].state.get("decision") for name in self.nodes]
         if len(decisions) != 2 or None in decisions:
             return None
-        return f"The two generals have decided {'alike' if decisions[0] == decisions[1] else 'differently'}."
+        return (
+            "The two generals have reached "
+            f"{'the same decision' if decisions[0] == decisions[1] else 'different decisions'}."
+        )

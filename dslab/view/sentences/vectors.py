@@ -35,9 +35,9 @@ class Vectors(Teller):
         if "text" not in received:
             if "hold_back" not in node.shown_as:
                 self._compare(line)
-            return say(f"{me} writes {text}", f"The message carries the stamp {stamp}.")
+            return say(f"{me} writes {text}", f"The message carries the timestamp {stamp}.")
         if "hold_back" not in node.shown_as:
-            said = say((f"{me} receives {text} with {stamp}", f"{me} receives {text}"),
+            said = say((f"{me} receives {text}, stamped {stamp}", f"{me} receives {text}"),
                        f"{me}'s clock goes from {old.get('clock')} to {clock}.")
             return turning(said, "merges clocks", me, text, why=True, times=4)
         if freed := [quoted(other["text"]) for other in shown if other["text"] != line["text"]]:
@@ -45,10 +45,10 @@ class Vectors(Teller):
                                                  "Now the window also shows messages that had to wait."))
             return turning(said, "releases", me, major=True, why=True, times=2)
         if any(held["text"] == line["text"] for held in lines_of(node.fields, "held")):
-            reason = self._lacks(me, clock, line) or f"Its stamp is {stamp}, and {me}'s clock is {clock}."
+            reason = self._lacks(me, clock, line) or f"Its timestamp is {stamp}, and {me}'s clock is {clock}."
             return turning(say(f"{me} holds back {text}", reason), "holds back", me, major=True, why=True)
         if shown and not self._relation and _is_vector(old.get("clock")) and self._lacks(me, old["clock"], line):
-            self._relation = f"{me} did not hold back {text}, whose stamp counts a message that {me} lacked."
+            self._relation = f"{me} did not hold back {text}, whose timestamp covers a message that {me} lacked."
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -59,7 +59,7 @@ class Vectors(Teller):
         if not _is_vector(old):
             return None
         merged = [max(counts) + (peer == me) for peer, *counts in zip(self.scene.servers, old, stamp)]
-        rule = f": the higher of each count, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
+        rule = f": the maximum of each entry, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
         return said.retold(say(said[0], (f"The clock becomes {clock}{rule}.", said[1])))
 
     def tell_situation(self) -> str | None:
@@ -72,7 +72,7 @@ class Vectors(Teller):
                     return f"{holds}."
                 if lacking := [line for line in seen[:seen.index(held)] if line not in window]:
                     return f"{holds}: it lacks {quoted(lacking[0]['text'])}, which {author.id} had seen."
-                return f"{holds}, although it has all that {author.id} had seen."
+                return f"{holds}, although it has everything that {author.id} had seen."
         return self._relation
 
     def _compare(self, line: dict[str, Any]) -> None:
@@ -84,14 +84,14 @@ class Vectors(Teller):
         first, second = quoted(last["text"]), quoted(line["text"])
         self._relation, self._found_concurrent = None, len(rises) == 2
         if self._found_concurrent:
-            self._relation = f"By their stamps, {first} and {second} are concurrent: each has a higher count."
+            self._relation = f"{first} and {second} are concurrent: each timestamp is higher in some entry."
         elif rises == {True}:
-            self._relation = f"By their stamps, {first} happened before {second}: only the second has higher counts."
+            self._relation = f"{first} happened before {second}: the second timestamp dominates the first."
 
     def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str | None:
         for peer, counted, has in zip(self.scene.servers, line["stamp"], clock):
             if (needed := counted - (peer == line.get("author"))) > has:
-                return f"It comes after {needed} message{'s' * (needed != 1)} from {peer}, and {me}'s window has {has}."
+                return f"It depends on {needed} message{'s' * (needed != 1)} from {peer}, but {me} has delivered {has}."
         return None
 
 

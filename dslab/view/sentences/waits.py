@@ -25,16 +25,16 @@ class TotalOrders(Teller):
         me, queue = node.id, triples(node.fields, "queue")
         if delivered := triples(node.fields, "delivered")[len(triples(old, "delivered")):]:
             texts, stamp = listed([quoted(text) for _, _, text in delivered]), delivered[-1][0]
-            reason = f"It has a timestamp of at least {stamp} from every other server."
+            reason = f"It has seen a timestamp of at least {stamp} from every other server."
             if missing := unheard(node.fields, stamp):
-                reason = f"It has no timestamp of at least {stamp} from {few(missing)}."
+                reason = f"It has not seen a timestamp of at least {stamp} from {few(missing)}."
             return say((f"{me} delivers {texts}", f"{me} delivers {len(delivered)} updates"), reason)
         if not queue:
             return None
         missing = unheard(node.fields, queue[0][0])
-        reason = f"It still holds back {quoted(queue[0][2])}."
+        reason = f"It is still holding back {quoted(queue[0][2])}."
         if missing:
-            reason = f"For {quoted(queue[0][2])}, it has no timestamp ≥ {queue[0][0]} from {few(missing)}."
+            reason = f"For {quoted(queue[0][2])}, it still needs a timestamp ≥ {queue[0][0]} from {few(missing)}."
         before = triples(old, "queue")
         if added := [update for update in queue if update not in before]:
             stamp, sender, text = added[0]
@@ -55,7 +55,9 @@ class TotalOrders(Teller):
         if m.type != "Update":
             return None
         acks = self.facts.sent_in.get(event.id)
-        reason = f"It acknowledges it with timestamp {acks[0].fields.get('stamp')}." if acks else "It sends no ack."
+        reason = ("It acknowledges the update with timestamp "
+                  f"{acks[0].fields.get('stamp')}.") if acks else ("It does not send "
+            "an ack.")
         return turning(say(said[0], reason), "queues update", bool(acks), why=True)
 
     def _delivery(self, m: MessageRecord, done: list[Any], said: Said) -> Said:
@@ -71,8 +73,8 @@ class TotalOrders(Teller):
         elif skipped:
             reason = f"The wait ends, but {m.source}'s {quoted(skipped[0][2])} has not arrived."
         elif not is_first and done[1:] and done[-2][0] == stamp:
-            rule = "by" if str(sender) > str(done[-2][1]) else "against"
-            tie = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} the order of names."
+            rule = "following" if str(sender) > str(done[-2][1]) else "contrary to"
+            tie = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} name order."
             if tie != self._tie:
                 reason = self._tie = tie
         return turning(say(said[0], reason), "delivers", m.target, text, major=is_first, why=True, times=6)
@@ -84,7 +86,7 @@ class TotalOrders(Teller):
         for me, updates in done.items():
             if updates != done[ahead][:len(updates)]:
                 return f"{listed(sorted([me, ahead]))} have delivered different sequences of updates."
-        waits = [(me, peer, f"{quoted(text)} waits for a timestamp of at least {stamp} from {peer}")
+        waits = [(me, peer, f"{quoted(text)} is waiting for a timestamp of at least {stamp} from {peer}")
                  for me, fields in running.items()
                  for stamp, _, text in triples(fields, "queue")[:1] for peer in unheard(fields, stamp)]
         for me, peer, wait in waits:
@@ -94,7 +96,7 @@ class TotalOrders(Teller):
             me, _, wait = waits[0]
             return f"At {me}, {wait}."
         if waits:
-            return "Updates wait in the queues for timestamps from other servers."
+            return "Queued updates are waiting for timestamps from other servers."
         if done.get(ahead) and all(done.get(me) == done[ahead] for me in running):
             return "All running servers have delivered the same updates in the same order."
         return None
@@ -113,21 +115,24 @@ class Mutexes(Teller):
         held, wanted = locks(fields, "held"), locks(fields, "wanted")
         if taken := [lock for lock in held if lock not in locks(old, "held")]:
             missing = [name for name in awaited(old) if name != sender]
-            reason = f"It has no reply from {few(missing)}." if missing else "It awaits no more replies."
-            said = say(f"{me} takes lock {listed(taken)}", f"It now asks for lock {wanted[0]}." if wanted else reason)
+            reason = ("It has not received a reply from "
+                      f"{few(missing)}.") if missing else "It is not waiting for any more replies."
+            said = say(f"{me} acquires lock "
+                       f"{listed(taken)}", f"It now requests lock {wanted[0]}." if wanted else reason)
             return turning(said, "takes lock", event.id, major=True, why=True, times=6)
         if released := [lock for lock in locks(old, "held") if lock not in held]:
             said = say(f"{me} releases {'locks' if released[1:] else 'lock'} {listed(released)}",
-                       self.facts.sends(event, me) or "It sends no reply.")
+                       self.facts.sends(event, me) or "It does not send any replies.")
             return turning(said, "releases lock", event.id, why=event.id in self.facts.sent_in, times=6)
         if wanted and wanted != locks(old, "wanted"):
-            return say(f"{me} asks for lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
-                       self.facts.sends(event, me) or "It sends no request.")
+            return say(f"{me} requests lock {wanted[0]} with timestamp {request_stamp(fields, wanted[0])}",
+                       self.facts.sends(event, me) or "It does not send any requests.")
         if event.message is None:
             return None
         record = self.reading.messages[event.message]
         if record.type == "Reply" and awaited(fields):
-            return say(f"{me} receives `Reply` from {sender}", f"It has no reply from {few(awaited(fields))}.")
+            return say(f"{me} receives `Reply` from {sender}",
+                       f"It is still waiting for a reply from {few(awaited(fields))}.")
         if record.type != "Request":
             return None
         lock = str(record.fields.get("lock"))
@@ -140,7 +145,7 @@ class Mutexes(Teller):
         if event.id not in self.facts.sent_in:
             return None
         obstacle = self.scene.obstacle(me, record.source)
-        said = say(f"{me} replies to {sender} at once", self.facts.sends(event, me) if obstacle else reason)
+        said = say(f"{me} replies to {sender} immediately", self.facts.sends(event, me) if obstacle else reason)
         return turning(said, "permits", lock in held, why=True)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -162,7 +167,7 @@ class Mutexes(Teller):
             if isinstance(seen, int) and isinstance(own, int) and own <= seen:
                 reason = f"It has seen {other}'s timestamp {seen}, but its clock has not moved past that."
             elif other != me and wanted[0] in locks(theirs, "wanted") and seen != request_stamp(theirs, wanted[0]):
-                reason = f"{other} has asked already, but that request has not reached {me}."
+                reason = f"{other} has already requested the lock, but that request has not reached {me}."
         return turning(say(said[0], reason), "asks for lock", event.id, why=True, times=6)
 
     def tell_situation(self) -> str | None:
@@ -178,14 +183,14 @@ class Mutexes(Teller):
         waits = [(me, other) for me, fields in alive.items() for other in awaited(fields)]
         for me, other in waits:
             if why := self.scene.silence(me, other):
-                return f"{me} lacks the permission of {other}, and {why}."
+                return f"{me} needs {other}'s permission, but {why}."
         if len(holders) == 1:
             lock, holder = holders.popitem()
             return f"Only {holder} holds lock {lock}."
         if self._seen and not holders and not waits:
             return "All locks are free, and none has had two holders at once."
         if waiters := list(dict.fromkeys(me for me, _ in waits)):
-            return f"{few(waiters)} {'wait' if waiters[1:] else 'waits'} for permission to take a lock."
+            return f"{few(waiters)} {'are' if waiters[1:] else 'is'} waiting for permission to acquire a lock."
         return None
 
     def _deadlock(self) -> str | None:
@@ -195,7 +200,7 @@ class Mutexes(Teller):
         try:
             graph.prepare()
         except CycleError as cycle:
-            return f"{few(sorted(cycle.args[1][1:]))} wait for each other's deferred replies: a deadlock."
+            return f"{few(sorted(cycle.args[1][1:]))} are deadlocked, waiting for each other's deferred replies."
         return None
 
 
@@ -205,11 +210,11 @@ def _priority(request: MessageRecord, own: Any, replies: bool) -> str | None:
         return None
     (low, first), (high, _) = sorted([(own, request.target), (request.fields["time"], request.source)])
     if replies == (first == request.target):
-        rule = "name, as the timestamps tie" if low == high else "timestamp"
-        return f"It ignores that {first} has priority by its smaller {rule}."
+        rule = "name in a tie" if low == high else "timestamp"
+        return f"It ignores {first}'s priority, which comes from its smaller {rule}."
     if low == high:
-        return f"Both ask with timestamp {low}, and the smaller name, {first}, has priority."
-    return f"Both ask, and {first} has priority: its timestamp {low} is below {high}."
+        return f"Both requests have timestamp {low}, and the smaller name, {first}, has priority."
+    return f"Both want the lock. {first} has priority: its timestamp {low} is lower than {high}."
 
 
 def few(servers: list[str]) -> str:

@@ -20,9 +20,11 @@ class Walkthrough(Teller):
         if "log" in changed or "last_applied" in changed:
             said = self._replicates(node)
         elif "term" in changed and self._is_split(node.term):
-            said = say(f"The vote in {term_words(node)} is split", "Every server voted for itself, so nobody can win.")
+            said = say(
+                f"The vote in {term_words(node)} is split", "Every server voted for itself, so none of them can win."
+            )
         elif said[0].startswith(f"{node.id} votes for"):
-            said = say(said[0], f"{node.id} has used its one vote in this term, and restarts its timer.")
+            said = say(said[0], f"{node.id} has used its only vote in this term and resets its timer.")
         else:
             return None
         return turning(said, "walkthrough", said[0], why=True, times=10)
@@ -39,11 +41,13 @@ class Walkthrough(Teller):
         applied = node.log[old["last_applied"] : node.fields["last_applied"]]
         new, done = (list_commands(entries) if entries else "" for entries in (appended, applied))
         if node.leads:
-            return say(f"{me} appends {new} to its log", "It sends the entry out, but cannot commit it yet.")
+            return say(
+                f"{me} appends {new} to its log", "It sends the entry to the followers, but cannot commit it yet."
+            )
         if not appended:
-            return say(f"{me} applies {done}", f"The leader's latest message has told {me} of the commit.")
+            return say(f"{me} applies {done}", f"{me} learned of the commit from the leader's latest message.")
         was_behind = node.fields["last_applied"] > len(old["log"])  # an entry was committed without it
         headline = f"{me} catches up with {new}" if was_behind else f"{me} appends and acknowledges {new}"
         if applied:
             return say(headline, f"It also learns what is committed, and applies {done}.")
-        return say(headline, "It applies an entry only once it learns of the commit.")
+        return say(headline, "It applies an entry only after learning that it is committed.")

@@ -67,7 +67,7 @@ def edit(draft: Draft, events: Sequence[Event], says: Mapping[int, Said], reader
         if events[number].kind == "timer" and said == (bare, ""):
             said = "Time passes", ""  # a routine timer need not be the cause
         elif events[number].kind == "complete":  # the red sentence says what is wrong with it
-            bare = f"{events[number].node} gets its reply"
+            bare = f"{events[number].node} receives its result"
             said = bare, ""
         elif events[number].kind not in ("timer", "deliver"):  # a fault or a request has no plainer name
             bare = said[0]

@@ -24,7 +24,7 @@ PLURALS = {
     "restart": "restart",
     "pause": "pause",
     "resume": "resume",
-    "join": "start to join",
+    "join": "start joining",
     "leave": "leave",
     "lose_disk": "lose their disks",
     "turn_loyal": "are no longer faulty",
@@ -89,7 +89,10 @@ def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
     if sender in facts.scene.clients and facts.reading.messages[event.message or 0].type == "ClientRequest":
         headline = f"{event.node} receives {sender}'s request"
         if sent and all(record.target != sender for record in sent):
-            choices = [f"It sends {sends}, but no reply yet.", f"It sends `{sent[0].type}`, but no reply yet."]
+            choices = [
+                f"It sends {sends}, but does not reply yet.",
+                f"It sends `{sent[0].type}`, but does not reply yet.",
+            ]
     reasons = [f"{change} {choice}".lstrip() for choice in choices]
     return say(headline, (*reasons, step.told[1]))
 
@@ -104,7 +107,7 @@ def overtaken(step: TurningPoint, record: MessageRecord, by: MessageRecord) -> T
 def bare_headline(facts: Facts, event: Event) -> str:
     """Tells an event that has no caption."""
     if event.kind == "timer":
-        return fit(HEADLINE, f"{event.node}'s {event.detail} timer runs out", f"{event.node}'s timer runs out")
+        return fit(HEADLINE, f"{event.node}'s {event.detail} timer expires", f"{event.node}'s timer expires")
     if event.kind == "drop":
         return lost_message(facts, event, major=False)[0]
     if event.kind == "deliver":
@@ -137,7 +140,9 @@ def together(events: list[Event]) -> Said | None:
     wiped = [str(event.node) for event in events if kind == "restart" and not event.detail.get("disk", True)]
     return say(
         (f"{listed(nodes)} {PLURALS[kind]}", f"{number_word(len(nodes)).capitalize()} nodes {PLURALS[kind]}"),
-        (f"The disk is empty at {listed(wiped)}.", "Some disks are empty.") if wiped else "",
+        (f"{listed(wiped)} {'have empty disks' if wiped[1:] else 'has an empty disk'}.", "Some disks are empty.")
+        if wiped
+        else "",
     )
 
 
@@ -151,7 +156,7 @@ def links_named(links: list[tuple[str, str]]) -> str:
     for hub in links[0] if len(links) <= 6 else ():
         if all(hub in link and link[::-1] in links for link in links):
             others = [name for name in sources if name != hub]
-            return f"Links of {hub} with {listed(others)}" if others[1:] else f"Links between {listed(sources)}"
+            return f"{hub}'s links with {listed(others)}" if others[1:] else f"Links between {listed(sources)}"
     return f"{number_word(len(links)).capitalize()} links"
 
 
@@ -161,7 +166,7 @@ def _links(events: list[Event]) -> Said | None:
         return None
     links, changes = links_named(list(settings)), next(iter(settings.values()))
     if events[0].kind != "link":
-        does = "are cut" if events[0].kind == "cut" else "are mended"
+        does = "are cut" if events[0].kind == "cut" else "are restored"
     elif changes and all(other == changes for other in settings.values()):
         verb, _, rest = changes[0].partition(" ")
         does = f"{verb.removesuffix('s')} {rest}"

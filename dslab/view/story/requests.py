@@ -22,7 +22,7 @@ def _task(facts: Facts, server: str, command: object) -> str:
         return f"to read `{text}`"
     if "hash_ring" in words and re.fullmatch(r"#\d+", text):
         looks_up = "lookups" in facts.scene.nodes[server].fields
-        return f"for the owner of {text[1:]}" if looks_up else f"to read `{text}`"
+        return f"for the owner of key {text[1:]}" if looks_up else f"to read `{text}`"
     if WITH_COMPARE_AND_SET.intersection(words) and (swap := re.fullmatch(r"(\w+):(\w+)>(\w+)", text)):
         return f"to set `{swap[1]}` to `{swap[3]}` if it is `{swap[2]}`"
     return f"`{text}`"

@@ -37,7 +37,7 @@ class Faults:
             starts_with_name = stopped.split()[0].rstrip(",") in scene.nodes
             sentences.append(f"{stopped if starts_with_name else stopped[0].upper() + stopped[1:]}.")
         if scene.groups and len(scene.sides(with_clients=True)) > 1:
-            sentences.append("The network is split.")
+            sentences.append("The network is partitioned.")
         if traitors := [node.id for node in scene.nodes.values() if node.traitor]:
             sentences.append(f"{listed(traitors)} {'are' if traitors[1:] else 'is'} faulty.")
         self.on_links = []
@@ -94,9 +94,11 @@ class Waits:
     def _tell(self, clients: list[str]) -> None:
         self._overdue = clients
         if len(clients) < 2:
-            self._sentence = f"{clients[0]} still waits for its result." if clients else ""
+            self._sentence = f"{clients[0]} is still waiting for a result." if clients else ""
         else:
-            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still wait for results."
+            self._sentence = (
+                f"{listed(clients) if len(clients) <= 3 else 'Many clients'} are still waiting for results."
+            )
 
 
 class Silence:

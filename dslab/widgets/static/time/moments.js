@@ -4,8 +4,8 @@ import { changesState, newsEvents } from "./pace.js";
 
 const MOST_MOMENTS = 8, ENOUGH_MOMENTS = 6, FEWEST_MOMENTS = 3, MOST_OF_A_KIND = 3;
 // Sentences of which view/keyframes.py makes pictures too, and those that any event can have.
-const TELLING = /throws away | both believe | is found: | moves? from |^The printer prints |^The call ends /;
-const UNTELLING = /receives | timer runs out/;
+const TELLING = / discards | both believe |^Lookup done: | moves? from |^The printer prints |^The call ends /;
+const UNTELLING = /receives (?!(the|its|an empty) result)| timer expires/;
 
 /** At most `count` of a list, evenly apart; the last one is among them. */
 export function evenlyApart(list, count) {
