@@ -86,7 +86,7 @@ def long_partition(seconds: int, server: int, nodes: int = 3) -> Trial:
 
 
 IDS = [
-    ids("same-moment", "Both servers receive a request at the same moment, twice in a row.",
+    ids("same-moment", "On two occasions, both servers receive a request at the same moment.",
         [_ask(ms, server) for ms in (50, 100) for server in (0, 1)],
         "Which value known to one server is different at the other?"),
     ids("two-clients", "Two clients send a request to n0 at the same moment.",

@@ -97,7 +97,7 @@ def _alone(record: Record) -> Failure | None:
     if len(known := list(record.samples[-1].servers)) != 1:
         return None
     return Failure("The shop has three servers, and one of them had a problem.", "the other two take over",
-                   f"knows only about {known[0]}", f"Where can requests go when {known[0]} has a problem?")
+                   f"knows only {known[0]}", f"Where can requests go when {known[0]} has a problem?")
 
 
 def _false_alarm(record: Record) -> Failure | None:
@@ -140,7 +140,7 @@ def _crash(record: Record, name: str, at: float) -> Failure | None:
                        "yours?"
                        if limited else
                        "How many `retries` does the balancer need to reach another server?")
-    return Failure(story, expected, f"cannot connect to {name}, but retries the same request on {name}",
+    return Failure(story, expected, f"cannot connect to {name}, but tries {name} again for the same request",
                    misplaced(record.plan.configuration, "option redispatch")
                    or f"{name} refused these connections, so it cannot have executed their requests. What could the "
                       "balancer do with them?")
@@ -219,7 +219,7 @@ def _slow(record: Record, name: str, at: float) -> Failure | None:
         return Failure(story, expected, f"sends {name} more requests than it can handle",
                        _which_rule(record.plan.configuration),
                        max(too_much / 3, _HICCUP))
-    return Failure(story, expected, "makes too many clients wait longer, or returns errors to them",
+    return Failure(story, expected, "makes too many clients wait longer than that, or returns errors to them",
                    "Which rule, timeout or limit keeps them from reaching a server with spare capacity?", _HICCUP)
 
 

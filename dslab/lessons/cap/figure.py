@@ -192,7 +192,7 @@ def _story(compared: Compared, cut: Cut, done: float) -> list[Caption]:
               if led == cut.server and one.sent < store.elected[1][0] else "Its server could reach a majority.")
              for one in missed]
     for at, are in ((cut.end - LATE, "are"), (done, "were")):
-        told.append((at, f"The larger side also missed {count(len(missed), 'answer')}" if missed else
+        told.append((at, f"{count(len(missed), 'request')} unanswered on the larger side too" if missed else
                      f"{cut.server} and {alone} {are} cut off", _summary(compared, at)))
     return [Caption(headline, reason, at, [Chip("Larger side served during the partition",
                                                 holds=all(at < one.ended for one in missed))])

@@ -116,7 +116,7 @@ def _receiving(story: str, peer: str, clock: int, stamp: int) -> Situation:
         (_whole(lambda n: n < stamp), f"If {peer} answers now, why would the answer get a higher timestamp?"),
         (_whole(lambda n: n < clock), f"{peer}'s clock would go backwards. What if a message has a low timestamp?"),
         (_whole(lambda n: n == stamp),
-         "Writing this message and receiving it get the same timestamp. Which came first?"),
+         "Writing this message and receiving it are given the same timestamp. Which came first?"),
         (_whole(lambda n: n == clock), f"Two of {peer}'s events get the same timestamp. Which came first?"),
     )
 

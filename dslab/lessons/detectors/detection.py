@@ -101,7 +101,7 @@ def captions(run: Detection) -> list[Caption]:
     noticed = max(run.stop, run.suspected)
     if not run.wakes:
         said.append((noticed, f"n2 detects the crash after {duration(noticed - run.stop)}",
-                     f"Its timeout was {duration(last.timeout)}. In the period shown, it raised {alarms(len(false))}."))
+                     f"Its timeout was {duration(last.timeout)}. In the period shown, n2 raised {alarms(len(false))}."))
 
     def chips(at: float) -> list[Chip]:
         right = Chip("No false alarm in this picture", holds=all(wait.since + wait.timeout > at for wait in false))

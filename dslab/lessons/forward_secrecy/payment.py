@@ -39,7 +39,7 @@ def _conversation(copies: str, drops: bool, remembers: bool) -> Conversation:
     once = events.count("charged") == 1
     reason = ("The retry was a new message on a new connection, so TLS delivered it." if not once
               else "TLS delivered the retry, but the shop recognised the order number." if "remembered" in events
-              else "TLS rejected the replayed bytes." if "refused" in events else "The attacker only listened.")
+              else "TLS rejected the replayed bytes." if "refused" in events else "The attacker only eavesdropped.")
     steps[-1] = replace(steps[-1], headline=f"The shop has charged Ann {'once' if once else 'twice'}", reason=reason)
     return Conversation(LANES, steps, [Key(name, (BROWSER, SHOP)) for name in _KEYS], chips=[("Ann pays once", once)],
                         asks_at=3)

@@ -119,4 +119,4 @@ def _judge_part(made: Puzzle, part: list[int]) -> Feedback:
         return Feedback(True, 0.7, "Right, these cannot all have happened, but a smaller set proves it too. Which "
                                    "operation can you leave out?")
     return Feedback(True, 1.0, f"Right: {listed(named(part))} cannot all have happened. If you leave out any one of "
-                               "them, the rest are possible.")
+                               "them, the rest could have happened.")

@@ -83,7 +83,7 @@ def _judge(name: str, function: Callable[..., Any], exercise: ModuleType, trials
             return
         if in_part:
             show_outcome(name, not_checked_here(name, f"crashing a broker requires three real brokers. {outcome} The "
-                                                      "full check counts when your notebook is graded."))
+                                                      "full check is run when your notebook is graded."))
             return
         done.append(outcome)
     show_outcome(name, folded(f"{name}: right. {' '.join(done)}"))

@@ -104,7 +104,7 @@ def _together(name: str, keyed: list[tuple[Event, str]], field: str) -> str:
                 name, f"Two events belong to the same {field}.", ("First", str(earlier)), ("Then", str(event)),
                 ("Expected", "the same key for both"), ("Found", f"{its_key!r:.40} and {key!r:.40}"),
                 question="Different keys may go to different partitions, and a consumer may then receive the second "
-                         f"event first. What stays the same for a given {field}?")
+                         f"event first. What stays the same for one {field} from event to event?")
     return f"All events for the same {field} had the same key."
 
 

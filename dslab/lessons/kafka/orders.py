@@ -103,7 +103,7 @@ def _crashing(trial: Trial, crashes: Sequence[Sequence[int | Crash]], lost: bool
     _without_a_crash(trial, next(waves))
     go_on(trial, [(_OVERTAKEN, [Crash("after")]), *zip(waves, crashes)], lost, twice)
     never = " or ".join(["lost"] * lost + ["counted twice"] * twice)
-    return f"Your function was crashed at various steps, and no order was {never}."
+    return f"The check crashed your function at various steps, and no order was {never}."
 
 
 def again(trial: Trial) -> str:

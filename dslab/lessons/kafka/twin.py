@@ -55,9 +55,9 @@ class KafkaTwin(Twin):
         if options["consumers"]:
             return "only brokers and producers are supported, so use a lab with consumers=0"
         if list(self.system.servers) != BROKERS:
-            return f"it has three brokers, and this lab has {len(self.system.servers)}"
+            return f"the real cluster has three brokers, but this lab has {len(self.system.servers)}"
         if options["partitions"] > MOST_PARTITIONS or len(self.system.clients) > MOST_CLIENTS:
-            return f"it supports at most {MOST_PARTITIONS} partitions and {MOST_CLIENTS} producers"
+            return f"the real cluster supports at most {MOST_PARTITIONS} partitions and {MOST_CLIENTS} producers"
         if options["idempotence"] and options["acks"] != "all":
             return 'a real producer supports idempotence only with acks="all"'
         return ""

@@ -177,7 +177,7 @@ def crash(trial: Trial) -> str:
     counting.crash([Crash("after")])
     counting.crash([_SLOW])
     counting.late_commit()
-    return "Your function was crashed at various steps and still counted every word once."
+    return "The check crashed your function at various steps, and every word was still counted once."
 
 
 def broker(trial: Trial) -> str:
@@ -267,7 +267,7 @@ def _enough_copies(trial: Trial) -> _Counting:
         if copies - 1 < needs:
             trial.story = f"Suppose that a broker with a replica of {one.topic!r} crashes."
             raise WrongError("Your function continues with the other brokers.",
-                             f"The topic is on {count(copies - 1, 'running broker')} but needs {needs}, so your "
+                             f"The topic is then on {count(copies - 1, 'running broker')} but needs {needs}, so your "
                              "function has to wait.",
                              "How many replicas does your topic have, and how many of them must be in sync?")
     return counting

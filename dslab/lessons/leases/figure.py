@@ -173,7 +173,7 @@ def _tell_write(run: Leased, write: Arrival) -> tuple[str, str]:
     headline = f"The storage accepts {write.writer}'s “{write.value}”"
     if not write.late:
         return headline, f"{write.writer} holds the lock with token {mine}."
-    return headline, (f"Lease {mine} has expired, " + (f"and the storage has seen {seen}."
+    return headline, (f"Lease {mine} has ended, " + (f"and the storage has seen {seen}."
                       if write.seen > write.ticket else "but no newer token has arrived."))
 
 

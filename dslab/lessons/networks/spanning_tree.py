@@ -142,7 +142,7 @@ def _too_early(world: World, root: str, known: frozenset[str]) -> Fault | None:
                          "Which server reported too early, and which neighbour had it not yet heard from?")
     for server in world.servers[1:]:
         if server.id not in known:
-            return Fault(f"{when}. By then, nothing from {server.id} had reached it, not even through other servers.",
+            return Fault(f"{when}. At that point, nothing from {server.id} had reached it, even through other servers.",
                          f"How could {root} know that {server.id} has a parent, if messages may be slow?")
     return None
 

@@ -105,8 +105,8 @@ class _Trial:
         left = list(self._left(crashed))
         if len(left) < 2:
             return (f"After these crashes, {f'only {left[0]}' if left else 'no server'} is left.",
-                    "A split needs two running servers. Does your function test and count the servers that are still "
-                    "running?")
+                    "A split needs two running servers. Does your function consider only the servers that are still "
+                    "running, and count them?")
         schedule = [at(0, "crash", node=server) for server in self.topology if server not in left]
         self.system = self.cluster(self.topology, root=left[0])
         self.case = Case(self.name, "", schedule, 20 * len(left))

@@ -46,7 +46,7 @@ def draw_crashes(run: Measured, width: float, asking: bool) -> Drawing:
     room = max(run.room, len(rows))
     pitch = max(16, min(30, 220 // room))
     marks = [rect(8, TOP, width - 16, pitch, WASH2, ""),
-             note(16, 18, f"A mark is an hour of downtime in the first {days} days." if width >= SMALL
+             note(16, 18, f"Each mark is an hour of downtime in the first {days} days." if width >= SMALL
                   else "A mark is an hour of downtime.", INK2),
              x_axis(time, TOP + pitch * len(rows) + 18, lambda hour: f"day {hour // 24 + 1}",
                     range(12, 24 * days, 72 if width < SMALL else 48))]

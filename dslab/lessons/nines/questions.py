@@ -35,7 +35,8 @@ _ABOVE_ONE = (Condition(lambda found: isinstance(found, Real) and float(found) >
 _NESTED = (TypeError, "One part is itself a group. How can you find the probability that this part works?")
 _EQUAL = "Equal numbers still represent different servers. Can your function tell these servers apart?"
 _ONE_FOR_ALL = "That would be right for two servers of {}. Does your function use each server's own availability?"
-_ONE_CASE = "That is the probability of only one case: {} is up, and the other is down. Do you sum all working cases?"
+_ONE_CASE = ("That is the probability of only one case: {} is up, and the other is down. Do you add up all the cases "
+             "in which the group works?")
 _BY_HAND = (Condition(lambda found: isinstance(found, Real)),
             "Write down the cases in which this group works, with their probabilities. Does your function get the same "
             "probability for each case?")
@@ -65,7 +66,7 @@ CHAINS_AND_REPLICAS = [
         (0.98, "That is the probability that at least one server is up. How many does this group need?"),
         (0.7, "The servers are down for 10% and 20% of the time. How often do you count an hour when both are down?"),
         (0.28, "That is the probability that the chain is down. How often does it work?"),
-        (0.7225, "That would be right for two servers of 0.85. Can the average represent servers that differ?"),
+        (0.7225, "That would be right for two servers of 0.85. Can the average stand in for servers that differ?"),
         (0.81, _ONE_FOR_ALL.format(0.9)), (0.64, _ONE_FOR_ALL.format(0.8)),
         (0.0, "The group works if at least k parts work. Do you count the case in which exactly k work?"),
         _ABOVE_ONE, _near(0.72), _BY_HAND]),
@@ -89,7 +90,7 @@ SOME_OF_MANY = [
         (0.504, "That is the probability that all three servers are up. Which other cases are good enough?"),
         (0.398, "That is the probability that exactly two servers are up. Does the group also work with three?"),
         (0.72, "That is the probability that the first two servers are up. Which other pairs are good enough?"),
-        (0.896, "That would be right for three servers of 0.8. Can the average represent servers that differ?"),
+        (0.896, "That would be right for three servers of 0.8. Can the average stand in for servers that differ?"),
         (0.954416, "The three pairs share servers. Do these pairs fail independently?"), _ABOVE_ONE, _BY_HAND]),
     Situation("A group needs three of its four servers.", ((3, [0.6, 0.9, 0.7, 0.8]),), 0.7428, [_ABOVE_ONE, _BY_HAND]),
     Situation("A group needs two of its four servers.", ((2, [0.9, 0.5, 0.9, 0.5]),), 0.9475, [

@@ -35,8 +35,8 @@ def _logs_in(trial: Trial, stage: Stage, visitor: Visitor, host: str = LOGIN) ->
     stage.log_in(visitor, host)
     asked = [one for one in stage.web.exchanges[before:] if (one.receiver, one.path) == (host, "/authorize")]
     if not asked or "code" not in query_of(asked[-1].location):
-        trial.question = ("The server did not issue a code. Does `login` return the server's address, including a "
-                          "result of `challenge_for`?")
+        trial.question = ("The server did not issue a code. Does `login` return the server's address, including the "
+                          "challenge from `challenge_for`?")
     for one in stage.web.exchanges[before:]:
         if asked and one.path == "/token" and one.status != 200:
             trial.fail(f"requests tokens, but {host} refuses",

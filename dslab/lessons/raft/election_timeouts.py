@@ -16,7 +16,8 @@ from dslab.sim.system import A_DAY
 
 KILLS = 10  # on each network
 LIMIT = 6  # for the mean time without a leader, in units of one heartbeat and the longest round trip
-RIGHT = "Your timeouts are long enough to keep a running leader and short enough to replace a crashed one quickly."
+RIGHT = ("Your timeouts are long enough to keep a running leader in place and short enough to replace a crashed one "
+         "quickly.")
 
 
 class Site(NamedTuple):

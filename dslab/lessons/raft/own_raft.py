@@ -105,7 +105,7 @@ def _tell(servers: _Processes | _Simulated, count: int, kills: int) -> str:
         servers.kill_leader()
         value = servers.ask("x", SECONDS if left > count // 2 else HOPELESS)
         got = "no answer" if value is None else value[0]
-        lines.append(f"The leader is killed, and {left} of {count} servers remain. The client reads x and gets {got}.")
+        lines.append(f"The leader is killed, leaving {left} of {count} servers. The client reads x and gets {got}.")
         if value is None:
             break
     return "\n".join(lines)

@@ -66,7 +66,7 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
         def ask(tries: int) -> Any:
             if tries == 1:
                 printed.begin()
-            case = Situation(f"A client's try number {tries} has failed.", (tries,), expected, QUESTIONS)
+            case = Situation(f"A client's request has failed on try {tries}.", (tries,), expected, QUESTIONS)
             return judged_result(name, answer, case)
 
         def drawn(*clients: int) -> tuple[Any, ...]:
@@ -114,5 +114,5 @@ def _expect_growth(name: str, waits: tuple[Any, ...]) -> None:
         raise wrong_answer(name, "Your waits hardly grow. That is enough for these four runs, but a real client does "
                            "not know how long a fault will last.",
                            ("Your mean waits", ", ".join(f"{mean:.0f} ms" for mean in means[:5])),
-                           question="How can a few tries recover quickly from a short fault and also outlast a long "
-                                    "one?")
+                           question="With only a few tries, how can a client recover quickly from a short fault and "
+                                    "also outlast a long one?")

@@ -242,7 +242,7 @@ def crowd(visit: Visit) -> str:
     visit.clients.wait_for_all(everybody)
     # The order of threads differs from run to run, and a report must not: so the texts name no reply.
     story = f"{CROWD} clients each added a number at the same time."
-    own = "Can another thread change the reply or the connection before your server sends?"
+    own = "Can another thread change the reply or the connection before your server sends the reply?"
     replies = [client.reply().strip()[:20] if client.has_reply() else b"" for client in everybody]
     if not all(reply.isdigit() for reply in replies):
         raise WrongAnswerError(story, "a number for each client", "some clients do not receive a number", own)
@@ -254,7 +254,7 @@ def crowd(visit: Visit) -> str:
     for reply, amount in sorted(zip(map(int, replies), amounts)):
         value += amount
         if reply != value:
-            raise WrongAnswerError(story, "each client receives the value immediately after its own addition",
+            raise WrongAnswerError(story, "each client receives the value that its own addition produced",
                                    "some clients receive a different value", own)
     return f"{CROWD} clients added to the counter at the same time, and no update was lost."
 

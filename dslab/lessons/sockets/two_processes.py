@@ -20,7 +20,7 @@ from dslab.sim import DslabError
 from . import adder
 
 SECONDS = (0.3, 1.0)            # the first attempt, and another if that one loses nothing
-FORCED = ("No updates were lost at first, but that proves nothing, so both processes were then forced to read before "
+FORCED = ("No updates were lost at first. Since that proves nothing, both processes were then forced to read before "
           "either wrote. ")
 
 

@@ -123,7 +123,7 @@ def _about(log: Log) -> str:
         return "`cadata=` takes the certificate as a string. Do you pass `trusted` unchanged?"
     if "server_hostname" in log.text:
         return "How does `wrap_socket` learn which name the certificate must have?"
-    return _SLIPS.get(log.error, "Which values does this line receive, and which does it expect?")
+    return _SLIPS.get(log.error, "What values does Python receive here, and what does it expect?")
 
 
 def _failure(name: str, visit: Visit, log: Log, found: str, question: str) -> CheckFailed:

@@ -23,7 +23,7 @@ def handshake_steps(server: End, lane: str, identity: Identity, checks: Sequence
     """The messages that `server` has sent and received. The client's `checks` follow the server's signature."""
     shown: dict[tuple[str, bool], list[Step]] = {
         ("hello", False): [Send(CLIENT, lane, "hello", fields=(NAME,), headline="The client says hello",
-                                reason="It names the server that it wants and sends a number for a new key.")],
+                                reason="It names the server it wants and sends a number for computing a new key.")],
         ("hello", True): [Send(lane, CLIENT, "hello", headline=f"Both ends compute the key {KEY}",
                                reason="Each combines the other's number with a secret that it never sends.")],
         ("certificate", True): [Send(lane, CLIENT, f"certificate: {identity.names[0]}", KEY,

@@ -59,7 +59,7 @@ CASES = [
     _visit("Ann's token expired a minute ago.", ANN, None,
            {"Ann": "Which claim do you have to compare with `now`?"}, NOW + 11 * MINUTE),
     _visit("Ann's token expires at this very second.", ANN, None,
-           {"Ann": "A token is invalid from second `exp` onwards. What if `now` equals `exp`?"}, NOW + 10 * MINUTE),
+           {"Ann": "A token is invalid from time `exp` onwards. What if `now` equals `exp`?"}, NOW + 10 * MINUTE),
     _visit("Bob's token is valid for one more second.", log_in("Bob", audience="bank", minutes=30), "Bob", {},
            NOW + 30 * MINUTE - 1),
     _visit("Ann has a single token for three servers.", log_in("Ann", audience=["photos", "bank", "shop"]), "Ann",

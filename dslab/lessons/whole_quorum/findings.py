@@ -155,7 +155,7 @@ def _unanswered(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
     for entry, group in _owed(trace, lacking) if lacking else ():
         how, question = (("The server replies with an error", "Why is it "
                                                               "rejected?") if ended_by(entry) == "deliver" else
-                         ("The client waits for a second", f"What is {server_of(trace, entry)} still waiting for?"))
+                         ("The client waits a full second", f"What is {server_of(trace, entry)} still waiting for?"))
         return Finding("answers", entry["completed_us"] / 1000, told(trace, entry),
                        (f"{how}, although {listed(list(group))} are running and can reach each other throughout.",),
                        f"Follow this request in the lab. {question}", entry["invoked_us"] / 1000)

@@ -41,7 +41,7 @@ def alarms(trace: Trace) -> Iterator[tuple[int, str]]:
             heard = _heard(trace, delivered, request).get(request["client"], set())
             if heard and 2 * len(heard) <= len(trace.servers):
                 yield request["completed"], (f"{request['client']} receives a result for `{request['command']}`, "
-                                             f"although only {listed(sorted(heard))} took part. That is not a "
+                                             f"although only {listed(sorted(heard))} took part, which is not a "
                                              "majority.")
 
 

@@ -221,8 +221,8 @@ def _miss_writes(d: Director, doubled: bool) -> None:
 def missed_writes(d: Director) -> None:
     """Finds a request without a first round."""
     few = d.servers[d.majority:]
-    d.tell(f"A partition prevents three writes from reaching {_names(few)}. When {few[0]} can reach a majority again, "
-           "a read and a write are sent to it at once.",
+    d.tell(f"A partition prevents three writes from reaching {_names(few)}. Then {few[0]} can reach a majority again "
+           "and at once receives a read and a write.",
            f"How does {few[0]} learn the newest version before it reads or writes?")
     _miss_writes(d, doubled=False)
 

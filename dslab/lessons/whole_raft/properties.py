@@ -53,7 +53,7 @@ def log_matching(world: World) -> Violation | None:
         who, log = world.memory.setdefault((index, entry.term), (server.id, server.log))
         for place in range(max(1, index - 1), index + 1):
             if log[place - 1] != server.log[place - 1]:
-                return violation(f"{server.id} has an entry from term {entry.term} at index {index}, as {who} had "
+                return violation(f"{server.id} has an entry from term {entry.term} at index {index}, as {who} did "
                                  f"earlier, but the two logs differ at index {place}", nodes={who: 0, server.id: 0},
                                  index=place, expected=_told(log, place), found=_told(server.log, place))
     return None

@@ -398,7 +398,7 @@ def late_confirmations(run: Run) -> None:
 
 
 def late_refusals(run: Run) -> None:
-    """Followers reply to messages from their leader's earlier term. Once deposed, it gets the replies and a read."""
+    """Followers answer messages from a leader's earlier term. Once deposed, the leader gets the replies and a read."""
     leader, followers = _begin(run)
     with run.catching(lambda source, target: source == leader and target in followers, "duplicate", "hold") as old:
         run.call("c2", "x", leader)
@@ -445,7 +445,7 @@ def lost_results(run: Run, then: str = "") -> None:
 
 
 def retry_after_every_role(run: Run) -> None:
-    """Two clients' results are lost. Before they retry, the leader is deposed, repaired and re-elected."""
+    """Two clients' results are lost. Before they retry, the leader is deposed, catches up and is re-elected."""
     lost_results(run)
     first, waiting = run.leader(), ["c1", "c2", "c4"]
     run.split([first, "c4"], waiting[:2])
@@ -556,7 +556,7 @@ def _fault(run: Run, kind: str) -> None:
 
 
 def random_faults(run: Run, kinds: tuple[str, ...]) -> None:
-    """Clients keep sending requests during random faults, which often hit the leader just after a change of leader."""
+    """Clients keep sending requests during random faults, which often hit the leader or follow a change of leader."""
     send = _any_command if "clients" in kinds else _harmless
 
     def leaders() -> list[str]:

@@ -200,7 +200,7 @@ def _expect_lost_connections(trial: Trial) -> None:
     trial.questions |= {
         "ConnectionLoss": _RETRY, "SessionExpiredError": _RETRY,
         "NoNodeError": "The node may be gone before your `delete` arrives. Is that a problem for this client?",
-        "not deleted": "A lost request to delete the node leaves the lock held. Does your function retry it?",
+        "not deleted": "A lost request to delete the node leaves the lock held. Does your function retry that request?",
     }
 
 
@@ -337,7 +337,7 @@ def session_ends(trial: Trial, size: int) -> str:
     trial.writes(first)
     trial.returns(first)
     trial.all_finish()
-    gone = "A session can expire between any two requests. What does this line get if your node is gone by then?"
+    gone = "A session can expire between any two requests. What happens on this line if your node is gone by then?"
     trial.questions |= dict.fromkeys(["AttributeError", "IndexError", "NoNodeError", "ValueError"], gone)
     sweeps.expire_in_line(trial, first, second)
     sweeps.expire_before_each_request(trial, first, second)

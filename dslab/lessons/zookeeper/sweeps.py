@@ -44,8 +44,8 @@ def expire_before_each_request(trial: Trial, client: Program, successor: Program
         if not client.tap.cut:
             break
         trial.story = (
-            f"{client.name} has created its node. Counting from there, its session expires before request number "
-            f"{number}. {successor.name} acquires the lock and writes, and then {client.name} reconnects."
+            f"{client.name} has created its node. Its session expires before request {number}, counting from that "
+            f"point. {successor.name} acquires the lock and writes, and then {client.name} reconnects."
         )
         trial.may_be_late(client)
         trial.loses_session(client)

@@ -235,7 +235,7 @@ class Trial:
                              self.questions.get("too early") or "How does your function know that it holds the lock?")
         raise WrongError(f"{name} has {self._node} while it works", f"{name} works without such a node",
                          self.questions.get("no node") or
-                         "Which node makes a client the holder? Does it exist until after the last line?")
+                         "Which node makes a client the holder? Does it remain until the last line has been written?")
 
     @property
     def _node(self) -> str:

@@ -12,7 +12,7 @@ from dslab.view.words import Said
 
 from .moments import MARKS, MOST_ENTRIES, Moment, Partition, Place, label_of
 
-NO_MAJORITY = "The brokers are also the controllers. Without a majority, leaders and in-sync sets cannot change."
+NO_MAJORITY = "The brokers are also the controllers. They lack a majority, so leaders and in-sync sets cannot change."
 _OF_CLIENTS = {
     "join": ("starts", ""),
     "restart": ("restarts", "It remembers nothing from its previous run."),
@@ -174,7 +174,7 @@ def _of_reader(before: Moment, now: Moment) -> Said | None:
             if again := [partition for partition in own if now.again(client, partition)]:
                 messages = count(sum(now.again(client, partition) for partition in again), "message")
                 reason = f"The group has read further, but {name} starts at offset {client.place_in(again[0])}."
-                return major("assign", f"{name} will receive {messages} again", reason)
+                return major("assign", f"{name} will reread {messages}", reason)
             return major("assign", f"{name} is assigned {listed(client.partitions) or 'nothing'}")
         case "fetch":
             got = [now.label(place) for place in now.read[len(before.read) :]]
@@ -205,16 +205,14 @@ def _of_writer(now: Moment) -> Said | None:
         case "send":
             return f"{name} sends {label}", f"It goes to {detail['partition']}."
         case "confirm":
-            headline, holders = f"{name} gets the acknowledgement for {label}", _holders(now)
+            headline, holders = f"{name} gets an acknowledgement for {label}", _holders(now)
             if len(holders) == 1 < len(now.partitions[detail["partition"]].copies):
                 kind = "alone" if len(now.majority) < len(now.brokers) else "confirm"
                 return minor(kind, headline, f"Only {holders[0]} has it.")
             reason = f"{listed(holders)} {_verb(holders, 'has', 'have')} it." if holders else ""
             return minor("confirm", headline, reason)
         case "refuse":
-            return minor(
-                "refuse", f"{name} receives an error for {label}", "The broker does not acknowledge it.", times=3
-            )
+            return minor("refuse", f"{name} gets an error for {label}", "The broker does not acknowledge it.", times=3)
         case "abort":
             headline = f"{name} aborts the {'unfinished ' if detail['earlier'] else ''}transaction"
             return major("abort", headline, "The messages stay in the log but are marked as aborted.")

@@ -123,7 +123,7 @@ def _of_nodes(now: Moment, wakeups: int) -> Said | None:
     name, path, data = detail.get("client", now.node), _code(detail.get("path", "")), _code(detail.get("data") or " ")
     match kind:
         case "create" if detail.get("ephemeral"):
-            return minor("ephemeral", f"{name} creates {path}", f"It lasts as long as {name}'s session.")
+            return minor("ephemeral", f"{name} creates {path}", f"The node lasts as long as {name}'s session.")
         case "create" | "delete":
             return minor(kind, f"{name} {kind}s {path}")
         case "taken":

@@ -46,11 +46,11 @@ class ZooKeeperTwin(Twin):
     def why_not_system(self) -> str:
         options = self.system.options
         if list(self.system.servers) != [*_SERVERS, FILE] or len(self.system.clients) > MOST_CLIENTS:
-            return f"it has three servers and supports at most {MOST_CLIENTS} clients"
+            return f"the real ensemble has three servers and supports at most {MOST_CLIENTS} clients"
         if options["sync_limit"] != SILENCE_SECONDS * MS_PER_SECOND:
             return f"its servers need sync_limit={SILENCE_SECONDS * MS_PER_SECOND}"
         if self._session > LONGEST_SESSION:
-            return f"its session_timeout must be at most {LONGEST_SESSION * MS_PER_SECOND}"
+            return f"session_timeout must be at most {LONGEST_SESSION * MS_PER_SECOND}"
         return ""
 
     def why_not(self, action: Mapping[str, Any]) -> str:
