@@ -266,7 +266,8 @@ class Controller:
 
 def _what_fails(verdict: Verdict, failure: Position) -> str:
     """Names the property and the moment. It adds the reason, except for broken safety, which the lab explains."""
-    outcome = {VIOLATED: "is violated", NOT_EVALUABLE: "cannot be judged"}.get(verdict.status, "is still not reached")
+    outcome = {VIOLATED: "is violated", NOT_EVALUABLE: "cannot be judged"}.get(verdict.status,
+        "has still not been reached")
     sentence = f'"{verdict.title}" {outcome} at {failure.moment / 1000:.3f} s'
     if not verdict.violation or (verdict.kind, verdict.status) == ("always", VIOLATED):
         return sentence

@@ -24,7 +24,7 @@ def dead_end(reading: Reading, unreached: bool = False, disk_us: int = 0, scene:
         return None
     scene = scene or scene_at(reading, len(reading.events) - 1)
     if not any(map(scene.is_up, scene.servers)):
-        return say("No server is running", "Nothing more will happen until you bring one back.")
+        return say("No server is running", "No progress is possible until you bring one back.")
     if any(node.timers and node.status == "up" for node in scene.nodes.values()):
         return None
     undelivered = [record for record in reading.messages if record.fate != "delivered"]
@@ -76,5 +76,5 @@ def _unfinished(reading: Reading, scene: Scene, lost: list[MessageRecord], unrea
         return f"{loss}{f': {why}' if why else ''}. It is never resent.", f"{loss}. It is never resent."
     if why := next(filter(None, map(scene.condition, scene.servers)), None):
         return (f"{why}, and no other server has a timer running.",)
-    undone = f"{waiting[0]} is still waiting" if waiting else "The goal is not reached"
+    undone = f"{waiting[0]} is still waiting" if waiting else "The goal has not been reached"
     return (f"{undone}, and no messages or timers are pending.",)

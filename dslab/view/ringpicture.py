@@ -237,8 +237,8 @@ def _draw_lookup(canvas: Canvas, shape: Ring, spots: dict[str, Spot], lookup: Lo
         start = a if b == owner else asker.id  # the asker asks each server itself, and the last one names the owner
         if start in spots and b in spots and start != b:
             _draw_hop(canvas, shape, spots[start], spots[b], "=" if b == owner else str(number))
-            canvas.sentences.append(f"{start} names {b} as the "
-                                    "owner." if b == owner else f"Hop {number}: {start} asks {b}.")
+            sentence = f"{start} names {b} as the owner." if b == owner else f"Hop {number}: {start} asks {b}."
+            canvas.sentences.append(sentence)
     roles = {stop: "" for stop in stops if stop in spots} | {asker.id: "asks"}
     if isinstance(owner, str) and owner in spots:
         roles[owner] = "owns it" if owner == true_owner else "is named"

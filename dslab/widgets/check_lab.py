@@ -134,7 +134,7 @@ class CheckLab(CounterexampleLab):
                     "scenario is meant to test. The other runs say nothing about your fix.")
         elif len(attempts) > 1:
             how += f" It passes with the old seed and with {MORE_SEEDS} others."
-        headline = "The scenario now passes." if reached else "The scenario was not reached."
+        headline = "The scenario now passes." if reached else "The scenario did not reach the state it tests."
         lab = CheckLab(same_seed.system, same_seed.case, "the new run", min(ms, same_seed.case.until),
                        picture=self.spec["picture"])
         return Outcome(reached > 0, headline, folded(how, "", *difference), lab)

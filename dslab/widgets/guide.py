@@ -180,9 +180,9 @@ def _opening(case: Mapping[str, Any], reading: Reading, start_us: int) -> tuple[
                 return start_us, k
             pauses.append((begin, end, k))
     if start_us:
-        raise GuideError(f"step 1 of the guide is not true at {start_us / 1000:g} ms; leave out the lab's 'start'")
+        raise GuideError(f"step 1 of the guide does not apply at {start_us / 1000:g} ms; leave out the lab's 'start'")
     if not pauses:
-        raise GuideError("step 1 of the guide is never true in this run; change its 'when', or make the run longer")
+        raise GuideError("step 1 of the guide never applies in this run; change its 'when', or make the run longer")
     latest = int(_LATER * pauses[0][0])
     early = [(begin, min(end, latest), k) for begin, end, k in pauses if begin < latest]
     longest = max(end - begin for begin, end, _ in early)

@@ -424,7 +424,7 @@ def judge_points(chart: Chart, placed: Mapping[str, float]) -> dict[str, Any]:
         return {**answer, "text": f"{len(order)} placed, {missing} to go; every result fits so far."}
     letters = "".join(ops[i].get("name", "") for i in order)
     named = f'the order "{letters}"' if letters else "this order"
-    return {**answer, "done": True, "text": f"That works: every result fits in {named}."}
+    return {**answer, "done": True, "text": f"That works: {named} explains every result."}
 
 
 def _says(op: Mapping[str, Any]) -> str:

@@ -489,8 +489,8 @@ class Recorded(Runs):
         if [trace.servers, trace.clients] != [system.servers, system.clients]:
             nodes = ", ".join([*trace.servers, *trace.clients])
             mine = ", ".join(system.nodes)
-            raise TraceError(f"the trace has {nodes}, but the system has {mine}; pass the system that produced the "
-                             "trace")
+            raise TraceError(f"the trace has nodes {nodes}, but the system has {mine}; pass the system that produced "
+                             "the trace")
         if trace.topology != system.topology:
             raise TraceError("the trace and the system have different topologies; pass the system that produced the "
                              "trace")

@@ -208,5 +208,7 @@ def _sentence(step: Step) -> str:
         kind, _, timer = step.remark.partition(": ")
         clauses.append(f"{step.node}'s {timer} timer expires{' early' if kind == 'early timer' else ''}")
     if news := ", ".join(step.news):
-        clauses.append(f"{step.node} {news}" if news.startswith("gets ") else f"{step.node} now shows {_quote(news)}")
+        result = news.removeprefix("gets ")
+        told = f"now shows {_quote(news)}" if result == news else f"receives {_quote(result)}"
+        clauses.append(f"{step.node} {told}")
     return f"At {step.time_us // 1000} ms, {'; '.join(clauses)}" if clauses else ""

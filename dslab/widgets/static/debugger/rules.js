@@ -38,7 +38,7 @@ export function createRulesView(ctx) {
     const who = nodes.length > 5 ? `${nodes.length} nodes` : nodes.join(", ");
     const row = h(doc, "div", { class: "ds-rule", "data-rule": label },
       h(doc, "button", { type: "button", title: `Go to the next event with ${label}`, onclick: () => seekNext(label, ids) }, label),
-      h(doc, "span", {}, prose(doc, words), nodes.length ? h(doc, "small", {}, `The modified code on ${who} may violate this rule.`) : ""));
+      h(doc, "span", {}, prose(doc, words), nodes.length ? h(doc, "small", {}, `The modified code on ${who} might violate this rule.`) : ""));
     rows.push({ row, label, ids });
     return row;
   }

@@ -79,7 +79,7 @@ export function judgePoints(chart, placed) {
   if (!order.length) return { ...fine, done: false, text: "Choose the moment at which each operation takes effect." };
   if (missing) return { ...fine, done: false, text: `${order.length} placed, ${missing} to go; every result fits so far.` };
   const letters = order.map((i) => operations[i].name ?? "").join("");
-  return { ...fine, done: true, text: `That works: every result fits in ${letters ? `the order "${letters}"` : "this order"}.` };
+  return { ...fine, done: true, text: `That works: ${letters ? `the order "${letters}"` : "this order"} explains every result.` };
 }
 
 const sentence = (says) => says.split(";")[0];

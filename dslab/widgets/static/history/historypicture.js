@@ -133,7 +133,7 @@ export function historyPicture(doc, shown, view, focused) {
   }
 
   function role(op, i, place) {
-    const part = shown.stuck === i ? ", fits nowhere" : shown.verdict === "violation" && shown.smallest.includes(i) ? ", part of the smallest contradiction" : "";
+    const part = shown.stuck === i ? ", does not fit anywhere" : shown.verdict === "violation" && shown.smallest.includes(i) ? ", part of the smallest contradiction" : "";
     if (!placing || op.status === "failed") return { role: "button", "aria-pressed": String(view.selected === i), "aria-label": `${barText(op, view.clock)}${place >= 0 ? `, ${placeWord(place + 1)} in the order` : ""}${part}` };
     const stops = stopsOf(shown, view.placed, i);
     const now = view.placed[i];

@@ -12,7 +12,7 @@ import { judgePoints, placeWord } from "./historydata.js";
 /** For presenter mode: the question, or the first `count` operations of the order. */
 function historyUpTo(whole, count) {
   const [order, points, values] = [whole.order, whole.points, whole.values].map((list) => list && list.slice(0, count));
-  const why = count ? `The ${placeWord(count)} in the order: ${whole.operations[order.at(-1)].says}.` : `Is this history ${whole.consistency}?`;
+  const why = count ? `The ${placeWord(count)} operation in the order: ${whole.operations[order.at(-1)].says}.` : `Is this history ${whole.consistency}?`;
   return { ...whole, order, points, values, why, verdict: "unknown", stuck: null, smallest: [] };
 }
 

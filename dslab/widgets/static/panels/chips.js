@@ -26,7 +26,7 @@ export function chipStatus(property, verdict, knownUs) {
 
 function statusSentence({ kind }, status, verdict) {
   if (kind === "after faults" && status === "held") return "This holds at the end of this run, after its faults";
-  if (kind === "after faults" && status === "waiting") return verdict.status === "not yet" ? `This is not decided: ${verdict.text}` : "This is judged at the end of the run";
+  if (kind === "after faults" && status === "waiting") return verdict.status === "not yet" ? `This is undecided: ${verdict.text}` : "This is judged at the end of the run";
   return status === "reached" ? `This was reached at ${clockText(verdict.time_us)} s. It need not remain true` : CHIP_SENTENCES[status];
 }
 

@@ -19,7 +19,7 @@ export function describeFrame(frame, store) {
       valueSummary(view.values), spec.topology && `links to ${listText(spec.topology[node.id]) || "no server"}`];
     return `${node.id}: ${facts.filter(Boolean).join(", ")}.`;
   }));
-  if (frame.groups) said.push(`Partition: ${frame.groups.map((group, i) => `side ${i + 1} has ${listText(group)}`).join("; ")}.`);
+  if (frame.groups) said.push(`Partition: ${frame.groups.map((group, i) => `side ${i + 1} contains ${listText(group)}`).join("; ")}.`);
   else if (frame.cut.size) said.push(`Cut: ${listText([...frame.cut].map((link) => link.replace(">", " to ")))}.`);
   const { messages } = trace;
   const flying = frame.flying.slice(0, 5).map((k) => `${ownMessageName(trace, k) ?? typeWords(messages.type(k)).toLowerCase()} from ${messages.from(k)} to ${messages.to(k)}`);

@@ -37,7 +37,7 @@ const EVENT_WORDS = {
   turn_loyal: (node) => `${node} is correct again`,
   lose_disk: (node) => `${node} loses its disk`,
   invoke: (node, detail) => `${node} requests ${valueText(detail?.command)}`,
-  complete: (node, detail) => `${node} receives a reply: ${valueText(detail?.result)}`,
+  complete: (node, detail) => `${node} receives the result ${valueText(detail?.result)}`,
   request: (node, detail) => `a request for ${valueText(detail?.command)}`,
   partition: (node, detail) => `partition ${(detail?.groups ?? []).map((group) => group.join(" ")).join(" | ")}`,
   heal: () => "all cut links are restored",

@@ -11,7 +11,7 @@ const KEYS = [
   ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "open the menu of a server, a message or a fault"],
   ["/", "run until a condition"], ["[ ]", "slower, faster"],
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in transit"],
-  ["← →", "on lanes: previous, next message, including past ones"],
+  ["← →", "in Lanes: previous, next message, including past ones"],
   ["Enter on an arrow", "instead of dragging it, choose Delay… or Earlier…"], [", . then Enter", "instead of clicking a lane, step to that moment and open the server's menu"],
   ["Arrows on a handle", "move a space-time cut"],
   ["D U H", "drop, duplicate, hold the message"], ["G and a digit", "choose the server's side of a partition"], ["X", "links"], ["B, Shift-B", "next branch, fork here"],

@@ -167,7 +167,7 @@ export function readCondition(text, spec) {
       if (is(".")) {
         next();
         const { name } = peek();
-        if (name === undefined) fail("the name of a part");
+        if (name === undefined) fail("a name after the dot");
         next();
         key = () => name;
       } else {

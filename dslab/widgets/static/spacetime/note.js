@@ -140,7 +140,7 @@ export function createSpaceNote(ctx, model, camera, choice, cut, on) {
     const worst = orphans[0];
     return [h(doc, "p", {}, h(doc, "b", { class: consistent ? null : "ds-danger-text" }, consistent ? "A consistent cut. " : "Not consistent. "),
       consistent ? "Every message that was received before the cut was also sent before it."
-        : `${messages.to(worst)} has received “${messageWords(model.trace, worst).replace(/^“|”$/g, "")}”, which ${messages.from(worst)} has not sent yet${orphans.length > 1 ? `; ${orphans.length - 1} more` : ""}.`),
+        : `${messages.to(worst)} has received “${messageWords(model.trace, worst).replace(/^“|”$/g, "")}”, which ${messages.from(worst)} has not sent yet${orphans.length > 1 ? ` (and ${orphans.length - 1} more)` : ""}.`),
     h(doc, "p", { class: "ds-quiet" }, channels.length ? `In the channels: ${listText(channels.slice(0, 3).map(way))}${channels.length > 3 ? ` and ${channels.length - 3} more` : ""}.` : "The channels are empty.")];
   }
 

@@ -78,12 +78,12 @@ export function stateDiff(frame, otherFrame, id, otherId) {
   for (const [node, mine] of frame.nodes) {
     const theirs = otherFrame.nodes.get(node);
     if (mine.status !== theirs.status) {
-      said.push(`${node} is ${mine.status} in ${id}, ${theirs.status} in ${otherId}`);
+      said.push(`${node} is ${mine.status} in ${id} but ${theirs.status} in ${otherId}`);
       continue;
     }
     const told = mine.plain ? Object.keys({ ...mine.state, ...theirs.state }) : TOLD_FIELDS.filter((name) => name in mine.fields);
     const fields = told.filter((name) => !sameValue(mine.state[name], theirs.state[name]));
-    if (fields.length) said.push(`${node} has ${fields.map((name) => `${name.replace(/_/g, " ")} ${valueText(mine.state[name])} in ${id}, ${valueText(theirs.state[name])} in ${otherId}`)[0]}`);
+    if (fields.length) said.push(`${node} has ${fields.map((name) => `${name.replace(/_/g, " ")} ${valueText(mine.state[name])} in ${id} but ${valueText(theirs.state[name])} in ${otherId}`)[0]}`);
   }
-  return said.length ? `Now ${listText(said.slice(0, 3))}${said.length > 3 ? `, and ${said.length - 3} more nodes differ` : ""}.` : "Every node is now in the same state in both branches.";
+  return said.length ? `Now ${listText(said.slice(0, 3))}${said.length > 3 ? `, and ${said.length - 3} more ${said.length === 4 ? "node differs" : "nodes differ"}` : ""}.` : "Every node is now in the same state in both branches.";
 }

@@ -89,7 +89,7 @@ function createChatView(ctx) {
 
   const view = insetView(ctx, "ds-chat-view", (frame) => chatWindows(frame, ctx.store), (windows) => [
     [h(doc, "div", { class: "ds-chat" }, windows.map(windowBox)),
-      windows.some(({ clock }) => isVectorStamp(clock)) && h(doc, "p", { class: "ds-quiet" }, `The numbers stand for ${listText(spec.servers)}.`)],
+      windows.some(({ clock }) => isVectorStamp(clock)) && h(doc, "p", { class: "ds-quiet" }, `The entries correspond to ${listText(spec.servers)}.`)],
     [windows.some(({ lines }) => lines.some((line) => line.wrong)) ? h(doc, "b", { class: "ds-wrong" }, chatSentence(windows)) : chatSentence(windows)],
   ]);
   view.el.firstChild.tabIndex = 0;      // a long chat scrolls

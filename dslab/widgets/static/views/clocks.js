@@ -143,7 +143,7 @@ function paintTimeout(pen, moment) {
   const doing = client.state.waiting === false ? "The client has stopped waiting" : "The client is waiting for a reply";
   pen.title(RULER.title, [client.status === "up" ? doing : whyNoSample(moment)], "ds-b");
   paintRuler(pen, moment, [client], []);
-  if (client.status !== "crashed" && looks.length) pen.row(RULER.below, [[0, `counted: wall ${wholeMs(client.state.wall)}, monotonic ${wholeMs(client.state.monotonic)}`]]);
+  if (client.status !== "crashed" && looks.length) pen.row(RULER.below, [[0, `elapsed: wall ${wholeMs(client.state.wall)}, monotonic ${wholeMs(client.state.monotonic)}`]]);
   if (pen.isLow) return;
   const origin = now > CHARTED_MS ? [] : [[0, 0, -1]];
   const monotonic = [...origin, ...looks.map(({ time, state, since }) => [time, state.monotonic, since])];

@@ -188,7 +188,7 @@ export function createPhasesView(ctx) {
     if (!known.some(({ low }) => low > 0)) return "";
     const range = (values) => (Math.min(...values) === Math.max(...values) ? String(values[0]) : `${Math.min(...values)}–${Math.max(...values)}`);
     const highs = known.map(({ high }) => high).filter((high) => high !== null);
-    return `state saved at number ${range(known.map(({ low }) => low))}${highs.length ? `, room up to ${range(highs)}` : ""}`;
+    return `checkpoint at number ${range(known.map(({ low }) => low))}${highs.length ? `, room up to ${range(highs)}` : ""}`;
   }
 
   function sizes({ n, faulty, need }) {

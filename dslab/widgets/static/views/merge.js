@@ -25,7 +25,7 @@ export function createMergeView(ctx) {
     const figure = (words, picture) => h(doc, "figure", {}, h(doc, "figcaption", {}, words), picture);
     const judging = model.total > 0 && !store.asking;
     const body = h(doc, "div", { class: "ds-merge-body" }, judging && figure("A state includes the updates of those below it.", lattice(model)), table(model, frame),
-      judging && model.spread && figure(`Replicas that have seen update ${model.spread.count} of ${model.spread.by}:`, curve(model.spread)));
+      judging && model.spread && figure(`Replicas that have seen update ${model.spread.count} from ${model.spread.by}:`, curve(model.spread)));
     return [[body], [h(doc, said.wrong ? "b" : "span", { class: said.wrong ? "ds-wrong" : null }, markup(doc, said.text))]];
   }
 
@@ -86,7 +86,7 @@ export function createMergeView(ctx) {
     const x = (us) => CURVE.left + ((us - from) / span) * (CURVE.wide - CURVE.left - 6);
     const y = (k) => CURVE.high - CURVE.foot - (k / n) * (CURVE.high - CURVE.foot - 8);
     const line = heard.map(({ us }, k) => `${k ? "H" : `M${x(from)} ${y(0)}H`}${x(us)}V${y(k + 1)}`).join("");
-    return s(doc, "svg", { class: "ds-curve", viewBox: `0 0 ${CURVE.wide} ${CURVE.high}`, style: `width:${CURVE.wide / 13}em`, role: "img", "aria-label": `Update ${count} of ${by}: seen by ${heard.length} of ${n} at ${clockText(until)} s` },
+    return s(doc, "svg", { class: "ds-curve", viewBox: `0 0 ${CURVE.wide} ${CURVE.high}`, style: `width:${CURVE.wide / 13}em`, role: "img", "aria-label": `Update ${count} from ${by}: seen by ${heard.length} of ${n} at ${clockText(until)} s` },
       s(doc, "path", { class: "ds-hist-lane", d: `M${CURVE.left} ${y(n)}H${CURVE.wide}M${CURVE.left} ${y(0)}H${CURVE.wide}` }),
       s(doc, "path", { class: "ds-curve-line", d: `${line}H${x(until)}` }),
       s(doc, "text", { class: "ds-t12 ds-s", x: 2, y: y(n) + 4 }, `${n}`), s(doc, "text", { class: "ds-t12 ds-s", x: 2, y: y(0) + 4 }, "0"),

@@ -37,10 +37,10 @@ export function pairSentence({ now, primary, backup, stale, obstacle }) {
   const late = stale.map(({ id, view }) => ` ${id} still believes that it is the primary${view ? ` of view ${view.number}` : ""}.`).join("");
   if (obstacle) return `View ${now.number}: ${primary.id} is named primary${backup ? ` and ${backup.id} backup` : ""}, but ${obstacle}.${late}`;
   const waiting = backup && primary.tag === backup.tag ? backup.run - primary.run : 0;
-  const said = primary.view?.number !== now.number ? `${primary.id} is its primary, but has not heard of this view yet.`
+  const said = primary.view?.number !== now.number ? `${primary.id} is the primary, but has not heard of this view yet.`
     : !backup ? `${primary.id} is primary and has no backup, so no server could take its place.`
       : !primary.ready ? `${backup.id} has not yet confirmed that it has the data, so ${primary.id} does not reply to clients.`
-        : waiting > 0 ? `${backup.id} has run ${countText(waiting, "operation")} ahead of ${primary.id}. ${primary.id} replies once it learns of this.`
+        : waiting > 0 ? `${backup.id} is ${countText(waiting, "operation")} ahead of ${primary.id}. ${primary.id} replies once it learns of this.`
           : `${backup.id} runs each operation before ${primary.id} replies to the client.`;
   return `View ${now.number}: ${said}${late}`;
 }

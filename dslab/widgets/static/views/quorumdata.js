@@ -152,7 +152,7 @@ export function quorumSentence({ key, replicas, read, write, shared, split }) {
     const late = [read, write].some(({ heard, counted }) => heard.length > counted.length);
     if (shared.length && late) return `${listText(shared)} ${shared.length === 1 ? "is" : "are"} in both quorums. Late replies do not count.`;
     if (shared.length) return `${listText(shared)} stored the write of \`${valueText(write.value).slice(0, 40)}\` and replied to the read.`;
-    const sum = read.need !== null && write.need !== null && read.need + write.need <= read.n ? ` ${read.need} + ${write.need} is not more than ${read.n}.` : "";
+    const sum = read.need !== null && write.need !== null && read.need + write.need <= read.n ? ` ${read.need} + ${write.need} does not exceed ${read.n}.` : "";
     if (late) return `No replica is in both quorums.${sum} Late replies do not count.`;
     return `No replica that replied to the read has confirmed the write.${sum}`;
   }

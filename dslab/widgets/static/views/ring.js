@@ -67,7 +67,7 @@ export function createRing(ctx, handlers) {
   }
 
   function startDraft() {
-    if (!cluster) return ctx.notice(`Partition unavailable: it can be drawn for at most ${CLUSTER_UP_TO} nodes; cut individual links in the table of links.`);
+    if (!cluster) return ctx.notice(`Partition unavailable: this tool supports at most ${CLUSTER_UP_TO} nodes; cut individual links in the table of links.`);
     return onShow().startDraft();
   }
 

@@ -40,7 +40,7 @@ function handInExam({ view, name, cells, notebook, goTo, note }) {
     return empty.length ? [{ part: "Empty answers", title: `Question ${empty.join(", ")}`, text: "not answered yet", go: goTo(cell) }] : [];
   });
   view.offer([[name, new Blob([notebook])]], "", note);
-  view.finish(`${rows.length ? "Some answers are" : "No answer is"} empty. No points are shown for an exam, because only your lecturer has the solutions.`, rows);
+  view.finish(`${rows.length ? "Some answers are" : "No answers are"} empty. No points are shown for an exam, because only your lecturer has the solutions.`, rows);
 }
 
 async function handInProject({ lab, panel, view, folder, cells, note, unsaved, requireSaved }) {

@@ -33,6 +33,6 @@ export async function update({ app, load, panels, site }, panel) {
     return await tell("Your notebooks have been updated", content.user_expressions.told.data["application/json"]);
   } catch (error) {
     waiting.dispose();
-    return tell("The update has stopped", [`${error.message}.`, "None of your work is lost. Reload the page and try again."]);
+    return tell("The update did not finish", [`${error.message}.`, "None of your work is lost. Reload the page and try again."]);
   }
 }

@@ -7,7 +7,7 @@ import { checkpointsOf, isSameCut, lastCheckpoints, rollBackFully, rollBackOnce 
 /** @import { Overlay } from "../../spacetime/model.js" */
 
 function orphanWords({ messages }, k) {
-  return `${messages.to(k)} has received ${messages.payload(k).amount} that ${messages.from(k)} has not sent yet.`;
+  return `${messages.to(k)} has received ${messages.payload(k).amount}, which ${messages.from(k)} has not sent yet.`;
 }
 
 /**

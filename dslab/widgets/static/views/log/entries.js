@@ -107,7 +107,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
   }
 
   function conflictWords() {
-    const rival = `\`${entryText(authority.entry)}\` of ${entryEra(entry)} {term:${authority.entry.term}}`;
+    const rival = `\`${entryText(authority.entry)}\` from ${entryEra(entry)} {term:${authority.entry.term}}`;
     return {
       title: `${id}’s entry ${index} conflicts.`,
       text: authority.committed
@@ -121,7 +121,7 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
     let how = "";
     if (commitTerm !== null && entry.term !== undefined) {
       how = commitTerm === entry.term ? ", and it is from the leader’s own term"
-        : `, and it was committed with a later entry of term {term:${commitTerm}}`;
+        : `, and it was committed with a later entry from term {term:${commitTerm}}`;
     }
     const lost = rivals.length
       ? ` ${listText(rivals.map((item) => `${item.id}’s`))} entry ${index} ${rivals.length > 1 ? "conflict" : "conflicts"} with it and will be removed.`
@@ -138,15 +138,15 @@ export function commitNote(nodes, id, index, { stations = [], commitTerm = null,
       return { title, text: "It survives only if it is in the log that a new leader copies to a majority." };
     }
     if (leader && !sameEntry(entryAt(leader, index), entry)) {
-      return { title, text: formerLeader(`${leader.id} is leader in term {term:${leader.fields.term}}, lacks this entry and will replace it.`) };
+      return { title, text: formerLeader(`${leader.id} is leader in term {term:${leader.fields.term}} but lacks this entry, so it will replace it.`) };
     }
     const oldTerm = contender && entry.term !== undefined && contender.fields.term > entry.term;
     if (nodes.every((item) => item.fields.commit_index === undefined)) return { title, text: "" };
     if (oldTerm) {
-      const may = `${contender.id} may commit it only together with a later entry of term {term:${contender.fields.term}}.`;
+      const may = `${contender.id} may commit it only together with a later entry from term {term:${contender.fields.term}}.`;
       return { title, text: formerLeader(may) };
     }
-    if (!leader) return { title, text: formerLeader("a later leader may commit it only together with a later entry of its own term.") };
+    if (!leader) return { title, text: formerLeader("a later leader may commit it only together with a later entry from its own term.") };
     if (speaker.fields.configuration?.outgoing?.length) {
       return { title, text: `${leader.id} may commit it when majorities of both the old and the new servers hold it.` };
     }

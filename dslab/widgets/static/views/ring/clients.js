@@ -89,7 +89,7 @@ export function createRingClients(ctx, { choose, enterIsTaken }) {
       setAttrs(buttons.get(id), {
         class: `dslab-node ds-ring-client ds-tint-${side?.tint ?? 0}`,
         transform: `translate(${fix(x)} ${fix(y)})`,
-        "aria-label": side?.tint ? `${id}, client, on the side with ${side.ids.join(" ")}` : `${id}, client`,
+        "aria-label": side?.tint ? `${id}, client, on the side containing ${side.ids.join(" ")}` : `${id}, client`,
       });
     }
   }

@@ -444,7 +444,7 @@ function furthest({ lookup, hop, here, there, bits, contacts, detour }) {
     .sort((a, b) => way(b.position) - way(a.position))[0];
   const link = chosen ? linkWords(chosen) : "choice";
   const word = `${hop.parent}'s ${link}`;
-  if (detour) return `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server that it knows" : `tries ${chosen ? `its ${link}` : "another server"}`}`;
+  if (detour) return `${detour} did not answer, so ${hop.parent} ${hop.role === "owner" ? "names the next server it knows of" : `tries ${chosen ? `its ${link}` : "another server"}`}`;
   if (hop.role === "owner" && way(there) < toKey) return `${hop.parent} names it as the owner`;
   if ((hop.found || hop.role === "owner") && way(there) >= toKey) return toKey === 0 ? `the key is at ${hop.parent} itself` : chosen ? `the key lies between ${hop.parent} and ${hop.name}` : `named by ${hop.parent} as the owner`;
   if (passes(there)) return `${word} lies past the key`;
@@ -552,7 +552,7 @@ export function race(model, from, key) {
     return [...found.values()];
   }
 
-  const basis = (part) => (shows(part) ? "the tables shown" : "derived from positions");
+  const basis = (part) => (shows(part) ? "from the tables shown" : "derived from positions");
   return [
     { name: "successors only", basis: basis("successors"), ...follow(from, owner, next, order.length) },
     { name: "fingers", basis: basis("fingers"), ...follow(from, owner, byFinger, order.length) },

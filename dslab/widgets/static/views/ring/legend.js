@@ -54,7 +54,7 @@ function legendEntries(scene) {
     banded && rings.some(({ keys }) => keys.some(({ replicas }) => !replicas.length)) && sample("ds-x-small", `no replica${here}`, "M5 2l8 8m0 -8l-8 8"),
     many && sides.length > 1 && { words: `The network has ${sides.length} sides.` },
     here && sides.length === 1 && !asking && !scene.sliding && { words: "The rings can reach each other." },
-    disputed.length && { words: `Some servers place keys without ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.` },
+    disputed.length && { words: `Some membership lists omit ${disputed.length > 3 ? `${disputed.length} of these` : disputed.join(", ")}.` },
     cuts.length && { words: cuts.length > 2 ? `${cuts.length} links are cut.` : `cut: ${cuts.join(", ").replaceAll(">", " to ")}` },
     stored && !many && room.shape !== "trie" && sample("ds-ring-keys", room.shape === "rows" ? "a key, in one column with its replicas" : "key", "M12 1V11"),
     stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", room.shape === "rows" ? "moved here" : "moved key", "M12 0V12"),

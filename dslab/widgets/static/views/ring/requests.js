@@ -57,7 +57,7 @@ export function createRequestsView(ctx) {
 
   function withKey(rest) {
     const name = key.value.trim();
-    if (/^$|^#|=/.test(name)) ctx.notice("A key needs a name that does not contain = or begin with #.");
+    if (/^$|^#|=/.test(name)) ctx.notice("A key must not be empty, contain = or begin with #.");
     else askRing(ctx, frame, health, name + rest);
   }
 

@@ -216,7 +216,7 @@ export function createRingTable(ctx) {
     const columns = ringColumns(model, ringHealth(model, frame), held.length > keys, store.asking);
     const none = ringHistory(store.trace).firstStored <= frame.event ? "No running server holds a key." : "No key is stored yet.";
     const holding = keys ? `The running servers hold ${held.length > keys ? `${held.length} replicas of ` : ""}${countText(keys, "key")}.` : none;
-    setText(caption, ids.length > shown.length ? `These are ${shown.length} of ${ids.length.toLocaleString("en")} servers, around ${chosen ?? shown[0]}. ${holding}` : holding);
+    setText(caption, ids.length > shown.length ? `Showing ${shown.length} of ${ids.length.toLocaleString("en")} servers, around ${chosen ?? shown[0]}. ${holding}` : holding);
     headings.replaceChildren(...["server", ...columns.map(({ title }) => title)].map((text) => h(doc, "th", { scope: "col" }, text)));
     body.replaceChildren(...shown.map((id) => {
       const state = model.states.get(id);
