@@ -58,7 +58,7 @@ def update(folder: Path, places: Iterable[str], fetch: Callable[[str], bytes]) -
     backup = next(path for number in itertools.count(1)
                   if not (path := folder / BACKUPS / f"{date.today()}-{number}").exists())
     # If this is cut short, an answer that moves must be in its new place before it has left the old one.
-    order = sorted(changes, key=lambda name: (changes[name] is None, "moved here" not in "".join(notes.get(name, ()))))
+    order = sorted(changes, key=lambda name: (changes[name] is None, "came from" not in "".join(notes.get(name, ()))))
     changes = {name: changes[name] for name in order}
     for root, files in ((backup, {name: old[name] for name in changes if name in old}), (folder, changes)):
         for name, data in files.items():

@@ -117,7 +117,7 @@ function createRequestForm({ doc, spec }, { cancel, send, frame: shownFrame }) {
   function update(frame) {
     const open = from.value && awaitedOperation(frame, from.value);
     queueing.hidden = !open;
-    setText(queueing, open ? `${from.value} will send it after receiving the reply to ${valueText(open.command)}.` : "");
+    setText(queueing, open ? `${from.value} will send it once it has the reply to ${valueText(open.command)}.` : "");
   }
 
   return { el, begin, update };

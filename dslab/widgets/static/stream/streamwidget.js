@@ -70,7 +70,7 @@ export function renderStream({ model, el, presenting = false }) {
 
   function draw() {
     const chart = model.get("chart");
-    const stream = { name: "The stream", about: "bytes, no boundaries", sizes: [], words: "The same bytes in sequence" };
+    const stream = { name: "The stream", about: "bytes, no boundaries", sizes: [], words: "The same bytes in one row" };
     root.setAttribute("aria-label", chart.headline);
     sent.replaceChildren(byteRow(doc, chart.sent, chart.signs, "is-boxed"));
     read.replaceChildren(...(chart.read ? [byteRow(doc, stream, chart.signs, "is-band"), byteRow(doc, chart.read, chart.signs, "is-boxed")] : []));
