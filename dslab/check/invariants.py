@@ -327,7 +327,8 @@ def _broken(prop: Callable[..., Any], found: Any) -> tuple[str, Violation] | Non
     if type(found).__name__ in ("bool", "bool_"):       # NumPy has its own
         return None if found else (VIOLATED, Violation(text))
     what = repr(found) if isinstance(found, str | int) else f"a {type(found).__name__}"
-    text += f", because it returns {what}. Make it return None if it holds, and an explanatory string otherwise"
+    text += (f", because it returns {what}. Make it return None if the property holds, and an explanatory string "
+             "otherwise")
     return VIOLATED, Violation(text) if what == "''" else _as_violation(found, text)
 
 

@@ -142,7 +142,7 @@ def _make(source: Source, how: Recipe, place: Path, run: Runner) -> None:
         if status:
             raise BuildError(f"{source.name} could not be built. {_complaint(how.build[0], status, said, draft)}")
         if how.run[0] not in how.tools and not (draft / how.run[0]).is_file():
-            raise BuildError(f"{source.name} is started with {how.run[0]}, but the build did not produce that file.")
+            raise BuildError(f"{source.name} is set to run as {how.run[0]}, but the build did not produce that file.")
         try:
             draft.rename(place)
         except OSError:

@@ -15,7 +15,7 @@ from .source import SUFFIXES, BuildError, Source
 
 OWN, BINARY, CLASSES = "program.toml", "./dslab-node", "./dslab-classes"
 PYTHON = os.path.normpath(sys.executable)                  # started as ../.venv/bin/python, it keeps the dots
-_ADVICE = f'Add a file {OWN} with lines such as build = "make" and run = "./node".'
+_ADVICE = f'Add a {OWN} file with lines such as build = "make" and run = "./node".'
 
 
 class Recipe(NamedTuple):

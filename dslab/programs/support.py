@@ -60,7 +60,7 @@ def _probe() -> str | None:
 def describe_time() -> str:
     """A line for `doctor`."""
     if os.name != "posix":
-        return NEEDS_WSL.replace("programs", "Programs", 1)
+        return NEEDS_WSL[0].upper() + NEEDS_WSL[1:]
     if why := why_not_virtual():
         return f"Programs used as nodes run in real time, so a seed does not reproduce a run: {why}"
     return "Programs used as nodes run in virtual time, so a seed reproduces a run"

@@ -92,7 +92,7 @@ WORDS = {
     "producer": Word("it lists what brokers have `acked` as [partition, offset, key, value], as in `kafka`", "acked"),
     "consumer": Word("it reads the partitions that its `group` has `assigned` to it, as in `kafka`",
                      "group assigned positions done database"),
-    "program": Word("it is a program in any language, which logs lines during events", "logged", "output"),
+    "program": Word("it is a program in any language, and logs lines as it handles events", "logged", "output"),
     "messages": Word("its messages matter most, so no values are drawn beside it", "sent_messages sent_bytes"),
     "anti_entropy": Word("replicas repair each other's `store`, or spread a rumour, as in `anti_entropy`"),
     "broadcast": Word("it delivers one piece of `news`, as in `broadcast`"),

@@ -47,7 +47,7 @@ def needs(behaviour: Any, given: Any) -> str | None:
     if behaviour == "corrupt" and given.get("to") is not None:
         return "'corrupt' lies to every node; use 'equivocate' to lie only to the nodes in 'to'"
     if given.get("to") is not None and given.get("node") in given["to"]:
-        return f"{given['node']} cannot be faulty towards itself; name other nodes in 'to'"
+        return f"{given['node']} cannot target itself; name other nodes in 'to'"
     return None
 
 

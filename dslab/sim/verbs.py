@@ -232,7 +232,7 @@ VERB_TABLE = {
         {"node": (REQUIRED, _server)},
         statuses=("up",), happened="{node} left"),
     "pause": Verb(
-        "Freezes a node; incoming messages wait until it resumes.",
+        "Freezes a node; incoming messages and expired timers wait until it resumes.",
         "paused {node}",
         "{node} is paused",
         {"node": (REQUIRED, _node)},
@@ -269,7 +269,7 @@ VERB_TABLE = {
         "{node} will draw the outcomes {outcomes}",
         {"node": (REQUIRED, _node), "outcomes": (REQUIRED, _outcomes)}),
     "turn_traitor": Verb(
-        "Makes a node Byzantine: silent, equivocate (lie to some in `fields`), corrupt (lie to all) or delay (by ms).",
+        "Makes a node Byzantine: silent, equivocate (false `fields` to some nodes), corrupt (to all) or delay (by ms).",
         "made {node} faulty",
         "{node} becomes Byzantine",
         {"node": (REQUIRED, _node), "behaviour": (REQUIRED, _choice(*BEHAVIOURS)),

@@ -56,7 +56,8 @@ def list_edges(found: Sequence[Transaction], writers: Writers,
             if value and (able := writers.able(key, value[-1])):
                 _edge(edges["wr"], able[0], t, f"read {told(value[-1])} from {told(key)}")
             for u in after.get((key, len(value)), ()):     # nobody, where the next element was aborted
-                _edge(edges["rw"], t, u, f"appended an element to {told(key)} that the other did not see")
+                _edge(edges["rw"], t, u, f"appended an element to {told(key)} that its predecessor in the cycle did "
+                                         "not see")
     return edges
 
 
@@ -93,8 +94,8 @@ def register_edges(found: Sequence[Transaction], writers: Writers) -> tuple[dict
                 if w is not None:
                     _edge(edges["ww"], w, u, f"wrote {told(value)} to {told(key)} after {told(version)}")
                 for t in readers.get((key, version), ()):
-                    _edge(edges["rw"], t, u, f"wrote {told(value)} to {told(key)}, where the other read "
-                                             f"{told(version)}")
+                    _edge(edges["rw"], t, u, f"wrote {told(value)} to {told(key)}, from which its predecessor in the "
+                                             f"cycle read {told(version)}")
         circle = _circle({v: list(later) for v, later in versions.items()})
         if circle:
             part = sorted({found[t].index for v in circle for t in writers.able(key, v)})
@@ -126,9 +127,9 @@ def order_edges(found: Sequence[Transaction]) -> tuple[Edges, Edges]:
         if not ends:
             before[t] = list(done)
             for u in newest.get(who, ()):
-                _edge(process, u, t, f"followed the other in process {told(who)}")
+                _edge(process, u, t, f"ran after its predecessor in the cycle, in the same process {told(who)}")
             for u in done:
-                _edge(real, u, t, "began after the other had ended")
+                _edge(real, u, t, "began after its predecessor in the cycle had ended")
         else:
             for u in before[t]:
                 done.pop(u, None)

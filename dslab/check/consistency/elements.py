@@ -56,7 +56,7 @@ def total_queue(operations: Sequence[Operation], model: str = "total-queue") -> 
         why = (f"{unsure:,} of the elements never came out, but may still be in the queue or have been dequeued by an "
                "unanswered request")
         return HistoryVerdict(UNKNOWN, model, model, why=why, details=details)
-    why = "every enqueued element was dequeued" + (f"; {twice:,} of them more often than enqueued" if twice else "")
+    why = "every enqueued element was dequeued" + (f", {twice:,} of them too many times" if twice else "")
     return HistoryVerdict(LEGAL, model, model, why=why, details=details)
 
 

@@ -53,7 +53,8 @@ def check(operations: Sequence[Operation], model: str = "register", quiet: int |
                 why = f"`{wrong}` disagrees with `{first}`, although the last write{of} had already completed"
                 return _violation(model, i, (late[0], i), why, judged)
         if late and not _possible(kind, writes, operations[late[0]]):
-            why = f"`{operations[late[0]]}` after the last write{of}, but no final write could have left that value"
+            why = (f"`{operations[late[0]]}` comes after the last write{of}, but no final write could have left that "
+                   "value")
             return _violation(model, late[0], (late[0],), why, judged)
     why = "all reads after the last writes agree" if judged else "no read came after the last writes"
     return HistoryVerdict(LEGAL, NAME, model, why=why, tried={"objects": len(objects), "late reads": judged})

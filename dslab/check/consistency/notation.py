@@ -99,7 +99,7 @@ def _json(text: str, place: int) -> Iterator[tuple[int, Any]]:
         value, after = _decoded(decoder, text, place, line)
         if first and isinstance(value, dict) and isinstance(value.get("cases"), list):
             if len(value["cases"]) != 1:
-                raise HistoryError(f"line 1: the file contains {len(value['cases'])} cases: pass only one, for example "
+                raise HistoryError(f"line 1: the file contains {len(value['cases'])} cases: pass a single case, or "
                                    'just its "history"')
             place, value = text.index("{", _member(decoder, text, place, "cases")), value["cases"][0]
         if first and _history(value) is not None:

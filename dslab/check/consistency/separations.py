@@ -177,7 +177,7 @@ BETWEEN_TRANSACTIONS: tuple[Separation, ...] = (
     *_of("long-fork", FORK, "Two readers see two writes in different orders, as they might at two sites that exchange "
                             "them later.",
          "snapshot-isolation > parallel-snapshot-isolation", "prefix > causal-cerone"),
-    *_of("lost-update", LOST, "Both read the same version and both write the next: one update is lost.",
+    *_of("lost-update", LOST, "Both transactions read the same version and write the next one, so one update is lost.",
          "snapshot-isolation > prefix", "consistent-view > causal-cerone", "update-atomic > read-atomic",
          "cursor-stability > read-committed"),
     *_of("mixed", MIXED, "c1 misses c2's write to y, and c1's write to x is overwritten without being read, yet no "
@@ -189,7 +189,7 @@ BETWEEN_TRANSACTIONS: tuple[Separation, ...] = (
          "read-atomic > monotonic-atomic-view", "consistent-view > cursor-stability"),
     *_of("half", HALF, "c2 sees c1's write to x, but then reads the value that y had before c1's transaction.",
          "monotonic-atomic-view > read-committed"),
-    *_of("circle", CIRCLE, "Each reads what the other wrote before either has committed.",
+    *_of("circle", CIRCLE, "Each transaction reads the other's write before either has committed.",
          "read-committed > read-uncommitted",
          "strong-session-read-committed > strong-session-read-uncommitted",
          "strong-read-committed > strong-read-uncommitted"),

@@ -76,7 +76,8 @@ def agreeing(after: float, model: str = "register") -> Property:
             return None
         return violation(found.why, nodes=dict.fromkeys(told[i]["client"] for i in found.smallest))
 
-    reads_agree.__doc__ = f"Reads of an object agree from {after:g} ms after the last write to it ({model})."
+    reads_agree.__doc__ = (f"Reads of an object agree once {after:g} ms have passed since the last write to it "
+                           f"({model}).")
     marks = {"consistency": "eventual", "model": model, "title": "Reads agree in the end",
              "imports": "from dslab.check.consistency.weaker import agreeing",
              "code": f'agreeing({after:g}, model="{model}")'}

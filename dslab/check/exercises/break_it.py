@@ -75,9 +75,9 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
 
 
 def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
-    length, _ = _length(case)
+    length, s = _length(case)
     titles = listed([f'"{title_of(prop)}"' for prop in broken.always])
-    return wrong_answer(case.name, f"no property is violated by your {length}.",
+    return wrong_answer(case.name, f"your {length} break{s} no property.",
                         f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It satisfies {titles}.",
                         question=question[:1].upper() + question[1:], system=broken, case=case,
                         start=max(0, case.schedule[0]["at"] - 20))

@@ -30,8 +30,8 @@ LAWS = {
     "idempotent": "Merging a state with itself must leave it unchanged",
     "commutative": "Merging two states must give the same result in either order",
     "associative": "Merging three states must give the same result, whichever two are merged first",
-    "monotone": "Monotone means that an old state never undoes an operation. After an operation, merging in the state "
-                "from before it must have no effect",
+    "monotone": "In a monotone merge, an old state never undoes an operation: merging in the state from before the "
+                "operation must have no effect",
 }
 
 Step = tuple[str, str, str]  # (replica, "merge" or "do", from whom or which command)

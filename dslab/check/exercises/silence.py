@@ -74,7 +74,7 @@ def try_without_faults(
         return
     if is_like_silent:
         note_empty(
-            "`like` leaves a request unanswered, so answers that do the same will pass. Pass a system that replies, or "
+            "`like` leaves a request unanswered, so answers that do the same can pass. Use a system that replies, or "
             "omit `like`."
         )
     for case in excused:

@@ -20,7 +20,9 @@ TWO_RUNS = (
     "two runs or harnesses take turns using student nodes with the same name, but the sandbox keeps only the newer "
     "node. Finish one run before you start the next"
 )
-ALWAYS_TRUE = "the check tests the truth value of a result, which is true even though the result is a failure"
+ALWAYS_TRUE = (
+    "the check uses a result as a condition, but that result evaluates to True even though it reports a failure"
+)
 
 
 def tested_for_truth(call: str, instead: str) -> str:

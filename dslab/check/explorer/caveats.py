@@ -69,7 +69,7 @@ def omissions(space: Space) -> list[str]:
     lines = []
     if idle := [f"`{name}`" for name in idle_timers(space)]:
         timers = "timer" if len(idle) == 1 else "timers"
-        lines.append(f"The {timers} {listed(idle)} never expired; use `timeouts` to allow that.")
+        lines.append(f"The {timers} {listed(idle)} never expired; use `timeouts` to let timers expire.")
     for kind, does in ((LOSS, "loses"), (DUPLICATE, "duplicates")):
         if getattr(space.system.network, kind) and _allowed(space, kind) == 0:
             remedy = 'losses=1 with network="once"' if space.bounds.kept else f"{PLURALS[kind]}=1"

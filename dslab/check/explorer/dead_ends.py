@@ -158,7 +158,7 @@ class Goal:
         if self.undecided and not self.obstacle:
             self.obstacle = (
                 f"in {count(len(self.undecided), 'state')} where the goal did not hold, only timers remained, and the "
-                "search cannot tell whether they lead to it; try find_failure"
+                "search cannot tell whether they lead to the goal; try find_failure"
             )
         return None
 

@@ -162,12 +162,12 @@ class Exploration:
             return list(self._timing)
         lines = [bounds_text(self.space), *omissions(self.space), *clock_caveats(self.space.judge)]
         if self.silence:
-            lines.insert(0, f"Warning: {self.silence} A server that never replies cannot violate a safety property, so "
-                            "check that the servers reply and that the bounds allow them to.")
+            lines.insert(0, f"Warning: {self.silence} Servers can satisfy safety properties by doing nothing, so check "
+                            "that the servers reply and that the bounds allow them to.")
         for name, met in self.goals.items():
             if met and name in self._missed:
-                lines.append(f"The goal {name} was reached in at least one run, but other runs end without it. If "
-                             "every run must reach it, put it in `after_faults`.")
+                lines.append(f"The goal {name} was reached in at least one run, but other runs end without reaching "
+                             "it. If every run must reach it, put it in `after_faults`.")
             elif met:
                 lines.append(f"The goal {name} was reached in at least one run.")
         for goal in self.after_faults:

@@ -65,8 +65,8 @@ def _availability(text: str) -> float:
 
 def _concurrency(text: str) -> str:
     if not re.fullmatch(r"[1-9][0-9]{0,8}n?", text):
-        raise argparse.ArgumentTypeError(f"{text[:40]!r} is not a number of clients such as 6, or 2n for two per "
-                                         "server")
+        raise argparse.ArgumentTypeError(f"{text[:40]!r} is not a valid number of clients; use a number such as 6, or "
+                                         "2n for two per server")
     return text
 
 
@@ -102,10 +102,10 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
              "run)")
     add("--availability", type=_availability, metavar="SHARE",
         help="the fraction of requests that must be answered: 0 to 1, or total")
-    add("--consistency-models", metavar="MODELS", default="", help="the models to check: for transactions, ones such "
-                                                                   "as read-uncommitted, read-committed or "
-                                                                   "serializable (default: strict-serializable); "
-                                                                   "lin-kv also accepts sequential")
+    add("--consistency-models", metavar="MODELS", default="", help="the models to check, such as read-uncommitted, "
+                                                                   "read-committed or serializable for transactions "
+                                                                   "(default: strict-serializable); lin-kv also "
+                                                                   "accepts sequential")
     add("--topology", choices=list(TOPOLOGIES), default="grid", help="the broadcast topology (default: grid)")
     add("--key-count", type=whole_number(1, 10_000), metavar="N", help="number of keys in use at a time")
     add("--max-txn-length", type=whole_number(1, LIMITS["max_txn_length"]), default=4, metavar="N",
@@ -131,7 +131,7 @@ def _add_ours(add: Callable[..., Any]) -> None:
     add("--torn-writes", action="store_true", help="allow a truncation, or part of an unsynced write, to survive a "
                                                    "kill")
     add("--twice", action="store_true", help="run each seed twice, and warn if the two runs differ")
-    add("--time", choices=("virtual", "real"), help="the kind of time to run in (default: virtual, if this machine "
+    add("--time", choices=("virtual", "real"), help="run in virtual or real time (default: virtual, if this machine "
                                                     "supports it)")
     add("--no-cas", action="store_true", help="limit lin-kv to reads and writes, which a quorum store can support")
     add("--no-shorten", action="store_true", help="do not shorten a failing run")
@@ -145,7 +145,7 @@ def _parser() -> _Parser:
                      allow_abbrev=False, description="Runs a program under a workload and faults, and checks its "
                                                      "replies. The exit status is 0 for ok, 1 for a violation and 2 "
                                                      "otherwise.",
-                     epilog="See dslab/docs/testing-programs.md for the manual.")
+                     epilog="For details, see dslab/docs/testing-programs.md.")
     parser.add_argument("arguments", nargs="*", help=argparse.SUPPRESS)
     _add_maelstroms(parser.add_argument_group("Maelstrom's flags").add_argument)
     _add_ours(parser.add_argument_group("dslab's flags").add_argument)

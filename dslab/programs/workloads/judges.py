@@ -183,9 +183,9 @@ def _kafka(found: Sequence[Operation], history: Sequence[Entry]) -> HistoryVerdi
         late = {found[i].invoked for i in _during_calm(history, last)}
         if fault := lost(found, [send for send in unseen if send.invoked not in late], last):
             return _violation("kafka", fault)
-        more = f", or {len(unseen) - 1:,} more" if len(unseen) > 1 else ""
-        why = (f"no poll returned the acknowledged message at offset {unseen[0].result} of key {unseen[0].key}{more}, "
-               "so it may be lost")
+        more = f", along with {len(unseen) - 1:,} more" if len(unseen) > 1 else ""
+        why = (f"no poll returned the acknowledged message at offset {unseen[0].result} of key {unseen[0].key}, so it "
+               f"may be lost{more}")
         return HistoryVerdict(UNKNOWN, "kafka", "kafka", why=why)
     if not any(one.do == "send" and one.status == OK for one in found):
         return HistoryVerdict(UNKNOWN, "kafka", "kafka", why="no send was acknowledged")

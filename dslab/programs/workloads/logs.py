@@ -80,7 +80,7 @@ def _placed(found: Sequence[Operation], logs: Logs) -> Iterator[Fault]:
             elif is_new and begun and begun[0] <= end:
                 del begun[0]
             elif is_new and len(at) > 1:
-                yield (f"key {key} contains {message} more often than it was sent: at offsets "
+                yield (f"key {key} contains {message} more times than it was sent, at offsets "
                        f"{' and '.join(map(str, at))}"), tuple(at.values())
             elif is_new or found[by].invoked > end:
                 yield f"{who} polled {message} from key {key}, although it had not been sent to that key", (i,)

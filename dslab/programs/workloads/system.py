@@ -103,7 +103,7 @@ def _network(latency: Any, dist: str) -> Network:
     if dist == "constant":
         return network
     if not isinstance(latency, (int, float)):
-        raise NodeError(f"with latency_dist={dist!r}, latency is one number, the mean in ms, not {latency!r}")
+        raise NodeError(f"with latency_dist={dist!r}, latency must be a single number, the mean in ms, not {latency!r}")
     return Network(latency=(0, 2 * latency) if dist == "uniform" else Exponential(latency))
 
 
