@@ -166,8 +166,8 @@ class Exploration:
                             "that the servers reply and that the bounds allow them to.")
         for name, met in self.goals.items():
             if met and name in self._missed:
-                lines.append(f"The goal {name} was reached in at least one run, but other runs end without reaching "
-                             "it. If every run must reach it, put it in `after_faults`.")
+                lines.append(f"The goal {name} was reached in at least one run, but some runs end in a state where it "
+                             "does not hold. If every run must reach it, put it in `after_faults`.")
             elif met:
                 lines.append(f"The goal {name} was reached in at least one run.")
         for goal in self.after_faults:
