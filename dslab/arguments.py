@@ -40,5 +40,5 @@ def _read_number(kind: Callable[[str], _Number], text: str, least: float, most: 
         if least <= (value := kind(text)) <= most:
             return value
     noun = "whole number" if kind is int else "number"
-    end = "up" if most == math.inf else f"to {most:{separator}}"
+    end = "upwards" if most == math.inf else f"to {most:{separator}}"
     raise argparse.ArgumentTypeError(f"{text[:40]!r} is not a {noun} from {least} {end}")

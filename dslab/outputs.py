@@ -154,7 +154,7 @@ def _keep_unless_receipted(path: Path, new_digest: str) -> None:
 
 
 def _keep_and_say(path: Path, has_record: bool) -> None:
-    why = "was changed after dslab wrote it" if has_record else "is not recorded as written by dslab"
+    why = "was changed after dslab wrote it" if has_record else "may not have been written by dslab"
     print(f"{path} {why}; that version has been kept as {keep(path).name}", file=sys.stderr)
 
 
@@ -272,8 +272,8 @@ class Output:
                 raise OutputError(f"{path}: the command would overwrite its own input; move the file elsewhere, or "
                                   "choose another folder")
             if name not in self.record.files and os.path.lexists(path):
-                raise OutputError(f"{path}: dslab did not write this file, but would overwrite it; move it elsewhere, "
-                                  "or choose another folder")
+                raise OutputError(f"{path}: the command would overwrite a file that dslab did not write; move it "
+                                  "elsewhere, or choose another folder")
 
     def renew(self, files: Mapping[str, bytes], *, known: bool = False) -> list[str]:
         """Writes those of the files that differ from what is there, or refuses before the first; returns their names.

@@ -131,8 +131,8 @@ def _executed(source: Source, folder: Path, labs: Labs | None = None) -> Noteboo
         if cell.is_code("check") and (_JUDGE.search(cell.text) or what.startswith("raises CheckFailed")):
             words += ": the answer is still the stub, so look for the mistake in the check, its cases or the given code"
         elif cell.is_code("check") and "assert" not in cell.text:
-            words += (": test the answer with `assert` in the check's own cell, so that a stub is reported as not "
-                      "answered yet")
+            words += (": test the answer with `assert` in the check's own cell, so that a stub is reported as \"not "
+                      'answered yet"')
         for module in (cell.path or source.path).parent.glob("*.py"):
             if f"No module named {module.stem!r}" in words:
                 words += f": move {module.name} to {folder}, because students do not get the sources"

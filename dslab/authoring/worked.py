@@ -32,7 +32,7 @@ This notebook gives and explains a model answer to each exercise in [{title}]({n
 equally correct. If a task refers to a lab or to code that is not included here, follow the link above that task.
 
 Run all cells to check the model answers. Then change a line and see what the check says.
-Nothing that you do here changes your own answers or your progress. Do not hand in this notebook."""
+Nothing you do here changes your own answers or your progress. Do not hand in this notebook."""
 
 
 @cache

@@ -234,7 +234,7 @@ class Environment:
         """Fetch uv and return its path, or say why the set-up goes on without it."""
         reason = self.fetched_uv.obstacle()
         if reason is None:
-            self.tell("Downloading the uv installer")
+            self.tell("Downloading the package installer uv")
             reason = self.fetched_uv.fetch(self.call)
         if reason is None:
             return str(self.fetched_uv.program)

@@ -16,7 +16,8 @@ from dslab.commands.system_arguments import SYSTEM_HELP, WrongArgumentError
 from dslab.outputs import OutputError, check_file, marked, write_file
 
 SIZES = ("nodes", "proposers", "acceptors", "learners", "ballots", "clients")
-COUNTS = ("crashes", "restarts", "losses", "duplicates")
+_SINGULAR = {"crashes": "crash", "restarts": "restart", "losses": "loss", "duplicates": "duplicate"}
+COUNTS = tuple(_SINGULAR)
 TIMEOUTS = 2        # how many timers may run out, where neither the command nor the protocol's BOUNDS say
 
 
@@ -33,7 +34,7 @@ def timeouts(text: str) -> int | dict[str, int] | None:
         return {name: whole_number(0)(number) for name, number in pairs}
     except (ValueError, argparse.ArgumentTypeError):
         raise argparse.ArgumentTypeError(
-            f"expected a number, `any`, or per-timer limits such as election=2,heartbeat=1, got {text!r}") from None
+            f"expected a number, `any`, or per-timer limits (such as election=2,heartbeat=1), got {text!r}") from None
 
 
 def build_parser() -> Parser:
@@ -117,12 +118,14 @@ def report(found: Any) -> str:
     system, bounds = found.space.system, found.bounds
     runs = "any number of" if bounds["timeouts"] is None else bounds["timeouts"]
     if isinstance(runs, dict):
-        runs = " and ".join(f"{number} {timer}" for timer, number in runs.items())
-    faults = [f"{bounds[name]} {name}" for name in COUNTS if bounds[name]]
+        runs = " and ".join(f"{number} {timer} timeout{'s' * (number != 1)}" for timer, number in runs.items())
+    else:
+        runs = f"{runs} timeout{'s' * (runs != 1)}"
+    faults = [f"{bounds[name]} {_SINGULAR[name] if bounds[name] == 1 else name}" for name in COUNTS if bounds[name]]
     asks = [f"`{request['command']}`" for request in bounds["requests"]]
     lines = [
         f"{system.code}, {found.search}",
-        f"allowed     {runs} timeout(s), {', '.join(faults) or 'no faults'}"
+        f"allowed     {runs}, {', '.join(faults) or 'no faults'}"
         + (f"; c1 requests {', '.join(asks)}" if asks else "")
         + ("; a message can arrive any number of times" if bounds["network"] == "any number" else ""),
         f"seen        {found.states:,} states, {found.transitions:,} steps, maximum depth {found.depth}"

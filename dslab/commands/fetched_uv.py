@@ -55,7 +55,7 @@ class FetchedUv:
         try:
             self.variables()
         except UntranslatableError as setting:
-            return f"uv does not support pip's {setting} setting"
+            return f"pip's {setting} setting cannot be passed on to uv"
         return None
 
     def fetch(self, call: Call) -> str | None:

@@ -77,8 +77,8 @@ class AcceptedAnswers:
         if not (read_answer(question["parts"][place], text) or _answers_called(text, question, place)):
             raise ExamError(
                 f'{where}: "{visible(text, 60)}" does not identify an answer to that part; enter the number or letters '
-                "given, the part's misconception from parts.csv, or the whole text of a single-choice option that "
-                "contains no number"
+                "that the student wrote, the part's misconception from parts.csv, or the whole text of a single-choice "
+                "option that contains no number"
             )
         return question, place, text
 

@@ -70,7 +70,8 @@ def _add_quiz(quiz: argparse.ArgumentParser) -> None:
     add = quiz.add_argument
     add("--students", required=True, type=Path, metavar="CLASS.csv", help="the class list from your learning platform")
     add("--hand-ins", nargs="+", action="extend", default=[], type=Path, metavar="FOLDER",
-        help="the downloaded build hand-ins, as folders or zips; without timestamps, the one listed later counts")
+        help="the downloaded build hand-ins, as folders or zips; if a student has two without timestamps, the one "
+             "listed later counts")
     add("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the quizzes")
     add("--builds", nargs="+", choices=BUILDS, help="the builds to ask about (default: those that the class handed in)")
     add("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
@@ -94,7 +95,7 @@ def _parser() -> Parser:
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the exams")
         exam.add_argument("--minutes", type=_whole, metavar="N", help=f"duration of the exam (usually {plan.minutes})")
         exam.add_argument("--written", type=_percent, nargs="?", const=50, metavar="PERCENT",
-                          help="draw written problems worth this percentage of the points, using the seed (default: "
+                          help="use the seed to draw written problems worth this percentage of the points (default: "
                                "50)")
         exam.add_argument("--problems", nargs="+", action="extend", default=[], metavar="PART_OR_FILE",
                           help="include the written problems from these parts (such as 2.4) or from your own files")
@@ -257,7 +258,7 @@ def _remarks_on_course(folder: Folder, syllabus: Syllabus, drawn: bool) -> Itera
 
 def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str]) -> None:
     if listed and len(added) < len(folder.entries):
-        print(f"{listed - len(added)} already had an exam, and their questions are unchanged. New: "
+        print(f"Students who already had an exam and keep its questions: {listed - len(added)}. New: "
               f"{', '.join(added) or 'nobody'}.")
         if added and options.minutes:
             print(f"The {options.minutes}-minute limit was applied to a new exam for {', '.join(added)}. If you meant "

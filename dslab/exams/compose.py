@@ -112,8 +112,8 @@ def why_no_exam(kind: str, syllabus: Syllabus) -> str | None:
     if not syllabus.has_exam(kind):
         return f'this course has no {kind}: to hold one, add a [[section]] "{EXAM_NOTEBOOKS[kind]}" to course.toml'
     if not plan_for(kind, syllabus).questions:
-        return (f"the {kind} must cover at least one required part that has short questions: change `parts`, "
-                f'`elective` or the `covers` of "{EXAM_NOTEBOOKS[kind]}" in course.toml, or pass --topics')
+        return (f"the {kind} needs short questions, but none of the required parts that it covers has any: change "
+                f'`parts`, `elective` or the `covers` of "{EXAM_NOTEBOOKS[kind]}" in course.toml, or pass --topics')
     return None
 
 

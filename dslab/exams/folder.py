@@ -255,8 +255,8 @@ class Folder:
         """
         for name in sorted(set(wishes.excluded) - set(self.excluded)):
             if any(name in row["templates"] for row in self.templates()):
-                raise ExamError(f"{self.path}: its exams already use {name}; choose a new folder, or strike out the "
-                                "template after grading")
+                raise ExamError(f"{self.path}: its exams already use {name}; generate the exams in a new folder, or "
+                                "strike out the template after grading")
             self.excluded.append(name)
         if topics := self.topics():
             has = f"{len(self.versions)} version(s)" if self.versions else "different questions for each student"

@@ -25,9 +25,9 @@ HOW = {  # to answer a part, by its form
     "subset": "Choose as few options as you can.",
 }
 _SCORING = (
-    f"is worth {POINTS} points, divided equally among its parts. There is no penalty for a wrong answer, with one "
-    "exception: where you must choose all correct options, each wrong choice cancels a correct one. If a part asks for "
-    "a smallest set or a shortest sequence, an answer that works but is too long earns 70%."
+    f"is worth {POINTS} points, divided equally among its parts. A wrong answer costs no more than a blank one, with "
+    "one exception: where you must choose all correct options, each wrong choice cancels a correct one. If a part asks "
+    "for a smallest set or a shortest sequence, an answer that works but is too long earns 70%."
 )
 RULES = f"Each question {_SCORING}"
 STUB = "*Double-click this cell, and write your answer in place of this line.*"
@@ -66,7 +66,7 @@ def rules(exam: Data) -> str:
     which = f"Question {first} calls" if len(problems) == 1 else f"Questions {first} onwards call"
     return (f"The exam is worth {points + POINTS * (first - 1):g} points. {which} for written answers, which are "
             f"marked by hand and worth {points:g} points in total. Justify these answers. You may write formulas in "
-            f"plain text, such as x^2 <= y. Each remaining question {_SCORING}")
+            f"plain text, such as x^2 <= y. Each earlier question {_SCORING}")
 
 
 def how(part: Data) -> str:

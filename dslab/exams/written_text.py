@@ -111,7 +111,8 @@ def with_text_forms(shown: str) -> str:
         from dslab.authoring.pictures import folded_text_form  # most exams need nothing of the build
 
         folded = folded_text_form(base64.b64decode(image[2]).decode(errors="replace"))
-        return f'<img alt="A picture. A text description follows." {image[1]}>{folded}' if folded else image[0]
+        # Keep this wording: `texts_in` finds a task in a stored exam's notebook by the fingerprint of its text.
+        return f'<img alt="A picture. Its text form follows." {image[1]}>{folded}' if folded else image[0]
 
     return _UNNAMED_SVG.sub(described, shown)
 

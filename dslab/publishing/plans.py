@@ -127,7 +127,8 @@ def _find_image(plan: Plan, slide: Slide, part: Part) -> None:
         elif file.suffix == ".svg" and any(file.stem in DRAWN.findall(cell.text) for cell in part.cells):
             remedy = f"a drawing gets its colours only from `@picture {file.stem}`, so use that instead"
         elif file.suffix.lower() not in IMAGE_TYPES or not os.path.isfile(file):  # noqa: PTH113 - never raises
-            remedy = f"use a file in the plan's folder whose name ends in {', '.join(IMAGE_TYPES)}"
+            remedy = ("use a file that is in the plan's folder and has one of these extensions: "
+                      f"{', '.join(IMAGE_TYPES)}")
         else:
             slide.image, slide.text = (file, found[1]), slide.text.replace(found[0], "")
             continue

@@ -38,7 +38,7 @@ Save your notebooks, then run one of these commands in a terminal in this folder
     python3 -m dslab update FROM    # FROM is your lecturer's folder, zip file or Git URL"""
 _EXAMS = ("midterm", "final")
 _PAGES = {
-    "notebooks/README.md": "The plan of the course",
+    "notebooks/README.md": "The course plan",
     "notebooks/studying.md": "Help with studying",
     "notebooks/glossary.md": "The glossary",
     "dslab/docs/README.md": "The manual",

@@ -31,5 +31,5 @@ def copy_notebooks(folder: Path) -> None:
             write(folder / name, data)
         say(f"Copied the course notebooks to {folder / 'notebooks'}, where your work will be saved")
     if not given_in(files) <= state.received:
-        say(f"The installed course has different notebooks: run `{command_line('update')}` to get them and keep your "
-            "answers")
+        say(f"The installed course has different notebooks: run `{command_line('update')}` to get them without losing "
+            "your answers")

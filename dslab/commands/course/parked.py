@@ -10,7 +10,7 @@ from dslab.commands.course.cells import Cell, exercise_of, has_name, id_from, ne
 _TITLE = re.compile(r"^## +(.*)", re.MULTILINE)
 _HEADING = """## Your work on “{title}”
 
-This part is no longer in the course. Your cells are kept below, but they do not run and count in no mark.
+This part is no longer in the course. Your cells are kept below, but they are neither run nor marked.
 If the part returns, `python -m dslab update` puts them back."""
 
 

@@ -173,8 +173,8 @@ def main(argv: Sequence[str]) -> int:
     parser.add_argument("--course", required=True, type=Path, metavar="FOLDER", help="the output folder, which must be "
         "empty or an earlier release")
     parser.add_argument(
-        "--notebooks-only", action="store_true", help="omit the package and its pinned requirements, if already "
-                                                      "installed"
+        "--notebooks-only", action="store_true", help="omit the package and its pinned requirements, for servers that "
+                                                      "already have them"
     )
     for flag, words in (("--solutions", "add the model answers for these notebooks, such as 01-introduction"),
                         ("--withdraw", "withdraw the model answers for these notebooks")):

@@ -17,9 +17,9 @@ GIVES_AWAY = {
     "build-raft": ("all steps of Raft", ("whole-raft",)),
     "clocks": ("the exercises of parts 1.8 and 4.7", ("01-introduction", "04-fault-tolerance")),
     "your-store": ("a store that runs each request once (key-value)", ("whole-raft",)),
-    "whole-raft": ("a whole store on Raft", ("02-consensus", "build-raft", "your-store")),
+    "whole-raft": ("a complete Raft-based store", ("02-consensus", "build-raft", "your-store")),
     "quorum-store": ("writes, write-back and restarts of a quorum store", ("whole-quorum",)),
-    "whole-quorum": ("a whole quorum store", ("03-storage", "quorum-store")),
+    "whole-quorum": ("a complete quorum store", ("03-storage", "quorum-store")),
 }
 
 
@@ -103,5 +103,5 @@ class Solutions:
                        f"{', '.join(still_open)}. If that work is marked and has not been handed in, release with "
                        f"`--withdraw {name}` before you give the folder to students.")
         if self.withdraw:
-            yield (f"Model answers withdrawn from this release: {', '.join(sorted(self.withdraw))}. Students who "
-                   "already have them can keep them.")
+            yield (f"This release does not include the model answers for {', '.join(sorted(self.withdraw))}. Students "
+                   "who already have them can keep them.")

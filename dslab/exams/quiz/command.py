@@ -181,7 +181,12 @@ def _draw_all(jobs: Sequence[Job], seed: str, out: Output, layers: Sequence[str]
                     out.write(job.file, json.dumps(job.result))
                 bar.update()
         except KeyboardInterrupt:
-            print("\nThe results so far have been saved. Run the same command again to continue.", file=sys.stderr)
+            print(
+                "\n"
+                "The results for the hand-ins processed so far have been saved. Run the same command again to "
+                "continue.",
+                file=sys.stderr,
+            )
             raise
         finally:
             threads.shutdown(wait=False, cancel_futures=True)

@@ -48,7 +48,7 @@ function situationAt(frame, spec) {
   const candidates = majority.filter((id) => node(id).fields.role === "candidate");
   const count = spec.servers.length;
   let says = "There is no leader. Whose timer will expire first?";
-  if (leader && former) says = `${leader} is the majority’s leader. ${former} does not know yet.`;
+  if (leader && former) says = `${leader} is now leader, but ${former} does not know yet.`;
   else if (leader && majority.length < count) says = `${leader} is leader. ${majority.length} of ${count} are still a majority.`;
   else if (leader) says = `${leader} is leader and sends heartbeats to the others.`;
   else if (candidates.length) says = `${inWords(candidates)} ${candidates.length > 1 ? "ask" : "asks"} for votes.`;

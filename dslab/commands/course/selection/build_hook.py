@@ -68,7 +68,7 @@ class SelectionHook(BuildHookInterface):
             for name in {*names_below(root, "dslab"), *names_below(root, "notebooks")} - names:
                 if (root / "PKG-INFO").exists() or (name, file_hash((root / name).read_bytes())) in released:
                     names.add(name)
-            selection.held |= dict.fromkeys(selection.faults, "somebody has worked in it")
+            selection.held |= dict.fromkeys(selection.faults, "it has been edited")
             selection.held = {name: reason for name, reason in selection.held.items() if name not in names}
         for line in selection.report():
             self.app.display_warning(line)
