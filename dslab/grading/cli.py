@@ -77,7 +77,7 @@ def add_timeout(parser: Parser) -> None:
     """Adds the option --timeout."""
     parser.add_argument(
         "--timeout", type=_seconds, default=ANSWER_SECONDS, metavar="SECONDS",
-        help=f"time limit per cell for an answer (default: {ANSWER_SECONDS:g})",
+        help=f"time limit for an answer, per cell (default: {ANSWER_SECONDS:g})",
     )
 
 
@@ -177,7 +177,8 @@ def _gradable_on(machine: Machine, assignment: Assignment, is_cluster: bool) -> 
             raise UsageError(f'"{exercise}" is graded with {program}, which is not installed {where}: '
                              + how_to_install(program))  # fmt: skip
         print(f'the elective "{exercise}" is not checked, because {program} is not installed {where}', file=sys.stderr)
-        assignment = assignment.skipping([exercise], f"{program} is not installed on the grading machine")
+        # The journal hashes this reason: if it is reworded, --again regrades every exercise of stored results.
+        assignment = assignment.skipping([exercise], f"the grader's machine has no {program}")
     return assignment
 
 
@@ -351,8 +352,9 @@ def _why_not_run(found: Found, is_trusted: bool) -> str:
         return "this is a zip file: unpack it and pass the .ipynb file"
     if found.problem or is_trusted or working_layers() or _is_in_own_course(found.path):
         return found.problem
-    return ("not run, because it is not with your course notebooks, and on this machine it could read and change all "
-            "your files. If it is your own work, pass --allow-reduced. To grade hand-ins, see dslab/docs/grading.md")
+    return ("not run, because it is not stored with your course notebooks, and on this machine it could read and "
+            "change all your files. If it is your own work, pass --allow-reduced. To grade hand-ins, see "
+            "dslab/docs/grading.md")
 
 
 def _own(options: argparse.Namespace) -> int:

@@ -189,8 +189,8 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
                         help="what a struck-out question earns: full points (default), or the student's percentage on "
                              "the rest")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
-                        help="remove a saved rule: a table, a struck-out question, or one of marks, extensions, "
-                             "strike, grace, due and all")
+                        help="remove a saved rule: name a table or a struck-out question, or use marks, extensions, "
+                             "strike, grace, due or all")
 
 
 def read_options(arguments: Sequence[str]) -> argparse.Namespace:
@@ -221,7 +221,7 @@ def prepare_export(options: argparse.Namespace) -> Export:
         try:
             export.drop(what)
         except GradebookError as error:
-            hint = ". To remove a rule set in the semester file, delete it there" if options.semester else ""
+            hint = ". If the rule comes from the semester file, delete it there" if options.semester else ""
             raise GradebookError(f"{error}{hint}") from None
     rules = export.rules
     given = {"due": options.due and time_text(options.due), "late_penalty": options.late_penalty,

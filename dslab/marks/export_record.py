@@ -401,7 +401,7 @@ def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
     Args:
         hand_ins: as they will be written.
     """
-    notes = [f"{visible(name, 120)}: {points_text(score)} before, but the points are different now."
+    notes = [f"{visible(name, 120)}: the score was {points_text(score)} before, but has now changed."
              for name, score in lost_points(out.path, hand_ins).items()]
     if notes:
         data = read_bytes(out.path / "grades.csv")

@@ -115,8 +115,8 @@ def first_thing(result: Entry) -> Data:
     if not failed and result.get("warnings"):
         return {"heading": "What to do first", "text": "No check has failed, but read the warning above.", "check": ""}
     if not failed and "run_counts" in result:  # a project can always be faster, and may have a rarer bug
-        return {"heading": "No stated guarantee was violated", "text": "Your measurements and the points they earn are "
-                                                                "below.", "check": ""}
+        return {"heading": "No stated guarantee was violated", "text": "Your design's measurements and the points they "
+                                                                       "earn are below.", "check": ""}
     if not failed:
         rest = " The rest is marked by hand." if any(map(by_hand, result["checks"])) else ""
         text = "Every check has passed."
@@ -212,7 +212,8 @@ def _reason(check: Check) -> str:
     """One sentence on what became of a visible check."""
     if check["status"] == "wrong" and "got" in check and "wanted" in check:
         got, wanted = visible(check["got"], 120), visible(check["wanted"], 120)
-        call = f"{visible(check['call'], 120)} returned" if "call" in check else "your answer returned"
+        call = visible(check["call"], 120) if "call" in check else "your answer"
+        got = got if got.startswith("raises ") else f"returned {got}"
         return f"{call} {got}, but the check expected {wanted}."
     if "property" in check:
         broken = visible(check["property"], 120)

@@ -435,7 +435,7 @@ class Settled:
             one = self.counted[row]
             if row in in_the_gradebook and not one.get("excused"):
                 self.notes.append(f"{visible(self.roster.called(row), 120)}: the gradebook lists this student as "
-                                  "excused, which was left unchanged; clear the cell to award the "
+                                  "excused, so the cell is unchanged; clear it to award the "
                                   f"{points_text(one['points'])} points.")
             if one["name"] and len(self.matches[one["name"]].rows) == 1:
                 self.hand_ins[one["name"]] = self.hand_ins[one["name"]] | {"excused": True}
@@ -599,7 +599,8 @@ class Settled:
                     self.hand_ins[name] = self.hand_ins[name] | {"replaced_by": counted}
             if len(names) > 1:
                 which = "last" if not best and len({self.origins[name].time for name in names}) > 1 else "best"
-                self._note_state(f"{visible(counted, 120)}: this one counts, as the {which} of {len(names)} hand-ins.")
+                self._note_state(f"{visible(counted, 120)}: this one counts, because it is the {which} of {len(names)} "
+                                 "hand-ins.")
 
     def _note_submissions(self) -> None:
         """Names the hand-ins that count although they were not submitted, or perhaps not for the right students."""

@@ -217,7 +217,8 @@ def deadline_slips(deadline: Deadline, days: Sequence[int], times: Sequence[date
     late, notes = [count for count in days if count], []
     check = f"make sure that --due is {deadline.due:%Y-%m-%d %H:%M}."
     if 2 * len(late) > len(days) or max(late, default=0) > 60:
-        notes.append(f"{len(late)} of {len(days)} hand-ins are late (most days late: {max(late)}); {check}")
+        notes.append(f"{len(late)} of {len(days)} hand-ins are late, by up to {max(late)} day{'s' * (max(late) > 1)}; "
+                     f"{check}")
     if times and all(days_late(deadline.due, time) > 60 for time in times):
         notes.append(f"all hand-ins arrived more than 60 days early; {check}")
     if 0 < deadline.penalty < 1:

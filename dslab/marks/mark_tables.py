@@ -286,8 +286,9 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
             table.notes.append(f"{table.where(number)}: a remark does not excuse a student; to do that, enter EX as "
                                "the points.")
         if len(decisions) > 1 and {"total", "excused"} & {kind for kind, _ in decisions}:
-            what = "total" if table.text(number, "total") else "excused status"
-            raise GradebookError(f"{table.where(number)}: its {what} conflicts with its other points; keep only one")
+            what = "total" if table.text(number, "total") else '"excused" entry'
+            raise GradebookError(f"{table.where(number)}: this row's {what} conflicts with its other points; keep only "
+                                 "one")
         is_marking = are_earned or table.text(number, "version")  # there, "rejected" may be about a message
         if any(kind == "excused" or (points > 0 and (kind == "add" or not is_marking)) for kind, points in decisions):
             table.note_refusal(number)

@@ -105,7 +105,7 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collec
         notes += _task_notes(name, [piece for found in had for piece in found], key(name) not in map(key, earlier))
         templates = sorted({check.get("template", "") for found in had for check, _ in found})
         if len(templates) > 1:
-            notes.append(f"--strike {name}: students had different templates there ({some(templates)}), and all are "
+            notes.append(f"--strike {name}: this question came from several templates ({some(templates)}), and all are "
                          "struck out; to strike out only one, specify its name.")
         elif len(had) < len(graded):
             notes.append(f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are "

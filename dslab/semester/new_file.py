@@ -72,7 +72,7 @@ def _kind_of_work(kind: str, weight: float, pieces: list[dict[str, Any]], minimu
             lines.append(_commented(f"minimum = {minimum:g}", "per cent; a student below this fails, as the plan "
                                                               "states"))
         elif kind == "final":
-            lines.append(_commented("# minimum = 40", "per cent; without it, students might pass on homework alone"))
+            lines.append(_commented("# minimum = 40", "per cent; without it, students might pass on coursework alone"))
         if work is pieces[0]:
             lines += _OPTIONS.get(kind, [])
         lines.append("")

@@ -428,8 +428,8 @@ def _share_rulings(plan: Plan) -> None:
         rulings = {name: first.section.values[name] for name in _OF_COLUMN if name in first.section}
         for _, source in others:
             if misplaced := [name for name in _OF_COLUMN if name in source.section]:
-                raise source.section.error(f"it shares its column with {quoted(first.name)}; move `{misplaced[0]}` "
-                                           "there")
+                raise source.section.error(f"it shares its column with {quoted(first.name)}; move `{misplaced[0]}` to "
+                                           "that work")
             source.section.values = {**source.section.values, **rulings}
 
 

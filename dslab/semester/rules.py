@@ -52,7 +52,7 @@ def join_rules(source: Source, export: Export) -> list[str]:
         export.drop(what)
     if source.due and source.late_penalty is None and rules.late_penalty is None:
         raise section.error(
-            "`due` requires a `late_penalty`, the percentage deducted per day or part of a day; add one"
+            "`due` requires a `late_penalty`, the percentage of the maximum deducted per day or part of a day; add one"
         )
     for name, value in _values(source).items():
         if (given := getattr(rules, name)) not in (value, getattr(Kept, name)):

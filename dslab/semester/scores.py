@@ -195,9 +195,10 @@ def _read_work(plan: Plan, work: Work, course: Class, scores: Scores,
         if registered and row not in registered:
             odd["not listed under its `students`, but the result still counts"].append(course.shown(row))
         if score.state == ABSENT and any(read.is_exam for read in reads):
-            odd["no exam was handed in, which counts as 0; make sure that none was lost"].append(course.shown(row))
+            odd["no exam was received, which counts as 0; make sure that none was lost"].append(course.shown(row))
         if teams and row not in teams and score.state == ABSENT:
-            odd["not in any of the `teams` and no hand-in, which counts as 0"].append(course.shown(row))
+            odd["not in any of the `teams`, and there is no hand-in, so this work counts as "
+                "0"].append(course.shown(row))
     for row in sorted(course.excused(course.book, work.name)):
         is_compared = any(read.comparison and read.comparison.uploads.platform == "canvas" for read in reads)
         if results[row].state != EXCUSED and not is_compared:
@@ -327,7 +328,8 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
         "excused, so the minimum does not apply": is_excused and work.minimum is not None and not work.resit,
         "no hand-in, and not in the platform's table for this work; unless you excuse them for joining late, it counts "
         "as 0": not is_excused and any(part.state == ABSENT and part.is_unlisted for part in parts),
-        "an extension but no hand-in, which counts as 0": score.state == ABSENT and bool(kinds & {"until", "days"}),
+        "an extension was granted, but there is no hand-in, so this work counts as "
+        "0": score.state == ABSENT and bool(kinds & {"until", "days"}),
         _TWICE: not is_excused and any(
             one.kind == "points" and one.amount in changes for one in decisions),
         "points were awarded without a hand-in, and they count": score.state == GRADED and score.points > 0

@@ -56,7 +56,8 @@ _WAITS = {
     "strike": ("A struck-out part has to be checked.", "a struck-out part cannot be identified; see the note on it"),
     "platform": ("The learning platform shows a different mark, and your instructor has not decided which one counts.",
                  "the platform shows a different mark; paste one of the lines suggested in the note on this student"),
-    "cell": ("No points have been entered yet.", "the table has no points; enter the points, 0, or EX for excused"),
+    "cell": ("No points have been entered yet.", "the table has no points for them; enter the points, 0, or EX for "
+                                                 "excused"),
 }
 DOUBTS = {
     "problem": ("Your hand-in could not be graded, and your instructor has not yet decided how to handle it.",

@@ -172,7 +172,7 @@ def changes(course: Class, now: list[dict[str, Any]], path: Path) -> list[str] |
     before, lines = {row: last[at] for at, row in found.items()}, []
     for row, one in zip(course.students, now, strict=True):
         if row not in before:
-            lines.append(f"{course.shown(row)}: new to the class, {one['mark']} now")
+            lines.append(f"{course.shown(row)}: new to the class, with {one['mark']}")
             continue
         _, mark, works = before[row]
         why = [f"{name}: {works.get(name, 'not listed')} to {cell}" for name, cell in one["work"].items()
@@ -180,5 +180,5 @@ def changes(course: Class, now: list[dict[str, Any]], path: Path) -> list[str] |
         if mark != one["mark"] or why:
             lines.append(f"{course.shown(row)}: " + (f"{mark} before, {one['mark']} now" if mark != one["mark"]
                                                      else f"still {mark}") + f" [{some(why, 4)}]" * bool(why))
-    return lines + [f"{one.called}: {mark} before, and no longer in the class"
+    return lines + [f"{one.called}: no longer in the class (previously {mark})"
                     for at, (one, mark, _) in last.items() if at not in found]

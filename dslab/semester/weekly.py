@@ -64,7 +64,7 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
         )
         return week
     if len(folders := {str(source.path) for _, source in found}) > 1:
-        raise plan.section.error(f"{name} has the folders {some(sorted(folders))}; choose one with --out")
+        raise plan.section.error(f"{name} has several folders ({some(sorted(folders))}); choose one with --out")
     work, source = found[0]
     week.reports, week.worksheet = out or source.path, source.section.path("worksheet")
     week.assignment = source.section.path("assignment")

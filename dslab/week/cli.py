@@ -104,7 +104,11 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
 def _find_week(options: argparse.Namespace, name: str) -> Week:
     file = options.semester or _SEMESTER
     if not (options.semester or file.exists()):
-        return Week(options.out or Path("reports", name), name, notes=[f"there is no {file} here, so none was used"])
+        return Week(
+            options.out or Path("reports", name),
+            name,
+            notes=[f"{file} was not found here, so no semester file was used"],
+        )
     refuse_handed_in([file], options.hand_ins)
     if not options.semester:
         refuse_unpacked(file, options.hand_ins)

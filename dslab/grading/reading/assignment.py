@@ -41,8 +41,7 @@ def _points(cell: HandInCell, cell_id: str) -> Points:
     except (TypeError, ValueError):
         points = math.nan
     if not points < 1e6:
-        raise HandInError(f'its cell "{cell_id}" is worth {value!r:.40} points, which is not a valid number: correct '
-                          "it")
+        raise HandInError(f'its cell "{cell_id}" has an invalid number of points ({value!r:.40}): correct it')
     return number(max(points, 0.0))
 
 

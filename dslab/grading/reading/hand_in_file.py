@@ -63,10 +63,9 @@ class HandIn:
 
 def too_large(size: int) -> HandInError:
     """What is said of more than LARGEST_FILE, or of less that is made of too many parts."""
-    most = "the limit is" if size > LARGEST_FILE else "for a file with so many parts the limit is below"
+    why = f", but the limit is {LARGEST_FILE / 1e6:.0f} MB" if size > LARGEST_FILE else " and has too many elements"
     return HandInError(
-        f"the file is {size / 1e6:.0f} MB, but {most} {LARGEST_FILE / 1e6:.0f} MB: clear the outputs (Edit, Clear All "
-        "Outputs), save and hand it in again"
+        f"the file is {size / 1e6:.0f} MB{why}: clear the outputs (Edit, Clear All Outputs), save and hand it in again"
     )
 
 

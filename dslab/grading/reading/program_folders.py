@@ -73,7 +73,7 @@ def _from_zip(path: Path, root: PurePosixPath, place: PurePosixPath) -> Source:
     if len(wanted) > MOST_FILES or sum(entry.file_size for entry in wanted.values()) > MOST_BYTES:
         raise BuildError(f"{place} contains more than {MOST_FILES:,} files or {MOST_BYTES // 10**6} MB.")
     if odd := [name for name, entry in wanted.items() if not archives.is_plain(entry)]:
-        raise BuildError(f"{place}/{odd[0]} is a link or uses an unsupported compression method.")
+        raise BuildError(f"{place}/{odd[0]} is a link, is encrypted, or uses an unsupported compression method.")
     files = {}
     try:
         with zipfile.ZipFile(archives.source_of(path)) as archive:

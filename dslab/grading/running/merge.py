@@ -112,7 +112,7 @@ def _find(
             flag("answer-restored", f"the answer to {answer.exercise} was identified by {first_way}", answer.id)
         )
     if len(claims) > 1:
-        text = f"{len(claims)} cells claim to be the answer to {answer.exercise}"
+        text = f"{len(claims)} cells are labelled as the answer to {answer.exercise}"
         used = claims.index(chosen) + 1
         flags.append(flag("answer-duplicate", f"{text}; number {used} was used", answer.id))
     if chosen.kind != "code":

@@ -105,8 +105,8 @@ class Combined:
             return mark
         answer, check = self._by_check[found[0]], found[0][1]
         if scheme not in ("", answer.scheme) or self._weights[answer.question] != answer.weights:
-            self._doubts[f"the scheme or the weights of {answer.title} have changed, but this sheet's points count "
-                         "unchanged; check them"].add(mark.table)
+            self._doubts[f"the scheme or the weights of {answer.title} have changed, but this sheet's points still "
+                         "count as entered; check them"].add(mark.table)
         first = self._sheets[answer.hand_in, answer.question].setdefault(table, {}).setdefault(check, mark)
         if first is not mark:
             raise GradebookError(f"{mark.where}: this student appears twice (see {first.where}); keep one row")

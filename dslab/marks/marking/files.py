@@ -84,4 +84,5 @@ class Decisions:
             raise GradebookError(f"{file}: it is damaged or was not saved from the marking page; open by-hand.html in "
                                  "the marker's browser and save the file again") from None
         done = sum(entry.get("done") is True for entry in saved["marks"].values())
-        return f"{file}: answers marked by {visible(marker, 80)}: {done}. A marker's newest mark for an answer counts."
+        return (f"{file}: answers marked by {visible(marker, 80)}: {done}. Only a marker's latest mark for each answer "
+                "counts.")

@@ -85,8 +85,8 @@ def _roster(path: Path, rows: Rows) -> Roster:
             raise GradebookError(f"{path}: no column identifies the students; give one the heading Username, Email or "
                                  "Name")
         if not all(map(_LOGIN.fullmatch, keys)):
-            raise GradebookError(f"{path}: row {filled[0] + 1} could be a student or unrecognised headings; use the "
-                                 "headings Name, Username, Email or ID")
+            raise GradebookError(f"{path}: row {filled[0] + 1} could be either a student or a row of unrecognised "
+                                 "headings; use the headings Name, Username, Email or ID")
     for way in ("name", *_HALVES, "login"):
         one, other = [*columns[way], 0, 0][:2]
         if other and roster.headings[one] == roster.headings[other] and any(

@@ -100,7 +100,7 @@ class Comparison:
             self.to_upload[row] = self._in_platform_terms(cell, counted)
         elif case in (Case.DOUBTFUL, Case.TYPED) and self.uploads.platform is not None:
             reason = self._doubt(row, theirs) if case is Case.DOUBTFUL else refusal or ""
-            self._ask(row, theirs, f"the upload leaves it unchanged.{reason}")
+            self._ask(row, theirs, f"the upload leaves the platform's mark unchanged.{reason}")
 
     def _forget_slip(self, row: int) -> None:
         """Believe a last download that has our mark in place of an overruled one."""

@@ -119,6 +119,6 @@ class Questions:
 
     def on_accepted_locks(self, rows: Sequence[int]) -> str:
         return (
-            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line is applied "
-            "without being verified. A new export of the course gradebook would confirm it."
+            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line in the "
+            "semester file is applied without being verified. A new export of the course gradebook would confirm it."
         )

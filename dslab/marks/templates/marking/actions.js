@@ -35,7 +35,7 @@ export function finish(sitting, { overrule = sitting.settling, samePaper = false
   const left = settling ? sitting.disputed : sitting.open;
   const inPaper = samePaper ? [...left].filter((answer) => labelOf(answer) === labelOf(sitting.answer)) : [];
   const next = sitting.nextIn(inPaper.length ? new Set(inPaper) : left);
-  const finished = settling ? "No disagreements remain" : "Your share is marked";
+  const finished = settling ? "No disagreements remain" : "Your share is fully marked";
   if (!next) return say(`${given} ${finished}. Save your file with S.`);
   sitting.show(next, settling);
   say(sitting.question === question ? given : `${given} Next question: ${sitting.question.title}`);
@@ -81,7 +81,7 @@ export function toggleFlag(sitting) {
 /** Leaves out all questions of a student who handed in nothing, or takes them in again. @param {Sitting} sitting */
 export function toggleAbsent(sitting) {
   const { answer } = sitting;
-  if (answer.blank !== "no notebook") return say("This applies only if nothing was handed in.", { problem: true });
+  if (answer.blank !== "no notebook") return say("This applies only to an exam with no hand-in.", { problem: true });
   const on = !sitting.isAbsent(answer);
   sitting.change("local", `absent:${labelOf(answer)}`, { on }, { on: false });
   if (!on) return say(`The questions for ${answer.code} are open again.`);

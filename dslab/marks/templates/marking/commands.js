@@ -55,7 +55,7 @@ export const COMMANDS = {
   absent: { key: "Delete", help: "Leave out a student with neither notebook nor paper", run: toggleAbsent },
   undo: { key: "U", help: "Undo", run: undoLast },
   flag: { key: "F", help: "Flag the answer for later review", run: toggleFlag },
-  program: { key: "C", help: "Show or hide the student's code; widen or narrow a team's", run: toggleCode },
+  program: { key: "C", help: "Show or hide a student's code, or resize a team's code panel", run: toggleCode },
   forward: { key: "→", help: "Skip to the next answer", run: skip },
   back: { key: "←", help: "Go back", run: (sitting) => sitting.back() },
   unmarked: { key: "N", help: "Go to the next unmarked answer", run: showUnmarked },

@@ -38,7 +38,7 @@ const shareSize = ({ ledger }) => shareOf(ledger.data.answers, typedSettings()).
 function startMarking(sitting) {
   const problem = byId("marker").querySelector(".problem");
   if (!typedName()) {
-    problem.textContent = "Enter your name, so that your marks can be told apart from other markers'.";
+    problem.textContent = "Enter your name, so that it is clear which marks are yours.";
   } else if (!shareSize(sitting)) {
     problem.textContent = "This share contains no answers. Choose another question or part.";
   } else {
