@@ -238,8 +238,8 @@ dslab.watch_project()
 # ### Your first hour: survive a crash
 #
 # After each step, run `dslab.watch_project("my-project", "kill")` in a cell. It prints the guarantees that are
-# violated, or else `All that you have stated holds.` The unchanged form states the three mandatory guarantees, and also
-# that clients get answers while n1 is down.
+# violated, or else `All your stated guarantees hold.` The unchanged form states the three mandatory guarantees, and
+# also that clients get answers while n1 is down.
 #
 # **1. Find out why the skeleton breaks.** Compare the answers that the call prints, and play the run in its lab.
 #

@@ -70,7 +70,7 @@ for line in sys.stdin:
 #
 # The lab starts two copies of this program, n0 and n1. In *virtual time*, it controls their clocks and random numbers,
 # so a run can be repeated. This requires Linux on x86-64 and permission to trace programs. Otherwise the lab's title
-# says "a recording in real time". In that case you can only watch, so skip the steps that add a fault.
+# says "a real-time recording". In that case you can only watch, so skip the steps that add a fault.
 #
 # In virtual time, sleeping advances the clock but computation does not. The servers' clocks differ by a few
 # milliseconds at most.
