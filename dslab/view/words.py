@@ -156,6 +156,11 @@ def listed(items: list[str]) -> str:
     return wording.listed(items)
 
 
+def any_of(items: Sequence[str]) -> str:
+    """ "n1, n2 or n3", as a list reads after a negation."""
+    return " or ".join(filter(None, (", ".join(items[:-1]), *items[-1:])))
+
+
 def replica_holds(values: Any) -> str:
     """Says what a server's replica holds."""
     return f"Its replica holds `{shorten(in_words(values), 50)}`." if values else "Its replica is empty."

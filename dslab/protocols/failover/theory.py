@@ -126,7 +126,7 @@ def timeout_grows(world: World) -> Violation | None:
     if before and not _suspects(world):
         world.memory["due"] = world.memory.get("due", TIMEOUT) + RAISE
         if (timeout := world.nodes["n2"].timeout) < world.memory["due"]:
-            return violation(f"the timeout is only {timeout} ms after a mistake", nodes=["n2"])
+            return violation(f"the timeout is only {timeout} ms after a false suspicion", nodes=["n2"])
     return None
 
 

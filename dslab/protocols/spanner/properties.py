@@ -43,7 +43,8 @@ def externally_consistent(world: World) -> Violation | None:
             earlier, later = first["result"]["timestamp"], second["result"]["timestamp"]
             if first["completed"] <= second["invoked"] and later <= earlier:
                 return violation(f'"{second["command"]}" began after "{first["command"]}" had ended, but its timestamp '
-                                 f"{later} is not above {earlier}", nodes=sorted({first["client"], second["client"]}))
+                                 f"{later} does not exceed {earlier}",
+                                 nodes=sorted({first["client"], second["client"]}))
     return None
 
 

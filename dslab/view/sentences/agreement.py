@@ -39,7 +39,7 @@ class ViewChanges(Teller):
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
                 said = say(f"{me} starts view {view}",
-                           "A quorum asked for this view and reported their prepared requests.")
+                           "A quorum asked for the new view and reported their prepared requests.")
                 return turning(said, "begins view", view, major=True, why=True)
             sender = self.facts.sender(event)
             return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")

@@ -34,7 +34,7 @@ class Ballots(Teller):
         if "accepted_ballot" in changed:
             value = brief(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
-            headline = (f"{accepts} in {named(ballot)}", accepts)
+            headline = (f"{accepts} under {named(ballot)}", accepts)
             if is_below(ballot, old.get("promised")):
                 return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
             said = say(headline, "It has no record of promising a higher ballot.")
@@ -68,7 +68,8 @@ class Ballots(Teller):
             return say(f"{node.id} learns that slot {number} holds `{what}`", "Slots are executed in order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
-            return say(f"{node.id} proposes `{what}` for slot {number}", f"It asks the others to accept it in {under}.")
+            return say(f"{node.id} proposes `{what}` for slot {number}",
+                       f"It asks the others to accept it under {under}.")
         return say(f"{node.id} accepts `{what}` for slot {number}", f"The proposal carries {under}.")
 
     def _proposes(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -91,7 +92,7 @@ class Ballots(Teller):
                 reason = "It has enough promises and proposes its own value."
             else:
                 reason = f"An acceptor reported `{brief(value)}`, which may already have been chosen."
-            return say((f"{me} proposes `{brief(value)}` in {under}", f"{me} proposes `{brief(value)}`"), reason)
+            return say((f"{me} proposes `{brief(value)}` under {under}", f"{me} proposes `{brief(value)}`"), reason)
         if phase == "chosen":
             chosen = brief(fields.get("chosen"))
             if event.message is not None and self.reading.messages[event.message].type == "Accepted":
@@ -105,7 +106,7 @@ class Ballots(Teller):
         record = self.reading.messages[event.message].fields if event.message is not None else {}
         reported = record.get("accepted_value")
         reason = (
-            f"{sender} reports that it has accepted `{brief(reported)}` in {named(record['accepted_ballot'])}."
+            f"{sender} reports that it has accepted `{brief(reported)}` under {named(record['accepted_ballot'])}."
             if record.get("accepted_ballot") is not None
             else f"{sender} reports no accepted value."
         )
@@ -127,7 +128,7 @@ class Ballots(Teller):
         fields = node.fields
         if fields.get("accepted_ballot") is not None:
             value = brief(fields["accepted_value"])
-            reason = f"It reports `{value}`, which it accepted in {named(fields['accepted_ballot'])}."
+            reason = f"It reports `{value}`, which it accepted under {named(fields['accepted_ballot'])}."
         else:
             reason = "It must now reject all lower ballots. It has no accepted value to report."
         return say(f"{node.id} promises {named(fields['promised'])}", reason)
@@ -249,7 +250,7 @@ class Choices(Teller):
             if value is not None and value not in self.chosen and self._acceptors():
                 return f"{name} treats `{brief(value)}` as chosen, although no majority has accepted it in any ballot."
         if self.chosen and self.chosen[0] in learned.values():
-            return f"Only `{brief(self.chosen[0])}` is chosen: a majority has accepted it."
+            return f"A majority has accepted `{brief(self.chosen[0])}`, the only value chosen."
         return f"A majority has accepted `{brief(self.chosen[0])}`." if self.chosen else None
 
     def _hindrance(self) -> str | None:

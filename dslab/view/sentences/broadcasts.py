@@ -38,7 +38,7 @@ class Broadcasts(SoleTeller):
         if "sure" in changed and self.scene.nodes[me].state["sure"]:
             cause = "a timeout" if event.kind == "timer" else f"{self.facts.sender(event)}'s ack"
             reason = "It assumes that no message is lost or takes longer than that." if event.kind == "timer" else ""
-            return turning(say(f"After {cause}, {me} is sure that all have it", reason), "sure", major=True, why=True)
+            return turning(say(f"After {cause}, {me} is sure everyone has it", reason), "sure", major=True, why=True)
         if said and "news" in changed:
             news, sender = quoted(self.scene.nodes[me].state["news"]), self.facts.sender(event)
             targets = list(dict.fromkeys(m.target for m in sent if "text" in m.fields))

@@ -239,7 +239,10 @@ class Brokers(Teller):
             return f"{why}, and partition {partition} has no new leader yet."
         in_sync = view["in_sync"][partition]
         if silent := [name for name in in_sync if self.scene.silence(name, leader)]:
-            return f"{leader} cannot replicate to {listed(silent)}, but has not yet shrunk the in-sync set."
+            return (
+                f"{leader} still counts {listed(silent)} as in sync, but cannot replicate to "
+                f"{'them' if silent[1:] else 'it'}."
+            )
         if len(in_sync) < view["min_in_sync"]:
             return f"Partition {partition} has too few replicas in sync, so its high-water mark cannot advance."
         return None

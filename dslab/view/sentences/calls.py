@@ -104,7 +104,7 @@ class Calls(Teller):
         if heard and heard.type == "Request":
             status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
             if status and isinstance(table, dict) and (saved := table.get(_number(heard))):
-                said = say(said[0], f"This id is saved as {saved}, so it replies {_code(status)} without printing.")
+                said = say(said[0], f"This id is recorded as {saved}, so it replies {_code(status)} without printing.")
             return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
             if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):

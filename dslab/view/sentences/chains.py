@@ -167,7 +167,7 @@ class Chains(Teller):
             return turning(said, "changes backup", backup, major=True)
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
-                       "Only now may its backup take its place." if backup else "This view has no backup.")
+                       "From now on, its backup is allowed to take over." if backup else "This view has no backup.")
         return self._silence(event, node, changed)
 
     def _pair(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
@@ -202,7 +202,8 @@ class Chains(Teller):
                            backup if view[2] else "It has no backup to wait for.")
                 return turning(said, "runs as primary", why=True)
             if "tag" not in changed:
-                said = say(f"{me} runs operation {run} as backup", "Only then may the primary reply to the client.")
+                said = say(f"{me} runs operation {run} as backup",
+                           "The primary may reply to the client only after this step.")
                 return turning(said, "runs as backup")
         if "tag" in changed and node.role == "backup":
             said = say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")

@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, as_written, say, shorten
+from ..words import Said, any_of, as_written, say, shorten
 from .teller import Facts, Teller, TurningPoint, turning
 
 LOST = "was lost in transit"
@@ -80,7 +80,8 @@ class Chats(Teller):
             turn = self._arrival(me, line, said) if said else None
         if flaw := self._flaw(me, window):
             if line and event.kind == "drop" and said is None and flaw != self._flaws.get(me):
-                turn = turning(say(f"{quoted(line['text'])} to {me} is lost", ""), "lost line", me, line["text"])
+                turn = turning(say(f"{quoted(line['text'])} is lost on its way to "
+                                   f"{me}", ""), "lost line", me, line["text"])
             self._flaws[me] = flaw
         else:
             self._flaws.pop(me, None)
@@ -121,7 +122,7 @@ class Chats(Teller):
         fields, clock = self.scene.nodes[me].fields, self.facts.before.get(me, {}).get("clock")
         unseen = sorted(self._written - {str(other["text"]) for other in [line, *lines_of(fields)]})
         if unseen and not question:
-            reason = f"{me} has not yet seen {listed([quoted(other) for other in unseen[:3]])}."
+            reason = f"{me} has not yet seen {any_of([quoted(other) for other in unseen[:3]])}."
         if why := self.facts.unreached(me, [m.target for m in sent]):
             reason = f"The message is sent, but {why}."
         elif is_first and isinstance(stamp, list):
@@ -150,7 +151,7 @@ class Chats(Teller):
                 if {type(own), type(other)} in ({int}, {str}) and own <= other:
                     why = "has a later timestamp" if own < other else "has the same timestamp"
             where, clause = "without" if asked is None else "above", f", which {why}" if why else ""
-            return f"{reader} sees {quoted(line['text'])} {where} its question {quoted(question)}{clause}."
+            return f"{reader} sees {quoted(line['text'])} {where} {_antecedent(question)}{clause}."
         return None
 
     def tell_situation(self) -> str | None:
@@ -207,8 +208,13 @@ def _upside_down(reader: str, text: Any, window: list[dict[str, Any]]) -> str | 
     for place, line in enumerate(window):
         question = line.get("answers")
         if text in (line["text"], question) and any(below["text"] == question for below in window[place + 1:]):
-            return f"{reader}'s window shows {quoted(line['text'])} above its question {quoted(question)}."
+            return f"{reader}'s window shows {quoted(line['text'])} above {_antecedent(question)}."
     return None
+
+
+def _antecedent(text: object) -> str:
+    """Names the line that another one answers, which need not be a question."""
+    return f"{'its question' if str(text).endswith('?') else 'the earlier message'} {quoted(text)}"
 
 
 def _place(text: Any, texts: list[Any]) -> str:

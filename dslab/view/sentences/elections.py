@@ -64,7 +64,8 @@ class Elections(Teller):
             return None
         does = "accepts" if changed_state(event) else "rejects"
         said = say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
-                   f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest is {term_words(store)}.")
+                   f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest seen so far is "
+                   f"{term_words(store)}.")
         stale = term_of(write.fields) < store.term
         return turning(said, "stale write" if stale else "write", said, major=stale, why=True, times=2)
 
@@ -72,7 +73,7 @@ class Elections(Teller):
         if node.id not in self.scene.voters:
             return "It is not a member of the new configuration."
         sender = self.facts.sender(event)
-        return f"It steps down after receiving a message from {sender}." if sender else "Its timer expired."
+        return f"It has just received a message from {sender}." if sender else "Its timer expired."
 
     def _newer_term(self, event: Event, node: NodeScene) -> str:
         sender = self.facts.sender(event)
@@ -167,7 +168,7 @@ class Elections(Teller):
                 f"{leader} is still a candidate" if self.scene.nodes[leader].role in STANDING else "it is mistaken")
             believes = node.fields.get("leader") == leader
             return say(gives_up, f"It believes that {leader} is leader, but {why}." if believes
-                       else f"It does so after receiving a message from {leader}.")
+                       else f"It has just received a message from {leader}.")
         if not node.term or leader is None:
             sender = self.facts.sender(event)
             told = f"It learns this from {sender}." if sender else "Its timer expired."

@@ -21,8 +21,8 @@ def _change(txn: State) -> str:
         "open": f"a session for {client}",
         "close": f"the end of {client}'s session",
         "set": f"{client}'s write",
-        "delete": f"{client}'s `delete`",
-    }.get(txn["op"], f"{client}'s `create`")
+        "delete": f"{client}'s `delete` request",
+    }.get(txn["op"], f"{client}'s `create` request")
 
 
 class Ensembles(Teller):
@@ -108,5 +108,7 @@ class Ensembles(Teller):
             return turning(said, "expires", txn["zxid"], major=bool(gone), why=bool(gone))
         why = "A majority has logged it." if leads else "The leader has committed it."
         if woken := [m.target for m in self.facts.sent_in.get(event.id, ()) if m.type == "WatchEvent"]:
-            why = f"This triggers the watch set by {listed(list(dict.fromkeys(woken)))}."
+            why = (
+                f"This triggers the {'watches' if woken[1:] else 'watch'} set by {listed(list(dict.fromkeys(woken)))}."
+            )
         return say(f"{me} {'commits' if leads else 'applies'} {_change(committed[-1])}", why)

@@ -209,7 +209,7 @@ def _partition(event: Event, scene: Scene, reading: Reading) -> Said:
         return say((cut_off, f"{len(alone)} clients are cut off"),
                    "The partition does not separate the servers from each other.")
     if len(sides) < 2:
-        return say("No servers are separated for now", "All current servers are in the same group.")
+        return say("The partition has no effect for now", "All current servers are in the same group.")
     if not uses_majorities(scene):
         return say(headline, "Messages between the groups are lost until the network heals.")
     big = next((side for side in sides if any(map(scene.reaches_majority, side))), None)
@@ -246,8 +246,8 @@ def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
             "The network heals", f"{leaders[-1].id} will step down once it learns of term {{term:{leaders[0].term}}}."
         )
     if stopped := stopped_servers(scene):
-        return say("The network heals", f"All links are restored, but {stopped}.")
-    return say("The network heals", "All links are restored.")
+        return say("The network heals", f"All cut links are restored, but {stopped}.")
+    return say("The network heals", "All cut links are restored.")
 
 
 def _cut(event: Event, scene: Scene, reading: Reading) -> Said:
@@ -282,7 +282,7 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
         return say((f"{link} now {changes[0]}", f"{link} {changes[0]}", f"{link} changes"),
                    also.strip() or "This applies to messages sent from now on.")
     return say(
-        (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"{source} to {target} {changes[0]}"),
+        (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"Link {source} → {target} {changes[0]}"),
         (f"{also}But {why}.", f"But {why}.") if (why := scene.obstacle(source, target)) else
         (f"From now on it {listed(changes)}.", f"It also {listed(changes[1:])}.") if changes[1:]
         else f"This applies to messages that {source} sends to {target} from now on.",
@@ -350,7 +350,7 @@ def _request(event: Event, scene: Scene, reading: Reading) -> Said | None:
     if event.id + 1 < len(reading.events) and reading.events[event.id + 1].kind == "invoke":
         return None
     return say(
-        f"{event.node} queues `{payload(event.detail['command'])}`",
+        f"{event.node} queues the request `{payload(event.detail['command'])}`",
         "It sends one request at a time and is still waiting for a reply.",
     )
 
@@ -359,6 +359,8 @@ def request_headline(event: Event) -> str:
     """The headline of a request for which no topic has words."""
     command, to = payload(event.detail["command"]), event.detail["to"]
     asks = f"asks {to}:" if command.endswith("?") else f"asks {to} to run"
+    if command.isidentifier():  # it may be a key, an item or a verb
+        asks = f"sends {to} the request"
     return fit(HEADLINE, f"{event.node} {asks} `{command}`", f"{event.node} sends {to} a request")
 
 

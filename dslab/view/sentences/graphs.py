@@ -141,7 +141,7 @@ class Trees(Teller):
             self._reached[root] = set(hops(self.scene.open_links(), root) if self.scene.topology else self.nodes)
         if apart := [me for me in outside if me not in self._reached[root]]:
             names = listed(apart) if len(apart) <= 6 else few(apart)
-            return f"There is no path from {root} to {names}, which {_are(apart)} not in the tree."
+            return f"{names} {_are(apart)} unreachable from {root}, and therefore not in the tree."
         return f"Some running servers have not joined the tree rooted at {root}."
 
 

@@ -25,7 +25,7 @@ class Groups(SoleTeller):
             role, sender = node.state["role"], self.facts.sender(event)
             return say(
                 f"{me} becomes {'the' if role == 'leader' else 'a'} {role} in its group",
-                f"It does so after receiving a message from {sender}." if sender else "Its election timer has expired.",
+                f"It has just received a message from {sender}." if sender else "Its election timer has expired.",
             )
         if "serves" in changed:
             return say(

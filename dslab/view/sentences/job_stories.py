@@ -101,7 +101,7 @@ class Tasks(Teller):
             )
         if previous is None:
             is_next_phase = kind == "reduce" and sum(not other.startswith("m") for other in self._workers) == 1
-            reason = f"It needs every map task's pairs. {'Not all' if maps else 'All'} started map tasks have reported."
+            reason = f"It needs all map output. {'Not every' if maps else 'Every'} assigned map task has reported back."
             return turning(
                 say(f"{worker} is assigned {kind} task {task}", reason),
                 f"{kind} task",
@@ -133,5 +133,5 @@ class Tasks(Teller):
             return f"The job is finished, with {repeated or 'no tasks'} reassigned."
         for task in self._open:
             if why := self.scene.condition(self._workers[task]):
-                return f"{self._workers[task]} has not reported {task} as done, and {why}."
+                return f"{why} and has not reported {task} as done."
         return None

@@ -177,7 +177,7 @@ def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) 
         return say(f"{m.source} asks {me} for its pairs",
                    f"The pairs for {m.fields['task']} are sent back." if sent else f"{me} does not have them.")
     if m.type == "Pairs":
-        return say(f"{me} receives pairs from {m.source}", f"They were produced by {listed(list(m.fields['pairs']))}.")
+        return say(f"{me} gets pairs from {m.source}", f"They were produced by {listed(list(m.fields['pairs']))}.")
     if sent and sent[0].type == "Done":
         return say(f"{me} completes {sent[0].fields['task']}", "Its result is in the store.")
     if m.type == "Written" and sent:

@@ -30,7 +30,7 @@ class LocalReads(SoleTeller):
         if "applied" not in changed_state(event):
             if event.message is not None and self.reading.messages[event.message].type == "Ordered":
                 return say(
-                    f"{node.id} receives log entries from {self.facts.sender(event)}",
+                    f"{node.id} gets log entries from {self.facts.sender(event)}",
                     "It does not apply any of them in this step.",
                 )
             return tell_plainly(self.facts, event, node, values=False)
@@ -97,7 +97,7 @@ class LocalReads(SoleTeller):
         if place < self.seen_before[client]:
             reason = "It misses a write that a client knew about before this request began."
         else:
-            reason = "The read overlaps the write that it misses, so linearizability allows this."
+            reason = "This request overlaps the missed write, so linearizability allows that."
         return turning(say(headline, reason), "stale reply", client, number, major=True, why=True)
 
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:

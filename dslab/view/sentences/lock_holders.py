@@ -82,7 +82,10 @@ class LockHolders(Teller):
             woken, self._woken = self._woken, []
             why = "It has created `/lock`." if new["node"] == "/lock" else "It has seen that its node is first in line."
             if woken:
-                why = f"Watches woke {counted(len(woken), 'client')}: {listed(sorted(woken))}."
+                why = (
+                    f"{counted(len(woken), 'client was', 'clients were').capitalize()} woken by a watch: "
+                    f"{listed(sorted(woken))}."
+                )
             token = "" if new["token"] is None else f" with token {new['token']}"
             said = say(f"{me} acquires the lock{token}", why)
             return turning(said, "takes", me, self._committed, major=True, why=bool(woken), times=8)

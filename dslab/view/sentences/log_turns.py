@@ -78,7 +78,7 @@ class LogTurns(Teller):
         if node.base and node.log and node.log[0] == self.committed.get(1):
             return _major(
                 f"{me} restarts with a snapshot and its full log",
-                f"It mistakes entry 1 for entry {node.base + 1}.",
+                f"It wrongly treats its first log entry as entry {node.base + 1}.",
                 "fault",
             )
         if node.base:
@@ -117,7 +117,7 @@ class LogTurns(Teller):
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
                 does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
                 reason = (
-                    f"A different entry was already committed at index {index}."
+                    f"Another entry had already been committed at index {index}."
                     if node.role in LEADING
                     else f"It follows the leader's commit index, but its own entry {index} is different."
                 )
@@ -134,7 +134,7 @@ class LogTurns(Teller):
         if 0 < term_of(entries[-1]) < node.term:
             return _major(
                 (f"{headline[0]} from an earlier term", *headline),
-                f"{copies.removesuffix(' it')} the entry, and it counts copies from any term.",
+                f"{copies.removesuffix(' it')} the entry, and the leader ignores its term.",
                 "commits early",
             )
         if 0 < term_of(entries[0]) < node.term:
@@ -148,7 +148,7 @@ class LogTurns(Teller):
         if "walkthrough" in self.reading.trace.shown_as[me]:
             known = [peer for peer, match in node.fields["match_index"].items() if match >= last]
             only = "only " if len(known) < len(node.fields["match_index"]) else ""
-            reason = f"It has {only}heard from {listed(known)}. With its own copy, that is a majority." if known else ""
+            reason = f"It has heard {only}from {listed(known)}. With its own copy, that is a majority." if known else ""
             return _major((f"{me} commits and applies {list_commands(entries)}", *headline), reason, "commits", last)
         is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
         said = say(headline, f"{copies}, and a majority is enough.")

@@ -209,7 +209,7 @@ class Lookups(Rings):
         if min(far) >= before and self.scene.nodes[teller].fields.get("metric") == "xor":
             return "A lookup asks several of the nearest servers."
         if min(far) >= before:
-            return f"The distance to the key is {left}, which is no closer."
+            return f"The distance to the key is {left}, which is no smaller."
         return f"The distance to the key falls from {was} to {left}."
 
     def _owner_named(self, node: NodeScene, search: Search, key: int, owner: str) -> Said:

@@ -82,8 +82,7 @@ class Merges(Teller):
         if message in self.delivered and record.type != "Have":
             stays = old.get("value") == fields.get("value")
             known = ("It has seen this operation "
-                     "before.") if "effect" in record.fields else ("Its state already includes "
-                "it.")
+                     "before.") if "effect" in record.fields else ("It has already merged this state.")
             rule = known if stays else "It does not recognise the duplicate."
             said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
                        f"{rule} {_effect(fields, old)}")
@@ -163,7 +162,7 @@ class Merges(Teller):
                 counts = listed([f"{count} from {name}" for name, count in merged.items()])
                 return f"It keeps one count per replica: {counts}."
             if [*merged.values()] == [max([*mine.values(), *theirs.values()])]:
-                return "Its state is a single total, and the merge keeps only the larger one."
+                return "The state is a single total, and a merge keeps only the larger total."
         had, heard = _counts(old.get("seen")), _counts(record.fields.get("seen"))
         own, other = self._unseen(had, heard), self._unseen(heard, had)
         return f"{own[0]} and {other[0]} were concurrent." if own and other else ""
@@ -205,7 +204,7 @@ class Merges(Teller):
         if all(value == first for value in others):
             return f"All running replicas have the same updates and show `{_short(first)}`."
         values = {name: f"`{_short(fields.get('value'))}`" for name, fields in replicas.items()}
-        return ("The replicas have the same updates, yet the value is "
+        return ("Despite identical updates, the value is "
                 f"{values_at(values)}.") if len({*values.values()}) > 1 else None
 
 

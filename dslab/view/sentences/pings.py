@@ -73,9 +73,11 @@ def suspicion(scene: Scene, watcher: str, suspect: Any) -> str | None:
     if suspect not in scene.servers:
         return None
     if scene.nodes[suspect].status in ("crashed", "absent"):
-        return f"{watcher} correctly suspects {suspect}: {scene.condition(suspect)}."
-    why = scene.silence(watcher, suspect)
-    return f"{watcher} wrongly suspects {suspect}: {why or f'{suspect} is running'}."
+        return f"{watcher} correctly suspects {suspect}, which{str(scene.condition(suspect)).removeprefix(suspect)}."
+    why = scene.silence(watcher, suspect) or f"{suspect} is running"
+    if why.startswith(f"{suspect} is "):
+        return f"{watcher} wrongly suspects {suspect}, which{why.removeprefix(suspect)}."
+    return f"{watcher} wrongly suspects {suspect}: {why}."
 
 
 def no_suspicion(scene: Scene) -> str:

@@ -68,15 +68,15 @@ def _became(name: str, was: Any, now: Any, most: int, write: Callable[[Any], str
             return _became(f"{name}[{places[0]}]", was[places[0]], now[places[0]], most, write)
         come, gone = ([item for item in these if item not in others] for these, others in ((now, was), (was, now)))
     if now is None:
-        return f"{name} has no value"
+        return f"`{as_written(name)}` has no value"
     verb, value = "is", now
     if come and not gone:
         verb, value = "includes", _items(come)
     elif gone and not come and now:
         verb, value = "no longer includes", _items(gone)
     if len(write(value)) > most and isinstance(now, list) and len(now) > 1:
-        return f"{name} has {len(now)} items"
-    return f"{name} {verb} `{shorten(write(value), most)}`"
+        return f"`{as_written(name)}` has {len(now)} items"
+    return f"`{as_written(name)}` {verb} `{shorten(write(value), most)}`"
 
 
 def _written(value: Any) -> str:

@@ -22,7 +22,7 @@ def tell_request(facts: Facts, event: Event, node: NodeScene, request: str) -> S
     if got is None:
         balancer = facts.sent_in[event.id][-1].target
         return say(f"The users send {request}",
-                   facts.unless_stopped(node.id, balancer, f"It goes to the balancer {balancer}"))
+                   facts.unless_stopped(node.id, balancer, f"The request goes to the balancer {balancer}"))
     what = request if got.type == "Request" else "the reply" if got.fields.get("ok") else "the error"
     if sent is None:
         return say(f"The users get {what}", f"It is the response to {request}.")

@@ -62,7 +62,7 @@ class Quorums(Teller):
                 return turning(say(f"{event.node} restarts without its stored values", ""), "forgets", major=True)
         if event.kind == "deliver" and event.node in self.scene.clients and "unknown" in changed_state(event):
             command = self.scene.nodes[event.node].state["unknown"][-1]
-            said = say(f"{event.node} learns that `{_short(command)}` has failed",
+            said = say(f"{event.node} learns that request `{_short(command)}` failed",
                        "Too few replicas replied, but any that stored the value will keep it.")
             return turning(said, "hears of failure", command, why="=" in command, times=2)
         return self.retold.pop(event.id, None)
@@ -168,7 +168,7 @@ class Quorums(Teller):
         if event.kind == "timer":
             why = self.facts.unanswered(node.id, _names(call.get("asked")))
             self._note_session(event, call)
-            return say(f"{node.id} asks again for {_short(call.get('key'))}",
+            return say(f"{node.id} resends its request for `{_short(call.get('key'))}`",
                        f"Some replicas have not replied yet{f', and {why}' if why else ''}.")
         return None
 
@@ -191,7 +191,7 @@ class Quorums(Teller):
             return
         if first := self.versions.get(name):
             now = "keeps it" if first == version else f"gets {version_words(version)}"
-            said = say(f"{event.node} writes `{_short(call.get('value'))}` again for a retry",
+            said = say(f"A retry makes {event.node} write `{_short(call.get('value'))}` again",
                        f"The original request had version {version_words(first)}; the retry {now}.")
             self.retold[event.id] = turning(said, "writes twice", major=True, why=True)
         self.versions[name] = version
@@ -388,7 +388,7 @@ class Quorums(Teller):
         now, before = table_in(node.fields.get("hints")), table_in(old.get("hints"))
         home = next((home for home in reversed(_changed(now, before)) if now[home]), "")
         if keys := _changed(table_in(now.get(home)), table_in(before.get(home))):
-            said = say(f"{node.id} stores {_short(keys[-1])} as a hint for {home}",
+            said = say(f"{node.id} stores `{_short(keys[-1])}` as a hint for {home}",
                        f"{home} has not replied. It will be sent the hint once it is reachable.")
             return turning(said, "keeps hint", major=True, why=True)
         gone = [home for home in before if before[home] and not now.get(home)]

@@ -39,7 +39,7 @@ class Repairs(SoleTeller):
                        unaware(me, why) if why else f"It sends {_cargo(sent[0])}.")
         m = self.reading.messages[event.message]
         if m.source in self.scene.clients:
-            return say(f"{me} runs `{shorten(as_written(m.fields.get('command')), 20)}` for {m.source}",
+            return say(f"{me} handles {m.source}'s request `{shorten(as_written(m.fields.get('command')), 20)}`",
                        change or "Its store does not change.")
         if "knew" in m.fields:
             knew = m.fields["knew"]
@@ -48,7 +48,7 @@ class Repairs(SoleTeller):
             return say(f"{me} learns that {m.source} {'already knew' if old else 'did not know'} the rumour",
                        f"{me} loses interest and stops spreading the rumour." if stops else
                        "This call was wasted." if old else "This call has spread the rumour.")
-        return say((f"{me} receives {_cargo(m)} from {m.source}", f"{me} receives {_cargo(m)}"),
+        return say((f"{me} gets {_cargo(m)} from {m.source}", f"{me} gets {_cargo(m)}"),
                    change or self._reaction(event, node, m))
 
     def _reaction(self, event: Event, node: NodeScene, m: MessageRecord) -> str:
@@ -75,7 +75,7 @@ class Repairs(SoleTeller):
             self.situation = None
             if said is None and isinstance(useless := state.get("useless"), int):
                 said = say(f"{me} stops spreading the rumour",
-                           f"It has made {counted(useless, 'call')} to peers that already knew the rumour.")
+                           f"In {counted(useless, 'call')}, it reached a peer that already knew the rumour.")
                 return turning(said, "loses interest", major=True, why=useless > 0)
         if said is None:
             return None
@@ -149,7 +149,7 @@ class Repairs(SoleTeller):
             self.disputed = min(keys) if len(keys) == 1 else None
         if self.disputed is not None:
             values = {name: _value_in(store, self.disputed) for name, store in stores.items()}
-            text = f"The value of `{shorten(self.disputed, 14)}` is {values_at(values)}."
+            text = f"Key `{shorten(self.disputed, 14)}` is {values_at(values)}."
         else:
             text = f"The running replicas {'differ in several keys' if keys else 'agree on every key'}."
         return f"{text} {separation(self.scene, self.nodes)}".strip()

@@ -80,7 +80,11 @@ class Placements(Teller):
         each = f" Each has {counted(min(points), 'point')} on the ring." if len(points) == 1 and min(points) else ""
         if self.moved:
             count = f"{len(self.moved)} of {len(self.before_join)} " if with_counts else ""
-            where = f"all to {self.newcomer}" if self.receivers == {self.newcomer} else "some of them to other servers"
+            where = (
+                f"all to {self.newcomer}"
+                if self.receivers == {self.newcomer}
+                else "some to servers that were already there"
+            )
             ringless = " No ring is used." if points == {0} else ""
             return f"Since {self.newcomer} joined, {count}keys have moved, {where}.{ringless}"
         if not with_counts:

@@ -278,7 +278,7 @@ class Rings(Teller):
         if record.type != "PredecessorIs" or not self._nearer(node, new, was[0]):
             return ""
         if record.source != new and (why := self.scene.condition(new)):
-            return f"{record.source} reports {new} as its predecessor. {node.id} does not check, and {why}."
+            return f"{record.source} reports {new} as its predecessor. {why}, but {node.id} does not check."
         return f"It asked for its successor's predecessor, and {new} is nearer than {was[0]}."
 
     def _nearer(self, node: NodeScene, one: str, other: str) -> bool:
@@ -300,12 +300,12 @@ class Rings(Teller):
                 return say(fact, f"It claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
             said = say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
             if not shape and event.message is not None and self.reading.messages[event.message].type == "Notify":
-                instead = f"replaces {was}" if was else f"{node.id} had no predecessor"
+                instead = f"takes over from {was}" if was else f"{node.id} had no predecessor"
                 self.reasons[event.id] = f"{now} has notified it, and {instead}."
             return turning(said, "closes ring" if shape else "changes predecessor", why=bool(shape), times=1)
         if isinstance(was, str):
             why = self.scene.silence(node.id, was) or f"It has had no reply from {was}"
-            outlook = shape or f"{node.id} waits for a new one"
+            outlook = shape or f"{node.id} waits for a new predecessor"
             said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
             if event.kind == "timer":
                 self.reasons[event.id] = f"{was} did not reply to a check. Another server can now take its place."
@@ -323,7 +323,7 @@ class Rings(Teller):
             what, they = ("a finger", "it") if dropped == 1 else (f"{dropped} fingers", "they")
             return say(f"{node.id} drops {what}", f"The server that {they} pointed to did not reply in time."
                        if event.kind == "timer" else
-                       f"It does so after receiving a message from {self.facts.sender(event)}.")
+                       f"It has just received a message from {self.facts.sender(event)}.")
         new = [i for i in new if now[i][1] == name]
         what = f"finger {new[-1]}"
         if len(new) > 1:

@@ -88,7 +88,7 @@ class Rounds(Teller):
             if 2 * counts[decision] > len(heard):
                 headline = f"{node.id} follows the majority: `{decision}`"
             elif 2 * max(counts.values(), default=0) <= len(heard):
-                headline = f"{node.id} falls back on `{decision}` in a tie"
+                headline = f"{node.id} sees a tie and defaults to `{decision}`"
         values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
         return say(headline, f"It has received {listed(values) or 'nothing'}.")
 

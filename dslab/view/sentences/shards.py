@@ -85,13 +85,13 @@ class Shards(Teller):
 
     def _why_chosen(self, event: Event, name: str, timestamp: float) -> str:
         if timestamp == self.prepared.get(name):
-            return "The other group's vote rules out a lower one."
+            return "The other group's vote rules out anything lower."
         if timestamp == self.facts.before[str(event.node)]["highest"] + 1:
-            return "That is just above its group's highest so far."
+            return "That just exceeds its group's highest timestamp."
         if (clock := self._clock(event)) is None:
             return ""
         if (margin := round(timestamp) - clock) > 0:
-            return f"Its clock reads {clock}, plus {margin} ms of uncertainty."
+            return f"It adds {margin} ms of uncertainty to clock time {clock}."
         return f"Its clock reads {clock}, with no margin added."
 
     def _why_past(self, event: Event) -> Iterator[str]:
@@ -113,7 +113,7 @@ class Shards(Teller):
             elif seen.keys() & self.writes[name].keys():
                 yield f"It reads at timestamp {at}, so it misses {_code(self.writes[name])} at {timestamp}."
         if missed := {key: newest[key] for key in seen if newest.get(key, seen[key]) != seen[key]}:
-            yield f"It misses {_code(missed)}, although its timestamp {at} covers that."
+            yield f"It misses {_code(missed)}, which should be visible at timestamp {at}."
         else:
             yield f"It gets the newest versions up to its timestamp {at}."
 
@@ -241,7 +241,7 @@ class Shards(Teller):
     def _shard_hears(self, m: MessageRecord) -> Said | None:
         me, timestamp = m.target, m.fields.get("timestamp")
         if m.type == "Accept":
-            return say(f"{me} receives a log record", f"{m.source} has proposed it.")
+            return say(f"{me} gets a log record", f"{m.source} has proposed it.")
         if self.scene.nodes[me].fields["role"] != "leader":
             return None
         if m.type in ("Write", "PrepareWrites"):

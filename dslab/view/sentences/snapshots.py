@@ -93,7 +93,8 @@ class Snapshots(Teller):
         began = f"The banks started with a total of {sum(self._opening.values())}."
         if all(bank.get("recorded") is None for bank in banks.values()):
             for m in self._orphans:
-                return f"{m.target}'s checkpoint has an orphan message: {m.source} has saved nothing since it paid."
+                return (f"{m.target}'s checkpoint contains an orphan message: {m.source} has not taken a checkpoint "
+                        "since paying.")
             return f"{began} No snapshot has been recorded."
         missing = [(me, str(peer)) for me, bank in banks.items() if isinstance(bank.get("waiting"), list)
                    for peer in bank["waiting"]]

@@ -62,7 +62,9 @@ class Takeovers(SoleTeller):
                 return f"{primary.id} is waiting for an acknowledgement, but {why or 'it has been replaced'}."
         if other.role != "primary":
             if why := self.scene.condition(primary.id) or self.scene.obstacle(primary.id, other.id):
-                return f"{other.id} is still the backup, and {why}."
+                if why.startswith(f"{other.id} is "):
+                    return f"The backup {why}."
+                return f"{why}, but {other.id} is still the backup."
             return f"{primary.id} is the primary, and its heartbeats can reach the backup {other.id}."
         if primary.status != "up":
             return None
@@ -77,7 +79,7 @@ class Takeovers(SoleTeller):
         before, now = _waiting(self.facts.state_before.get(node.id, {})), _waiting(node.state)
         orders = [order for client, (_, order) in before.items() if client not in now]
         if not orders:
-            return say(f"{node.id} receives an acknowledgement", "It does not cover any pending order.")
+            return say(f"{node.id} gets an acknowledgement", "It does not cover any pending order.")
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
         said = say(f"{node.id} confirms {what}", f"It now knows that {backup} has a copy.")
         return turning(said, f"{node.id} confirms", orders, why=True, times=5)
@@ -118,7 +120,7 @@ class Detectors(SoleTeller):
         if suspect != sender and self.facts.before.get(node.id, {}).get("suspect") == sender:
             said = say(f"{node.id} stops suspecting {sender}", f"A heartbeat has arrived. The timeout is {timeout} ms.")
             return turning(said, "trusts", timeout, why=True)
-        said = say(f"{node.id} receives a heartbeat from {sender}",
+        said = say(f"{node.id} gets a heartbeat from {sender}",
                    f"It still suspects {sender}." if suspect == sender else "It does not suspect any server.")
         return turning(said, "keeps suspecting", why=True) if suspect == sender else said
 

@@ -11,7 +11,7 @@ from dslab.sim.wording import listed
 
 from ..gloss import glossary, message_name, plain_senders
 from ..scene import NodeScene, Reading, Scene, changed_state, first_scene
-from ..words import Said, counted, say, with_pronoun
+from ..words import Said, any_of, counted, say, with_pronoun
 
 SILENT: Said = ("", "")     # a teller's answer for an event that needs no sentence
 # Changes of these fields are routine: where no teller has a sentence for one, nothing is said.
@@ -115,14 +115,15 @@ class Facts:
             return self.scene.obstacle(source, missed[0]) if missed else None
         if len(missed) <= 3 and all(self.scene.nodes[name].status == "crashed" for name in missed):
             return f"{listed(missed)} are down"
-        return f"{source} cannot reach {listed(missed) if len(missed) <= 3 else f'{len(missed)} of them'}"
+        return f"{source} cannot reach {any_of(missed) if len(missed) <= 3 else f'{len(missed)} of them'}"
 
     def unanswered(self, asker: str, asked: Iterable[str]) -> str | None:
         """Says which of those that are asked now would not be heard to answer; None if all would."""
         silent = [name for name in asked if self.scene.silence(asker, name)]
         if all(self.scene.obstacle(asker, name) for name in silent):
             return self.unreached(asker, silent)
-        return f"no reply can arrive from {listed(silent)}" if silent[1:] else self.scene.silence(asker, silent[0])
+        return ("no reply can arrive from "
+                f"{any_of(silent)}") if silent[1:] else self.scene.silence(asker, silent[0])
 
     def sends(self, event: Event, me: str) -> tuple[str, ...]:
         """Says what an event has sent, and who will not get it."""

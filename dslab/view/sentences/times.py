@@ -101,7 +101,7 @@ class Times(Teller):
             return turning(said, "first sample", major=True, why=True)
         if len(self._excesses_us) == self._replies and (excess := sum(self._excesses_us)):
             slower, way = ("queries", "high") if excess > 0 else ("replies", "low")
-            self._situation = f"The {slower} were slower overall, which makes even the average too {way}."
+            self._situation = f"The {slower} were slower overall, so even the average estimate is too {way}."
         said = say(f"After {self._replies} samples, the average is {state.get('average')} ms", f"{took}.")
         return turning(said, "sample", m.id, why=self._replies == 2, times=15)
 
@@ -142,9 +142,9 @@ def _interval(display: Any, time: float) -> Said:
     if not _is_interval(display):
         return say("The client has no interval", f"It tried to compute one at true time {time:.0f}.")
     earliest, latest = display
-    width = f"The width is {latest - earliest} ms" if earliest <= latest else "The interval is empty"
+    width = f"The interval is {latest - earliest} ms wide" if earliest <= latest else "The interval is empty"
     return say((f"The interval at {time:.0f} is [{earliest}, {latest}]", "The client computes its interval"),
-               f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} the interval.")
+               f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} it.")
 
 
 def _ms(value: object) -> str:

@@ -83,7 +83,7 @@ class Transfers(SoleTeller):
                 said[0],
                 "All the votes that it waited for are yes."
                 if vote
-                else f"{sender} voted no, and one no vote is enough.",
+                else f"{sender} voted no, and a single no is enough to abort.",
             )
         else:
             return None

@@ -31,7 +31,7 @@ class TwoGenerals(SoleTeller):
                 said[0],
                 "A message that it expects has not arrived."
                 if missing > 0
-                else "It is not missing any messages, but cannot know if the other general is.",
+                else "It has every message it expects, but cannot know if the other general does.",
             )
         return turning(said, "decides", event.node, major=True, why=True)
 

@@ -188,7 +188,7 @@ class Mutexes(Teller):
             lock, holder = holders.popitem()
             return f"Only {holder} holds lock {lock}."
         if self._seen and not holders and not waits:
-            return "All locks are free, and none has had two holders at once."
+            return "All locks are free, and none has ever had two holders at once."
         if waiters := list(dict.fromkeys(me for me, _ in waits)):
             return f"{few(waiters)} {'are' if waiters[1:] else 'is'} waiting for permission to acquire a lock."
         return None
@@ -210,8 +210,8 @@ def _priority(request: MessageRecord, own: Any, replies: bool) -> str | None:
         return None
     (low, first), (high, _) = sorted([(own, request.target), (request.fields["time"], request.source)])
     if replies == (first == request.target):
-        rule = "name in a tie" if low == high else "timestamp"
-        return f"It ignores {first}'s priority, which comes from its smaller {rule}."
+        rule = "name" if low == high else "timestamp"
+        return f"It ignores the fact that {first} has priority because of its smaller {rule}."
     if low == high:
         return f"Both requests have timestamp {low}, and the smaller name, {first}, has priority."
     return f"Both want the lock. {first} has priority: its timestamp {low} is lower than {high}."

@@ -99,7 +99,7 @@ def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
 
 def overtaken(step: TurningPoint, record: MessageRecord, by: MessageRecord) -> TurningPoint:
     """Tells the step of a message that arrives after a later one on its link."""
-    cause = f"{by.source}'s later `{by.type}` has overtaken it."
+    cause = f"A later `{by.type}` from {by.source} overtook this message."
     said = say(step[0], (f"{cause} {step.told[1]}".rstrip(), cause))
     return turning(said, "overtaken", record.type, by.type, why=True, times=2)
 
@@ -112,7 +112,7 @@ def bare_headline(facts: Facts, event: Event) -> str:
         return lost_message(facts, event, major=False)[0]
     if event.kind == "deliver":
         record = facts.reading.messages[event.message or 0]
-        noun = {"ClientRequest": "request", "ClientReply": "reply"}.get(record.type)
+        noun = {"ClientRequest": "request", "ClientReply": "reply", "Line": "message"}.get(record.type)
         message = f"{record.source}'s {noun}" if noun else short_name(record)
         return fit(HEADLINE, f"{event.node} receives {message}", f"{event.node} hears from {facts.sender(event)}")
     return fit(HEADLINE, f"{event.node} takes a step") if event.node else "Time passes"

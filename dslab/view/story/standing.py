@@ -94,11 +94,9 @@ class Waits:
     def _tell(self, clients: list[str]) -> None:
         self._overdue = clients
         if len(clients) < 2:
-            self._sentence = f"{clients[0]} is still waiting for a result." if clients else ""
+            self._sentence = f"{clients[0]} still has no result." if clients else ""
         else:
-            self._sentence = (
-                f"{listed(clients) if len(clients) <= 3 else 'Many clients'} are still waiting for results."
-            )
+            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still have no result."
 
 
 class Silence:
