@@ -35,8 +35,9 @@ def show_counterexample(exploration: Any) -> Lab | str:
         >>> from dslab import explore, linearizable, local_reads, show_counterexample
         >>> requests = [{"command": "x=1", "to": "n1", "client": "c1"}, {"command": "x", "to": "n2", "client": "c2"}]
         >>> lab = show_counterexample(explore(local_reads.cluster(2), requests=requests, always=[linearizable()]))
-        The search looked at 59 states and found a run that breaks "Linearizable".
-        This is wrong after 6 actions: c2 read x and was told None, when it could only hold 1 (written by c1).
+        The search explored 59 states and found a run that violates "Linearizable".
+        The run fails after 6 actions: c2 read x and received None, but the value could only have been 1
+        (written by c1).
     """
     if not all(hasattr(exploration, name) for name in FACTS):
         raise DslabError(f"show_counterexample expects the result of explore(...), not {exploration!r}")

@@ -98,7 +98,7 @@ def failed_lab() -> CheckLab:
         ...     verify("echo", lambda command: "hello", echo.echoing, like=echo.cluster, cases=echo.CALLS)
         ... except CheckFailed:
         ...     print(failed_lab().try_again(lambda command: command).headline)
-        The scenario passes now.
+        The scenario now passes.
     """
     if not _latest:
         raise DslabError("there is no failing run from a recent check to show: run the check first")

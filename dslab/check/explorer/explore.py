@@ -108,7 +108,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         >>> requests = [{"command": "x=1", "to": "n1", "client": "c1"}, {"command": "x", "to": "n2", "client": "c2"}]
         >>> found = explore(local_reads.cluster(2), requests=requests, always=[linearizable()])
         >>> found.passed, found.verdict.violation.text
-        (False, 'c2 read x and was told None, when it could only hold 1 (written by c1)')
+        (False, 'c2 read x and received None, but the value could only have been 1 (written by c1)')
     """
     _check_types(system, start)
     memory = _default_memory() if memory is None else memory
