@@ -60,12 +60,12 @@ def run_and_play(student: Listener, notebook: str, cell: str, task: str) -> None
 def test_the_first_lab_guides_by_speech(student: Listener) -> None:
     go_to(student, START, "start-play")
     student.press("ctrl+Return")
-    hear_in_order(student, "Three servers keep the same data", "Click the leader")
+    hear_in_order(student, "Three servers store the same data", "Click the leader")
     leader = student.press_until("Tab", r"(n\d), leader, term 1")[1]
     student.press("Return")
     student.hear_once("Crash it")
     student.press("Return")
-    student.hear_once(f"{leader} is down. Nobody leads")
+    student.hear_once(f"{leader} is down. There is no leader")
     assert student.hear_once(r"(n\d) wins term 2")[1] != leader
     student.hear_once("Go back: ")
     student.press_until("Left", "Crash another server")
@@ -74,7 +74,7 @@ def test_the_first_lab_guides_by_speech(student: Listener) -> None:
     student.press("Return")
     student.hear(f"Crash {follower}")
     student.press("Return")
-    student.hear_once(f"Now {follower} is down, and {leader} still leads")
+    student.hear_once(f"Now {follower} is down, and {leader} is still leader")
 
 
 def test_each_verdict_is_spoken_once(student: Listener) -> None:
@@ -96,7 +96,7 @@ def test_each_verdict_is_spoken_once(student: Listener) -> None:
 def test_an_election(student: Listener) -> None:
     run_and_play(student, CONSENSUS, "raft-elect", "Step 1 of 3. Press play and watch the election")
     student.hear_once("Step 1 done")
-    hear_in_order(student, "n1 stands for election in term 1", "n1 wins term 1 with 2 of 3 votes")
+    hear_in_order(student, "n1 starts an election in term 1", "n1 wins term 1 with 2 of 3 votes")
     student.press_until("shift+Tab", "Messages so far")
     student.press_until("Left", "Arrived: vote, from n2 to n1")
 
@@ -113,7 +113,7 @@ def test_a_replicated_write(student: Listener) -> None:
 
 def test_a_lookup(student: Listener) -> None:
     run_and_play(student, STORAGE, "chord-play-lookup", "Press play and watch each server choose")
-    hear_in_order(student, "n2 asks n7 for key 54", "n2 asks n9 for key 54", "n10 owns it")
+    hear_in_order(student, "n2 asks n7 for key 54", "n2 asks n9 for key 54", "n10 owns key 54")
     student.press("Return")
     student.press_until("shift+Tab", "n1, at 1")
     student.press("Right")

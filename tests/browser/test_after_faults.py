@@ -111,7 +111,7 @@ def test_a_cut_within_a_side_of_the_ring_is_named(page: Page) -> None:
 
 def test_operation_numbers_of_two_views_are_told_apart(page: Page) -> None:
     show_after(page, "chain/primary-predict", 2015)
-    expect(page.locator(".ds-pair-view")).to_contain_text("equally many operations, but their data differ")
+    expect(page.locator(".ds-pair-view")).to_contain_text("the same number of operations, but their data differ")
 
 
 def test_a_lookup_with_an_unanswered_query_counts_answers(page: Page) -> None:
@@ -134,9 +134,9 @@ def test_a_read_that_writes_back_has_chosen_before_it_ends() -> None:
 def test_sentences_speak_of_no_backup_message_or_server_that_is_not_there(page: Page) -> None:
     for name, ms, faults, words in (
         ("chain/primary-retry", 1810, [], "This view has no backup"),
-        ("02_consensus/election-play", 50, [at(11, "crash", node="n1")], "already take it for their leader"),
+        ("02_consensus/election-play", 50, [at(11, "crash", node="n1")], "already regard it as their leader"),
         ("crdts/merging-predict-again", 96, [at(95, "leave", node="n1"), at(96, "partition", groups=[["n1"]])],
-         "All that are present"),
+         "All current servers"),
         ("quorum_store/quorum-predict-half-written", 605, [at(296, "crash", node="n2")], "n2 last held"),
     ):
         show_after(page, name, ms, *faults)
@@ -156,13 +156,13 @@ def test_a_ring_says_that_its_servers_disagree_about_the_members(page: Page) -> 
     page.set_viewport_size({"width": 1000, "height": 600})
     show(page, Lab(consistent_hashing.cases.stage(6, clients=4, copies=1), seed=case.seed, schedule=schedule,
                    until=4535, start=4435, tab="Ring table"))
-    expect(page.get_by_text("Some servers place keys without n2, n6.")).to_be_visible()
+    expect(page.get_by_text("Some membership lists omit n2, n6.")).to_be_visible()
 
 
 def test_an_owner_that_has_restarted_is_not_called_down(page: Page) -> None:
     show_after(page, "chord_and_kademlia/kademlia-predict", 181, at(76, "crash", node="n4"),
                at(181, "restart", node="n4"))
-    expect(page.locator(".ds-hop-end")).to_contain_text("n4 was down then")
+    expect(page.locator(".ds-hop-end")).to_contain_text("n4 was down at the time")
 
 
 def test_the_captions_name_both_terms_of_one_colour(page: Page) -> None:

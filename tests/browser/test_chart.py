@@ -84,7 +84,7 @@ def test_it_follows_theme_and_width_and_does_not_start_moving_unasked(page, axe)
     show(page, chart := ramp(predict=QUESTION))
     answer(page, "soon")
     assert chart.chart["width"] == 318
-    expect(page.locator(".ds-outcome")).to_contain_text("Play on")
+    expect(page.locator(".ds-outcome")).to_contain_text("Keep playing")
     page.keyboard.press("End")
     expect(page.locator(".ds-reply")).to_be_visible()
     page.add_script_tag(path=axe)

@@ -27,7 +27,7 @@ def test_a_leader_of_kafka_crashes_and_the_run_is_played_again(page, write_noteb
     expect(chart.locator(".ds-source")).to_contain_text("(recorded)")
     choose_item(chart, "To end")
     expect(chart.locator(".ds-headline")).to_have_text("The run is over")
-    for words in "Kafka 4.", "in sync", "leads orders 0 now":
+    for words in "Kafka 4.", "in sync", "becomes leader of orders 0":
         expect(chart).to_contain_text(words)
     chart.get_by_role("button", name="Step back").click()
     expect(chart.locator(".ds-headline")).not_to_have_text("The run is over")

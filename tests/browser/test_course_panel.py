@@ -50,14 +50,14 @@ def test_ticks_hand_ins_and_the_place_come_back_without_a_kernel(page: Page, cou
     with day(course) as address:
         page.goto(address.replace("/tree/{}.ipynb", "/workspaces/empty"))
         expect(tick).to_have_text("✓")
-        expect(panel).to_contain_text("with 3 of 40 visible points. You upload it yourself.")
+        expect(panel).to_contain_text("with 3 of 40 visible points. You must upload it yourself.")
         page.add_script_tag(path=axe)
         assert axe_violations(page, "#dslab-course") == []
         panel.get_by_role("button", name="Continue in 1.7").click()
         page.wait_for_function(IS_AT, arg=PLACE["cell"])
         expect(page.locator(".jp-Cell.jp-mod-active")).to_be_in_viewport()
         page.locator(".jp-Cell.jp-mod-active .cm-content").press("x")
-        expect(panel).to_contain_text("You have changed the notebook since.")
+        expect(panel).to_contain_text("You have changed the notebook since then.")
         with page.expect_response(lambda response: '\\"closed\\":true' in (response.request.post_data or "")):
             page.get_by_role("tab", name="File Browser").click()
         assert json.loads((course / "notebooks" / "data" / "dslab-place.json").read_text())["last"] == "01-introduction"

@@ -34,10 +34,10 @@ def test_mouse_and_finger_make_an_orphan_and_the_buttons_mend_it(page: Page, tmp
     screen = page.context.new_cdp_session(page)
     for kind, places in [("touchStart", [x]), ("touchMove", [page.viewport_size["width"] - 1]), ("touchEnd", [])]:
         screen.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": at, "y": y} for at in places]})
-    expect(note).to_contain_text("Not consistent. n3 has received 10 that n1 has not sent yet.")
+    expect(note).to_contain_text("Not consistent. n3 has received 10, which n1 has not sent yet.")
     expect(money).to_contain_text("310 of 300")
     page.get_by_role("button", name="Roll back").press("Enter")
-    expect(note).to_contain_text("A consistent cut. n3 went back")
+    expect(note).to_contain_text("A consistent cut. n3 rolled back")
     page.get_by_role("button", name="Recorded cut").click()
     expect(note).to_contain_text("The banks recorded their balances here.")
     expect(money.locator(".ds-money span")).to_have_text(["n1 100", "n2 80", "n3 100", "20"])
@@ -50,8 +50,8 @@ def test_checkpoints_fall_like_dominoes_and_the_cut_follows_into_a_new_branch(pa
     expect(page.locator(".dslab-lab")).to_contain_text("It now has 120, and it saves a checkpoint.")
     page.get_by_role("button", name="Move the cut").click()
     page.get_by_role("button", name="Last checkpoints").click()
-    for said in ("Not consistent. n2 went back to a checkpoint", "Not consistent. n1 went back to its start",
-                 "The recovery line. n2 went back to its start"):
+    for said in ("Not consistent. n2 rolled back to a checkpoint", "Not consistent. n1 rolled back to its start",
+                 "The recovery line. n2 rolled back to its start"):
         page.get_by_role("button", name="Roll back").click()
         expect(page.locator(".ds-st-note")).to_contain_text(said)
     page.evaluate("outbox.push = () => {}; outbox.length = 0")      # only Python moves the cursor from here on

@@ -57,7 +57,7 @@ def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_u
     again.click()
     expect(output.locator("[data-tab=code]")).to_have_count(2)
     expect(page.locator(".is-filling")).to_have_count(0)
-    expect(output.get_by_label("Result of trying again")).to_contain_text(re.compile("passes now.*holder", re.S))
+    expect(output.get_by_label("Result of trying again")).to_contain_text(re.compile("now passes.*holder", re.S))
     expect(student.run("sold-twice-check")).to_contain_text("Right.")
 
 
@@ -79,7 +79,7 @@ def test_each_tool_shows_why_the_queue_is_stuck(page: Page, lab_url: str):
     expect(output.locator(".ds-dbg-line", has_text="self.worker_ready")).to_contain_text("never read")
     output.get_by_role("button", name="Printed").click()
     output.locator(".ds-dbg-moment", has_text="event 9").click()
-    expect(output.locator(".ds-dbg-head")).to_contain_text("gets Ready")
+    expect(output.locator(".ds-dbg-head")).to_contain_text("receives Ready")
     output.get_by_role("button", name="Whole source").click()
     expect(output.locator(".ds-dbg-file")).to_have_count(0)
     expect(output.locator(".ds-dbg-source")).to_have_js_property("scrollTop", 0)

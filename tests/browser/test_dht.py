@@ -100,7 +100,7 @@ def test_put_crash_get_join_cut_and_heal(page: Page, lab: Lab):
     press(page, lab, "Heal")
     expect(islands).to_have_count(0)
     skip_ahead(page, lab, 5_000)
-    expect(status).to_have_text("The ring is whole.")
+    expect(status).to_have_text("The ring is intact.")
     expect(page.locator(".ds-one-ring")).to_have_count(1)
     expect(page.locator(".ds-successor:not(.is-wrong)")).to_have_count(7)
     assert holders(page, "song") == ["n6", "n8"]

@@ -18,9 +18,9 @@ def test_pause_the_owner_and_crash_the_leader_by_mouse(page, write_notebook, run
     assert [errors for _, _, errors in run_notebook("ensemble.ipynb")] == [0]
     chart = page.locator(".dslab-lab")
     chart.get_by_role("button", name="Start", exact=True).click()
-    expect(chart).to_contain_text("begins its job", timeout=120_000)
+    expect(chart).to_contain_text("starts its job", timeout=120_000)
     expect(chart.locator(".ds-source")).to_contain_text("running")
-    for button, words in [("Pause the holder", "session ends"), ("Crash the leader", "is the new leader"),
+    for button, words in [("Pause the holder", "session expires"), ("Crash the leader", "is the new leader"),
                           ("Resume c", "wakes up"), ("Stop", "(recorded)")]:
         chart.locator(".ds-live-buttons").get_by_role("button", name=button).click()
         expect(chart).to_contain_text(words, timeout=60_000)

@@ -82,7 +82,7 @@ def test_practice_explains_a_mistake_and_replays_the_run(page, tmp_path, axe):
     page.emulate_media(color_scheme="dark")
     opened(page, tmp_path, pages.practice_page(exam))
     first, solution = page.locator("section").first, exam["questions"][0]["solution"]
-    expect(first.get_by_text("The right answer is").first).to_be_hidden()
+    expect(first.get_by_text("The correct answer is").first).to_be_hidden()
     for place, text in enumerate(solution["mistakes"][0]["answers"]):
         answer(page, notebook.label(1, place), text)
     first.get_by_text("Check my answers").click()

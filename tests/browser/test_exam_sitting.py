@@ -108,7 +108,7 @@ def test_time_that_is_up_hides_no_warning(computer, tmp_path):
     tab = computer()().press("Start").write(a="1")
     tab.page.clock.set_fixed_time(NOON + 91 * 60)
     tab.page.reload()
-    tab.says("news", "Your time is up. Save the notebook, and hand it in now.")
+    tab.says("news", "Your time is up. Save the notebook and hand it in now.")
     assert tab.asked == ["beforeunload"]
     name = tab.save(tmp_path).name
     tab.says("news", f"Your time is up. Your answers are in the file {name}. Hand in that file now.")
@@ -133,14 +133,14 @@ def test_two_tabs_save_the_answers_of_both(computer, tmp_path, script):
 
 def test_blocked_storage_is_said_at_once_and_all_the_time(computer, tmp_path):
     tab = computer(script=BLOCKED)()
-    tab.says("warning", "can't keep your answers")
-    expect(tab.page.get_by_text("It keeps your answers")).to_be_hidden()
+    tab.says("warning", "cannot store your answers")
+    expect(tab.page.get_by_text("It stores your answers")).to_be_hidden()
     tab.press("Start").write(a="1").page.clock.set_fixed_time(NOON + 600)
     tab.page.reload()
     tab.has(a="1")
     tab.says("clock", "80:00")
     tab.save(tmp_path)
-    tab.says("warning", "can't keep your answers")
+    tab.says("warning", "cannot store your answers")
     assert tab.asked == ["beforeunload"]
 
 
@@ -158,7 +158,7 @@ def test_answers_that_were_stored_before_it_failed_do_not_return(computer, tmp_p
     tab = computer()().press("Start").write(a="1")
     tab.page.context.add_init_script(full := 'void (Storage.prototype.setItem = () => { throw new Error("full"); })')
     tab.page.evaluate(full)
-    tab.write(a="2").says("warning", "can't keep your answers")
+    tab.write(a="2").says("warning", "cannot store your answers")
     tab.page.reload()
     tab.says("warning", "the latest ones may be missing")
     assert written(tab.save(tmp_path)) == {"1a": "2"}
@@ -179,7 +179,7 @@ def test_a_second_copy_goes_on_from_the_notebook_with_the_first_clock(computer, 
     saved, copy = first.save(tmp_path), computer(minutes=30)()
     if starts_again:
         copy.press("Start").write(b="2")
-    copy.load(saved).says("done", "The page took 2 answers")
+    copy.load(saved).says("done", "Loaded 2 answers")
     copy.says("clock", "60:00")
     copy.says("news", "Save the notebook again" if starts_again else saved.name)
     assert written(copy.save(tmp_path)) == {"1a": "1", "1c": "B"} | ({"1b": "2"} if starts_again else {})
@@ -196,7 +196,7 @@ def test_an_older_file_replaces_answers_only_if_the_student_says_so(computer, tm
     assert axe_violations(tab.page, "main") == []
     tab.page.keyboard.press("Escape")
     tab.says("done", "Nothing was loaded")
-    tab.load(old).press("Keep those").says("done", "took 0 answers")
+    tab.load(old).press("Keep those").says("done", "Loaded 0 answers")
     tab.has(a="3", b="")
     tab.says("news", new.name)
     tab.load(old).press("Use those").has(a="1", b="2")
@@ -209,7 +209,7 @@ def test_answers_from_a_file_are_as_old_as_that_file(computer, tmp_path):
     old = tab.save(tmp_path)
     tab.page.clock.set_fixed_time(NOON + 600)
     new, copy = tab.write(a="2").save(tmp_path), computer(minutes=30)()
-    copy.load(old).says("done", "If you have a later file")
+    copy.load(old).says("done", "If you have a more recent file")
     copy.load(new).says("times", "was saved at 12:10:00. The answers on this page last changed at 12:00:00.")
     copy.press("Use those").says("news", new.name)
 
@@ -219,10 +219,10 @@ def test_a_wrong_or_damaged_file_changes_nothing(computer, tmp_path):
     text = tab.save(tmp_path).read_text("utf-8")
     tab.write(a="2")
     for name, data, said in [
-        ("other", text.replace(EXAM["code"], "b" * 12), "is not a notebook of your exam"),
+        ("other", text.replace(EXAM["code"], "b" * 12), "does not belong to your exam"),
         ("cut", text[:-40], "is damaged"), ("empty", "", "is damaged"), ("null", "null", "is damaged"),
-        ("odd", '{"cells": [null, {"source": [1]}], "metadata": 3}', "is not a notebook of your exam"),
-        ("blank", json.dumps(notebook.notebook_of(EXAM)), "has no answers"),
+        ("odd", '{"cells": [null, {"source": [1]}], "metadata": 3}', "does not belong to your exam"),
+        ("blank", json.dumps(notebook.notebook_of(EXAM)), "contains no readable answers"),
         ("<img src=x>", text + " " * SAVED_EXAM_BYTES, "is too large"),
     ]:
         (path := tmp_path / name).write_text(data, encoding="utf-8")

@@ -18,8 +18,8 @@ from .beside_python import answer, show
 SOURCE = Path(__file__).parents[2] / "notebooks" / "source" / "00_start_here.py"
 LEADER = ".dslab-node[data-role=leader][data-status=up]"
 FOLLOWER = ".dslab-node[data-role=follower][data-status=up]"
-GO_BACK = "Go back: click the time line before the crash."
-DONE = "You made two futures. Both are kept."
+GO_BACK = "Go back: click the timeline before the crash."
+DONE = "You created two runs. Both are kept."
 AXE = "async lab => (await axe.run(lab)).violations.map(found => [found.id, found.nodes[0].html])"
 NOTEBOOK = "window.jupyterapp.shell.currentWidget.content"
 
@@ -40,9 +40,9 @@ def crash_the_leader(lab: Locator) -> None:
     """Two clicks in the guide's first step, and no more, lead to a new leader."""
     first = name(lab, LEADER)
     lab.locator(LEADER).click()
-    reads(lab, "{} leads: every change goes through it.", "Crash it.")
+    reads(lab, "{} is leader: every change goes through it.", "Crash it.")
     item(lab, f"Crash {first}").click()
-    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    reads(lab, "{} is leader: two of three voted for it.", GO_BACK)
     assert name(lab, LEADER) != first
 
 
@@ -68,7 +68,7 @@ def press_until(page: Page, key: str, found: Locator) -> None:
 
 
 def with_the_mouse(lab: Locator) -> None:
-    reads(lab, "Three servers keep the same data. One leads.", "Click the leader.")
+    reads(lab, "Three servers store the same data. One is leader.", "Click the leader.")
     assert lab.locator(":is(button, [tabindex='0']):visible").count() == 4
     expect(lab).not_to_have_attribute("aria-hidden", "true")
     assert lab.evaluate(AXE) == []
@@ -76,11 +76,11 @@ def with_the_mouse(lab: Locator) -> None:
     crash_the_leader(lab)
     expect(lab).to_have_attribute("data-playing", "false")
     click_beside_station(lab, 0, 40)
-    reads(lab, f"{first} leads again.", "Crash another server.")
+    reads(lab, f"{first} is leader again.", "Crash another server.")
     lab.locator(FOLLOWER).first.click()
     assert lab.evaluate(AXE) == []
     item(lab, f"Crash {other}").click()
-    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    reads(lab, f"Now {other} is down, and {first} is still leader.", DONE)
     expect(lab).to_have_attribute("data-playing", "true")
     expect(lab).to_have_attribute("data-playing", "false")
     moment = lab.get_attribute("data-time-us")
@@ -105,7 +105,7 @@ def with_the_keyboard(page: Page, lab: Locator) -> None:
     other = name(lab, ":focus")
     page.keyboard.press("Enter")
     enter_on(item(lab, f"Crash {other}"))
-    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    reads(lab, f"Now {other} is down, and {first} is still leader.", DONE)
     enter_on(button(lab, "Show all controls"))
     expect(lab.locator("[data-control=step]")).to_be_visible()
     expect(lab.locator(".dslab-node:focus")).to_have_count(1)
@@ -142,42 +142,42 @@ def test_a_student_who_strays_on_a_phone_with_a_late_kernel(page: Page):
     lab.locator(FOLLOWER).first.click()
     for key in ("k", "End", " ", "?", "t"):
         page.keyboard.press(key)
-    reads(lab, f"{other} follows. The leader wears the crown.", "Click the leader.")
+    reads(lab, f"{other} is a follower. The leader wears the crown.", "Click the leader.")
     lab.locator(LEADER).dblclick()
     item(lab, "Cut off").click(force=True)
-    expect(lab.locator(".ds-server-menu")).to_contain_text("The others come after this guide.")
+    expect(lab.locator(".ds-server-menu")).to_contain_text("Finish the guide first.")
     page.keyboard.press("Escape")
     lab.locator(FOLLOWER).first.click()
-    reads(lab, f"{other} follows. The leader wears the crown.", "Click the leader, and crash it.")
+    reads(lab, f"{other} is a follower. The leader wears the crown.", "Click the leader and crash it.")
     lab.locator(LEADER).click()
     item(lab, f"Crash {first}").dblclick()
     page.keyboard.press("Enter")
     lab.locator(FOLLOWER).first.click()
-    reads(lab, "{} leads: every change goes through it.", "Crash it.")
+    reads(lab, "{} is leader: every change goes through it.", "Crash it.")
     answer(page, python)
     assert [action["node"] for action in python.schedule()] == [first]
 
     show(page, python)
-    reads(lab, f"{first} is down. Nobody leads.", "Let it play. Who takes over?")
+    reads(lab, f"{first} is down. There is no leader.", "Let it play. Who takes over?")
     button(lab, "Play").click()
-    reads(lab, "{} leads: two of three voted for it.", GO_BACK)
+    reads(lab, "{} is leader: two of three voted for it.", GO_BACK)
     click_beside_station(lab, 1, -12)
-    reads(lab, f"{first} is down. Nobody leads.", GO_BACK)
+    reads(lab, f"{first} is down. There is no leader.", GO_BACK)
     click_beside_station(lab, 0, -12)
-    reads(lab, "At this moment, nobody leads yet.", "Press play, and wait for a leader.")
+    reads(lab, "There is no leader yet.", "Press play and wait for a leader.")
     button(lab, "Play").click()
-    reads(lab, f"{first} leads again.", "Crash another server.")
+    reads(lab, f"{first} is leader again.", "Crash another server.")
     lab.locator(LEADER).click()
     reads(lab, f"You have seen what happens without {first}.", "Crash another server.")
     expect(lab.get_by_role("menu")).to_have_count(0)
     click_beside_station(lab, 1, 20)
-    reads(lab, first + " is down, and {} leads.", GO_BACK)
+    reads(lab, first + " is down, and {} is leader.", GO_BACK)
     click_beside_station(lab, 0, 20)
     lab.locator(FOLLOWER).first.click()
     item(lab, f"Crash {other}").click()
     click_beside_station(lab, 0, -12)
     answer(page, python)
-    reads(lab, f"Now {other} is down, and {first} still leads.", DONE)
+    reads(lab, f"Now {other} is down, and {first} is still leader.", DONE)
     button(lab, "Show all controls").click()
     answer(page, python)
     show(page, python)

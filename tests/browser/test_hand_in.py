@@ -155,12 +155,12 @@ def test_an_endless_loop_an_exam_and_the_project_can_be_downloaded(browser, cour
         page.wait_for_function(NONE_LEFT)
 
         page.evaluate(GO_TO, {"path": "exam.ipynb"})
-        dialog = hand_in(page, "An exam shows no points")
+        dialog = hand_in(page, "No points are shown for an exam")
         expect(dialog.get_by_role("link")).to_have_text(["Question 1b", "Question 2"])
         assert json.loads(download(dialog, course).read_bytes())["metadata"]["dslab"] == {"exam": "code"}
         page.keyboard.press("Escape")
 
         page.evaluate(GO_TO, {"path": "08-design-project.ipynb"})
-        dialog = hand_in(page, "your project's folder")
+        dialog = hand_in(page, "your project folder")
         expect(dialog).not_to_contain_text("could not be read")
         assert read_team(project_in(Place(download(dialog, course)))) == read_team(folder / "ours")

@@ -111,7 +111,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     said, root = page.locator(".ds-hist-status"), page.locator(".dslab-history")
     page.locator("[data-op='0']").focus()
     page.keyboard.press("ArrowRight")
-    expect(said).to_have_text("1 placed, 3 to go; every answer fits so far.")
+    expect(said).to_have_text("1 placed, 3 to go; every result fits so far.")
     second = page.locator("[data-op='1'] .ds-hist-hit").bounding_box()
     assert second is not None
     page.mouse.move(second["x"] + second["width"] / 2, second["y"] + 20)
@@ -121,7 +121,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     expect(page.locator("[data-op='1']")).to_be_focused()
     page.locator("[data-op='2']").focus()
     page.keyboard.press("Home")
-    expect(said).to_have_text("“c3 reads 1” does not fit in place 3. After “c2 writes 2”, the value is 2.")
+    expect(said).to_have_text("“c3 reads 1” does not fit at position 3. After “c2 writes 2”, the value is 2.")
     expect(page.locator("[data-op='2']")).to_have_attribute(
         "aria-valuetext", "between 5 and 6, third in the order, where it does not fit"
     )
@@ -130,7 +130,7 @@ def test_a_puzzle_is_solved_by_key_and_by_mouse(page: Page, pages: Path):
     page.keyboard.press("Tab")
     page.locator("[data-op='3']").focus()
     page.keyboard.press("ArrowLeft")
-    expect(said).to_have_text('It works: in the order "ACBD" every answer fits.')
+    expect(said).to_have_text('That works: the order "ACBD" explains every result.')
     expect(root).to_have_attribute("data-done", "true")
     chart = HistoryChart(OPERATIONS, puzzle=True)
     chart.placed = page.evaluate("() => window.state.placed")
@@ -152,11 +152,11 @@ def test_the_chip_opens_the_operations_and_they_lead_to_events(page: Page, pages
     expect(page.locator("[data-tab=history]")).to_have_attribute("aria-selected", "true")
     stuck = page.locator(".ds-op.is-stuck")
     expect(stuck).to_have_count(1)
-    expect(stuck).to_have_attribute("aria-label", re.compile("fits nowhere"))
+    expect(stuck).to_have_attribute("aria-label", re.compile("does not fit anywhere"))
     assert page.locator(".ds-op.is-part").count() >= 2
     stuck.focus()
     page.keyboard.press("Enter")
-    expect(page.locator(".ds-hist-facts")).to_contain_text("It fits nowhere.")
+    expect(page.locator(".ds-hist-facts")).to_contain_text("It does not fit anywhere.")
     page.get_by_role("button", name="Go to where it is asked").click()
     expect(page.locator(".ds-hist-disc")).to_have_count(1)  # what was seen stays known
     page.keyboard.press("/")
@@ -188,7 +188,7 @@ def test_versions_quorums_and_the_repair(page: Page, pages: Path):
     expect(page.locator(".ds-version.is-older")).to_have_count(1)
     expect(page.locator(".ds-call.is-shared").first).to_be_visible()
     expect(page.locator(".ds-repairs svg")).to_have_attribute("aria-label", "n2 repairs n3")
-    expect(page.locator(".ds-inset-note")).to_contain_text("n2 stored the write of 2 and answered the read")
+    expect(page.locator(".ds-inset-note")).to_contain_text("n2 stored the write of 2 and replied to the read")
     expect(page.locator(".ds-headline")).to_have_text("n2 reads 2 for x")
     page.locator(".ds-versions [data-row]").first.focus()
     page.keyboard.press("ArrowDown")

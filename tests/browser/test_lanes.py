@@ -256,7 +256,7 @@ def test_the_menu_switches_pictures_and_a_saved_page_keeps_the_choice(page, tmp_
     expect(page.locator(".is-flying", has_text="x=1")).to_be_visible()
     lab.export_html(tmp_path / "lab.html")
     page.goto((tmp_path / "lab.html").as_uri())
-    expect(page.locator(".ds-lane-foot")).to_contain_text("left out")
+    expect(page.locator(".ds-lane-foot")).to_contain_text("omitted")
     for name in ("Cluster", "Lanes"):
         choose_picture(page, name)
         expect_picture(page, name)

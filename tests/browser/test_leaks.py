@@ -21,7 +21,7 @@ from tests.sections import python_of, shipped_sources
 
 from .course_labs import course_questions
 
-JUDGES = re.compile(r"\b((?<!holds a lock, or believes )so(?! far)|because|therefore|(un)?safe|need(s|ed)|must|should|"
+JUDGES = re.compile(r"\b(so(?! far)|because|therefore|(un)?safe|need(s|ed)|must|should|"
                     r"quorums?(?! store)|enough|majority(?!, minority)|stale|wrong(?! time)|uncommitted|violat\w+|"
                     r"linearizable|event \d+ of)\b",
                     re.IGNORECASE)

@@ -35,7 +35,7 @@ def test_its_question_waits_at_the_moment_that_the_run_marks(page):
     show(page, lab := LiveChart(KAFKA, Prediction(**LONELY_LEADER)))
     push(page, lab, "lonely_leader", 8)
     push(page, lab, "lonely_leader")
-    expect(page.locator(".ds-headline")).to_have_text("p1 gets the acknowledgement of 4")
+    expect(page.locator(".ds-headline")).to_have_text("p1 gets an acknowledgement for 4")
     expect(page.get_by_role("radio").first).to_be_enabled()
 
 

@@ -106,20 +106,20 @@ def test_only_a_finished_mark_counts(page: Page, tmp_path: Path):
     ada.press("f ArrowRight 1 ArrowRight z Enter 3 Enter", progress="2 of 4", place="Answer a0")
     ada.press("ArrowLeft 3 Tab Enter", state="Unmarked", progress="1 of 4")
     ada.press("n u", place="Answer a3", total="5 of 10", progress="2 of 4")
-    ada.write("p", "2.5", said='"2.5" was not taken', total="5 of 10")
+    ada.write("p", "2.5", said='"2.5" is not valid', total="5 of 10")
     ada.write("", "1,5", total="6.5 of 10")
     ada.write("o", "-1", total="5.5 of 10")
     ada.press("v Enter", place="Answer a0", state="Unmarked, flagged")
     marks = json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]
     assert {name[:2]: (mark["done"], mark["rows"]) for name, mark in marks.items()} == {
         "a1": (False, [1, 0, 0]), "a2": (True, [0, 0, 0]), "a3": (True, [0.75, 0, 1])}
-    expect(page.locator("#said")).to_contain_text("Still unmarked: 2. Begun, but not done with Enter: 1.")
+    expect(page.locator("#said")).to_contain_text("Still unmarked: 2. Started but not confirmed with Enter: 1.")
 
 
 def test_many_rows_other_layouts_and_earlier_remarks(page: Page, tmp_path: Path):
     ada = Marker(page, write_page(tmp_path, made_up(weights=tuple(2**row for row in range(12)))), "Ada")
     ada.press("0 3 1 2 ArrowUp Space", total=f"{4 + 2048 + 1024} of")
-    ada.press("1 Enter", said='"1" ticked no row', place="Answer a0")
+    ada.press("1 Enter", said='"1" did not tick a row', place="Answer a0")
     for key, code in [("ч", "KeyX"), ("à", "Digit0"), ("é", "Digit2"), ("0", "Numpad0"), ("+", "Digit1")]:
         page.dispatch_event("#answer", "keydown", {"key": key, "code": code})
     ada.write("r", "Name the term.\nWhich majority?", total="3 of")
@@ -156,7 +156,7 @@ def test_a_pile_of_papers_is_marked_by_code(page: Page, tmp_path: Path):
     ada.press("2 e", code="a0", question="Question 1")
     ada.press("3 p 9")
     page.click("[data-command=finish]")
-    ada.press("", said='"9" was not taken', progress="2 of 6")
+    ada.press("", said='"9" is not valid', progress="2 of 6")
     page.once("dialog", lambda dialog: dialog.accept("yes"))
     ada.press("m", said="Settled at 5")
     assert json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]["a0:q1:v1"]["settles"] == {}
@@ -172,7 +172,7 @@ def test_files_carry_the_work_when_storage_is_blocked(page: Page, tmp_path: Path
     ada.press("ArrowLeft x Tab Enter")
     new = ada.save(tmp_path)
     text = old.read_text("utf-8")
-    wrong = {"not a whole one": text[:-9], "another assignment": text.replace(': "key"', ': "other"'),
+    wrong = {"is incomplete": text[:-9], "another assignment": text.replace(': "key"', ': "other"'),
              "is damaged": text.replace("true", '"yes"'), "another version": text.replace('"schema": 1', '"schema": 2')}
     ada = Marker(page, path, "Ada")
     for reason, content in wrong.items():
@@ -245,8 +245,8 @@ def test_an_absent_student_is_left_out_once(page: Page, tmp_path: Path):
     for answer in data["answers"][::2]:
         answer.update(text="", code="a0", blank="no notebook")
     ada = Marker(page, write_page(tmp_path, data), "Ada")
-    ada.press("Delete Delete", said="This is only for", place="Answer a1")
-    ada.press("1 Enter 1 Enter", said="You gave 2 of 10. Your share is marked")
+    ada.press("Delete Delete", said="This applies only to", place="Answer a1")
+    ada.press("1 Enter 1 Enter", said="You gave 2 of 10. Your share is fully marked")
     assert list(json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]) == ["a1:q0:v1", "a1:q1:v1"]
 
 

@@ -58,7 +58,7 @@ def test_a_run_is_made_copied_and_opened(page: Page, write_notebook: Callable[..
     expect(seed).to_have_value("1")
 
     below.get_by_role("button", name="Copy this run").click()
-    expect(below).to_contain_text("The run is copied")
+    expect(below).to_contain_text("The run was copied")
     expect(below.get_by_label("Run")).to_have_value(re.compile("^dslab"))
     copied = Playground(page.evaluate("navigator.clipboard.readText()")).lab
     assert len(copied.trace().servers) == 4 and [action["do"] for action in copied.schedule()] == ["request"]

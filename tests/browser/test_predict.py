@@ -40,7 +40,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     answer(page, "yes")
     open_tab(page, "spacetime")
     play.click()
-    expect(page.locator(".ds-reply")).to_contain_text(["It went otherwise. You said: Yes", right[1]])
+    expect(page.locator(".ds-reply")).to_contain_text(["Not as you predicted. You said: Yes", right[1]])
     expect(page.locator(".ds-outcome")).to_be_visible()
     expect(root).to_have_attribute("data-playing", "false")
     expect(root).to_have_attribute("data-time-us", str(lab.spec["predict"]["reveal_us"]))

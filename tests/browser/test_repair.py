@@ -36,7 +36,7 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
 
     result = output.get_by_label("Result of trying again")
     try_again(WRONG.replace(FAULT, "0 for"))
-    expect(result).to_contain_text("The scenario passes now.")
+    expect(result).to_contain_text("The scenario now passes.")
     expect(result).to_contain_text("commit_index")
     expect(output.locator("[data-tab=code]")).to_have_count(2)
     expect(code).to_contain_text(FAULT)
@@ -46,7 +46,7 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
     expect(result).to_contain_text("The scenario still fails.")
     page.evaluate(SAVE, WRONG.replace(FAULT, "0 for"))
     output.get_by_role("button", name="Try again with my code").click()
-    expect(result).to_contain_text("The scenario passes now.")
+    expect(result).to_contain_text("The scenario now passes.")
 
     try_again("class MyRaft(")
     expect(output).to_contain_text("SyntaxError")

@@ -93,8 +93,8 @@ def test_hops_are_heard_with_the_step_keys_too(page: Page, address: str, lab: La
     """The next interesting event, again and again: each hop is a sentence."""
     path, owner = wanted(lab)
     open_page(page, address)
-    heard = next_until(page, f"Key {KEY} is found")
-    assert heard[-1] == f"Key {KEY} is found: {owner} owns it"
+    heard = next_until(page, f"{owner} owns key {KEY}")
+    assert heard[-1] == f"Lookup done: {owner} owns key {KEY}"
     assert [text for text in heard if " asks n" in text and f"key {KEY}" in text] == [
         f"n1 asks {hop} for key {KEY}" for hop in path[1:]
     ]
@@ -127,7 +127,7 @@ def test_members_and_moved_keys(page: Page, address: str):
     expect(page.locator(".ds-churn")).to_contain_text("n20 joins")
     open_tab(page, "race")
     page.locator(".ds-race-steps button").last.click()
-    standing = re.compile("fingersthe tables shown ?found in \\d+ hops?; log2 n is 4")
+    standing = re.compile("fingersfrom the tables shown ?found in \\d+ hops?; log2 n is 4")
     expect(page.locator(".ds-race")).to_contain_text(standing)
     expect(page.locator(".ds-hop.is-racer1").first).to_be_attached()
 

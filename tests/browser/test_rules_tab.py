@@ -25,7 +25,7 @@ def test_rules_light_up_beside_the_stage(page, axe):
     answer(page, lab)
     page.get_by_role("button", name="R5", exact=True).click()
     expect(lit).to_have_text(["R4", "R6"])
-    expect(page.locator("[data-fired=changed]")).to_contain_text("Changed code on p1")
+    expect(page.locator("[data-fired=changed]")).to_contain_text("The modified code on p1")
     expect(page.locator(".ds-stage")).to_be_visible()
     page.add_script_tag(path=axe)
     assert axe_violations(page, ".ds-rules") == []

@@ -49,7 +49,7 @@ def test_a_run_made_by_touch_opens_at_its_branch_event_and_tab(phone, tmp_path):
     phone.get_by_role("button", name="Apply to all links").tap()
     answer(phone, lab)
     assert lab.schedule()[1:] == [{"at": 500, "do": "link", "source": "*", "target": "*", "loss": 0.2}]
-    expect(phone.get_by_label("n2 to n3, loses 20 %")).to_be_visible()
+    expect(phone.get_by_label("n2 to n3, loses 20%")).to_be_visible()
     phone.locator("[data-control=stepback]").tap()      # to another event of the same time
     assert phone.evaluate("document.documentElement.scrollWidth") <= 390
     save_and_open(phone, lab, tmp_path)

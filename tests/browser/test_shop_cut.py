@@ -13,6 +13,6 @@ def test_a_cut_around_the_leader_costs_the_larger_side_answers(page):
     expect(page.locator(".ds-headline")).to_have_text("n3 and c3 are cut off")
     page.get_by_role("combobox", name="Cut off").select_option("n2")
     settle(page)
-    expect(page.locator(".ds-headline")).to_have_text("The larger side missed 2 answers, too")
+    expect(page.locator(".ds-headline")).to_have_text("2 requests unanswered on the larger side too")
     drag(page, "begin", 2_500)
     assert chart.data.cut == ("n2", 2_500, 4_000)

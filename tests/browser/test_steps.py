@@ -146,7 +146,7 @@ def test_a_printed_line_and_a_reply_are_in_view_with_their_pictures(
     def work() -> None:
         run(laptop, 1, "Control+Enter")
         expect(laptop.locator(".dslab-lab")).to_be_in_viewport(ratio=1)
-        expect(laptop.locator(".jp-OutputArea pre", has_text='"true answers" breaks')).to_be_in_viewport(ratio=1)
+        expect(laptop.locator(".jp-OutputArea pre", has_text='"true answers" is violated')).to_be_in_viewport(ratio=1)
         run(laptop, 2, "Control+Enter")
         chart.get_by_role("radio", name="No, only the shop").click()
         chart.get_by_role("button", name="Certain").click()

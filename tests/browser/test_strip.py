@@ -81,7 +81,7 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
     expect(page.get_by_label("Step 1: t2, read x = 0")).to_be_focused()
     choose_item(page, "To start")
     press(page, *["Step t2"] * 3, *["Step t1"] * 3)
-    expect(page.locator(".ds-headline")).to_have_text("All threads have ended with x = 2")
+    expect(page.locator(".ds-headline")).to_have_text("All threads finished with x = 2")
     expect(page.locator(".ds-th-result")).to_have_text(["x = 1 (4 orders)", "x = 2 (2 orders)"])
     expect(lab).not_to_contain_text(re.compile(r"server|[Cc]rash|\bms\b|\d s\b"))
 
@@ -89,7 +89,7 @@ def test_predict_then_change_the_order_by_mouse_and_by_keyboard(page: Page):
 def test_philosophers_are_led_into_a_deadlock_that_everybody_can_read(page: Page, axe: Path):
     show(page, Lab(shared_memory.table(shared_memory.left_fork_first), schedule=in_order("p0", "p0")))
     press(page, "Step p0", "Step p1", "Step p2")
-    expect(page.locator(".is-failure .ds-headline")).to_have_text("No thread can go on")
+    expect(page.locator(".is-failure .ds-headline")).to_have_text("No thread can continue")
     expect(page.locator(".ds-banner")).to_have_count(0)
     page.get_by_role("button", name="Step p0").press("Enter")
     expect(page.locator(".ds-th > .ds-notice")).to_have_text("p0 waits for the lock fork 1, which p1 holds.")

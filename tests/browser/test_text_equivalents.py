@@ -41,7 +41,7 @@ def test_a_puzzle_is_solved_by_keys_and_names_alone(page, tmp_path, arguments, o
         press_until("ArrowDown", "aria-label", f"^{letter}, from")
         assert bar.get_attribute("aria-label") in chart._repr_mimebundle_()[0]["text/plain"]
         press_until("ArrowRight", "aria-valuetext", f"{place} in the order")
-    expect(page.get_by_role("status")).to_contain_text(f'It works: in the order "{order}"')
+    expect(page.get_by_role("status")).to_contain_text(f'That works: the order "{order}"')
 
 
 def test_jupyterlab_offers_the_text_of_a_saved_picture_and_of_a_plot(page, course):

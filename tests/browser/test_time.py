@@ -59,7 +59,7 @@ def test_each_window_is_on_show_once_whatever_the_tab_and_the_width(page: Page, 
 
 def test_a_held_message_has_its_own_stamp_and_a_reason(page: Page, show: Show):
     show(Lab(causal_delivery.cluster(script=chat.LUNCH), schedule=chat.cases.SLOW_LINK, start=250), "Space-time")
-    reason = "held back: needs 1 from Ada, Cem has 0"
+    reason = "held back: needs 1 from Ada, but Cem has 0"
     expect(page.get_by_role("group", name="Cem's window")).to_contain_text(reason)
     assert {"“Yes!”", "[1, 1, 0]", "held back", "from Ada", "shown"} <= set(page.evaluate("painted"))
     page.get_by_role("button", name="As a table").click()
@@ -67,7 +67,7 @@ def test_a_held_message_has_its_own_stamp_and_a_reason(page: Page, show: Show):
 
 
 def test_a_wrong_snapshot_says_where_the_money_is(page: Page, show: Show):
-    for bank, said in [(chandy_lamport.variants.BalancesOnly, "280 of 300. 20 was on its way, and nobody recorded it"),
+    for bank, said in [(chandy_lamport.variants.BalancesOnly, "280 of 300. 20 was in transit, but no bank recorded it"),
                        (chandy_lamport.variants.LateMarkers, "310 of 300. 10 is counted twice")]:
         show(Lab(chandy_lamport.cluster(server=bank), start=400), "Snapshot")
         expect(page.locator(".ds-snapshot-view")).to_contain_text(f"The snapshot shows {said}")

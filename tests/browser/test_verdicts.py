@@ -88,9 +88,9 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
 
     student.cell("start-echo-exercise", "def echo_back(command):\n    return 0")
     expect(verdict.get_by_text("Right.")).to_be_hidden()
-    expect(student.cell("start-progress")).to_contain_text("1 answer was right once")
-    expect(student.run("start-echo-check")).to_contain_text("said 0")
-    expect(speech).to_have_text('Not right yet. The property "The echo is the call" is broken.')
+    expect(student.cell("start-progress")).to_contain_text("1 answer passed earlier")
+    expect(student.run("start-echo-check")).to_contain_text("replied with 0")
+    expect(speech).to_have_text('Not right yet. The property "The echo is the call" is violated.')
 
     student.run("start-echo-exercise", ECHO)
     expect(student.run("start-echo-exercise", ECHO + "\nif True\n")).to_contain_text("SyntaxError")
@@ -100,7 +100,7 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
     student.cell("start-echo-exercise", ECHO)
     expect(student.run("start-echo-check")).to_contain_text("Right.")
     expect(student.cell("start-echo-exercise")).not_to_contain_text("SyntaxError")
-    expect(student.cell("start-progress")).to_contain_text("1 of 37 exercises right")
+    expect(student.cell("start-progress")).to_contain_text("1 of 37 exercises correct")
 
 
 def test_go_on_leads_to_the_end_of_the_part(student: Student, run_notebook):
@@ -130,7 +130,7 @@ def test_a_wrong_answer_gets_a_card_with_hints_one_by_one(student: Student, run_
     student.open(ROOT / "tests" / "inputs" / "released" / "d98dc54" / "00-start-here.ipynb")
     student.cell("start-echo-exercise", "def echo_back(command):\n    return '<i>' + str(command)")
     verdict = student.run("start-echo-check")
-    expect(verdict.locator(".dslab-card")).to_contain_text("said '<i>hello'")
+    expect(verdict.locator(".dslab-card")).to_contain_text("replied with '<i>hello'")
     expect(verdict.get_by_text("start-echo: not right yet.")).to_be_hidden()
     expect(verdict.get_by_text("Show a third hint")).to_be_hidden()
     verdict.get_by_text("Show a second hint").click()
@@ -155,4 +155,4 @@ def test_without_the_extension_the_kernel_says_what_it_judged_or_lacks(student: 
 
 def test_ready_knows_of_the_extension(student):
     student.open(ROOT / "notebooks" / "00-start-here.ipynb")
-    expect(student.run("start-ready")).to_contain_text("JupyterLab with the course's extension")
+    expect(student.run("start-ready")).to_contain_text("JupyterLab with the course extension")

@@ -90,7 +90,7 @@ def test_the_ninth_key_makes_the_table_grow(page: Page, tmp_path: Path):
     buckets = page.locator(".ds-buckets li").all_text_contents()
     assert all(key in buckets[number % 8] for key, number in hashes.items())
     moved = sum(number % 4 != number % 8 for number in hashes.values())
-    expect(page.locator(".ds-inset-note")).to_contain_text(f"from 4 to 8 buckets, {moved} of 8 keys changed")
+    expect(page.locator(".ds-inset-note")).to_contain_text(f"from 4 to 8 buckets, {moved} of 8 keys moved")
 
 
 def test_phases_fit_and_show_the_quorum_of_the_running_replicas(page: Page, tmp_path: Path):
@@ -98,7 +98,7 @@ def test_phases_fit_and_show_the_quorum_of_the_running_replicas(page: Page, tmp_
     lab.answer("safer")
     lab.seek(lab.spec["predict"]["reveal_us"] / 1000)
     show(page, lab, tmp_path, "phases")
-    expect(page.locator(".ds-phases caption")).to_contain_text("3 make a quorum")
+    expect(page.locator(".ds-phases caption")).to_contain_text("3 form a quorum")
     for scroller in (".ds-side", ".ds-phases .ds-inset-scroll"):
         assert page.locator(scroller).evaluate("e => e.scrollWidth <= e.clientWidth")
 

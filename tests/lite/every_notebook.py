@@ -81,7 +81,8 @@ def differences(cells, saved):
         is_card = any(one.get("metadata", {}).get("dslab") for one in cell["outputs"])
         now, then = text_of(cell["outputs"]).split(), text_of(before["outputs"]).split()
         if cell["id"] == "start-ready":     # a person is also told about the host
-            then += f"Python runs in your browser, and only this browser keeps your work. {_WITH_BUTTONS}".split()
+            then += ("Python runs in your browser, and your work is stored only in this browser. "
+                     f"{_WITH_BUTTONS}").split()
         if not is_card and now != then and not any(tag.startswith("nbval-") for tag in tags):
             yield f"{cell['id']} says {' '.join(now)[:300]!r}, and not {' '.join(then)[:300]!r}"
 

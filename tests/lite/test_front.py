@@ -56,7 +56,7 @@ def settled(page):
 
 def copied(page, button):
     page.get_by_role("button", name=button, exact=True).click()
-    expect(page.locator("#status")).to_contain_text("is copied")
+    expect(page.locator("#status")).to_contain_text("Copied the")
     return page.evaluate("navigator.clipboard.readText()")
 
 

@@ -67,11 +67,11 @@ def first_day(page, server):
     server.release.set()
 
     lab = page.locator(".jp-Cell .dslab-lab")
-    reads(lab, "Three servers keep the same data. One leads.", "Click the leader.")
+    reads(lab, "Three servers store the same data. One is leader.", "Click the leader.")
     expect(page.locator(".dslab-site")).to_contain_text("only in this browser")
     crash_the_leader(lab)
 
-    expect(answer(page, "return command +")).to_contain_text("Your answer's cell stopped with SyntaxError")
+    expect(answer(page, "return command +")).to_contain_text("Your answer cell stopped with SyntaxError")
     expect(answer(page, 'return "hello"')).to_contain_text("Not right yet")
     expect(answer(page, ANSWER).locator(".dc-tick")).to_be_visible()
     page.wait_for_function(IS_SAVED)    # without being asked to
@@ -114,7 +114,7 @@ def test_work_outlasts_the_browser_and_the_site_and_gets_its_points(playwright, 
             page.goto(f"{server.url}lab/")
             has_the_work(page)
             page.get_by_role("button", name="Update and keep my answers").click()
-            expect(page.get_by_role("dialog")).to_contain_text("your answer to start-echo is kept")
+            expect(page.get_by_role("dialog")).to_contain_text("your answer to start-echo was kept")
             page.get_by_role("button", name="Ok", exact=True).click()
             expect(page.locator(".jp-Notebook h1")).to_contain_text("Begin here")
             wait_for_python(page)
@@ -140,7 +140,7 @@ def two_tabs_write(first, second, path):
     texts = [first.evaluate(STORED, file) for file in (path, path.replace(".", "_kept_1."))]
     assert {("# by Ada" in text, "# by Ben" in text) for text in texts} == {(True, False), (False, True)}
     winner, told = ("# by Ada", first) if "# by Ada" in texts[0] else ("# by Ben", second)
-    expect(told.get_by_text(f"is kept as {path.replace('.', '_kept_1.')}")).to_be_visible()
+    expect(told.get_by_text(f"was saved as {path.replace('.', '_kept_1.')}")).to_be_visible()
     for page in (first, second):
         assert page.evaluate(SHOWS, winner) and not page.locator(".jp-Dialog").count()
 

@@ -30,7 +30,7 @@ def reads_the_book(site):
     assert all(words in whole for words in ("Lemma 2.4.1", "Theorem 4.2.2", "Figure 4.2.1", "The run without R"))
     assert "You pay your rent" in page_after(r"which changes are safe\?[ .]*")
     assert "Problem 4.2.1 (page" in page_after(r"Problem 4\.2\.1 .*?Solution on page")
-    assert "lower than some token that the storage has already seen" in page_after(r"Index A bold.*stale token,")
+    assert "lower than some token that the storage has already seen" in page_after(r"Index Bold.*stale token,")
 
 
 def follows_a_proof(page):

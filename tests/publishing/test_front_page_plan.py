@@ -9,5 +9,5 @@ from dslab.publishing.front.pages import front_pages
 @pytest.mark.landing
 def test_the_whole_course_has_a_front_page(parts):
     page = front_pages("Systems", "", list(parts.values()), [], lab=False)["index.html"].decode()
-    for work in ("Due: the exercises of", "Midterm exam", "Quiz on your own code"):
+    for work in ("Due: the exercises in", "Midterm exam", "Quiz on your own code"):
         assert work in page

@@ -33,12 +33,12 @@ def test_every_part_has_a_whole_lecture(parts):
 
 
 @pytest.mark.parametrize(("text", "said"), [
-    ("Hello", "line 1: this line belongs to no slide"), ("\n## A\n@prof Theorem", "line 2: there is no @prof"),
-    ("## A\n@claim Lemma 3", 'finds no "Lemma 3" in part 2.4: it has Lemma 2.4.1, Lemma 2.4.2, Theorem 2.4.1'),
-    ("## A\n@without A1, A2", "only one @without"), ("## A\n```python run=a\n1", "line 2: this block of code has no"),
-    ("## A\n@problem 5", "it has 1, 2, 3, 4$"), ("## A\n@notes commit-problem-last-term", "finds no"),
-    ("## A\n@algorithm R7-R1", 'finds no "R7-R1"'),
-    ("## A\n@run raft-commit-hidden", "finds no"), ("## A\n@picture ../x", "it has none")])
+    ("Hello", "line 1: this line is not part of a slide"), ("\n## A\n@prof Theorem", "line 2: there is no @prof"),
+    ("## A\n@claim Lemma 3", 'cannot find "Lemma 3" in part 2.4; available: Lemma 2.4.1, Lemma 2.4.2, Theorem 2.4.1'),
+    ("## A\n@without A1, A2", "only one @without"), ("## A\n```python run=a\n1", "line 2: this code block is not"),
+    ("## A\n@problem 5", "available: 1, 2, 3, 4$"), ("## A\n@notes commit-problem-last-term", "cannot find"),
+    ("## A\n@algorithm R7-R1", 'cannot find "R7-R1"'),
+    ("## A\n@run raft-commit-hidden", "cannot find"), ("## A\n@picture ../x", "available: none")])
 def test_a_mistake_in_a_plan(planned, text, said):
     with pytest.raises(BuildError, match=rf"^2\.4\.md, .*{said}"):
         plan_of(planned(text))
@@ -81,7 +81,7 @@ def test_without_the_sources_it_says_one_sentence(tmp_path, monkeypatch, capsys)
     monkeypatch.setattr("dslab.commands.main.present", lambda _: True)
     assert main(["publish", str(tmp_path / "site")]) == 1
     (line,) = capsys.readouterr().err.splitlines()
-    assert "needs the course's repository" in line and not list(tmp_path.iterdir())
+    assert "needs the course repository" in line and not list(tmp_path.iterdir())
 
 
 def test_an_unknown_part_and_a_foreign_file_are_refused(tmp_path, capsys):
@@ -96,7 +96,7 @@ def test_an_unknown_part_and_a_foreign_file_are_refused(tmp_path, capsys):
 
 def test_other_bytes_are_not_unpacked(tmp_path):
     (tmp_path / "a.tgz").write_text("Please log in")
-    with pytest.raises(SetupError, match="other bytes"):
+    with pytest.raises(SetupError, match="does not match its expected checksum"):
         unpack(tmp_path / "a.tgz", REVEAL_SHA256, tmp_path / "reveal")
 
 

@@ -76,7 +76,7 @@ def test_only_a_public_box_of_another_part_is_recalled(tmp_path, names, name):
 def test_recalls_is_one_name_on_a_cell_that_can_be_replaced(tmp_path, keys):
     choose(tmp_path, ["raft-commit"])
     edit(tmp_path, "raft-commit", '["notes"] recalls="raft-notes-algorithm"', keys)
-    with pytest.raises(BuildError, match=r"lesson.py, line \d+: .* cannot have this `recalls`"):
+    with pytest.raises(BuildError, match=r"lesson.py, line \d+: .* has an invalid or misplaced `recalls`"):
         parts_in(tmp_path)
 
 

@@ -131,10 +131,10 @@ def test_what_a_run_prints_stays_text(screens):
 
 @pytest.mark.parametrize("heading, words", [
     ({"proof": "Theorem 2.4.1", "text": "1. One.\n12. Twelve."}, "no step 12"),
-    ({"proof": "Theorem 2.4.1", "text": "2. Two.\n1. One."}, "rising numbers"),
+    ({"proof": "Theorem 2.4.1", "text": "2. Two.\n1. One."}, "increasing numbers"),
     ({"proof": "Theorem 2.4.1"}, "needs a list"),
-    ({"run": "two", "problem": "1"}, "can't share a slide"),
-    ({"run": "silent"}, "shows nothing"),
+    ({"run": "two", "problem": "1"}, "cannot share a slide"),
+    ({"run": "silent"}, "produces no output"),
     ({"without": "A1"}, "no run without A1")])
 def test_a_mistake_names_its_line(screens, heading, words):
     with pytest.raises(BuildError, match=f"2.4.md.*77.*{words}"):
