@@ -18,7 +18,8 @@ CONSENT = ("ok", "granted", "success", "accepted")      # other flags of a reply
 PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
-NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask")
+NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask"
+                     r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare")
 WORD = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 

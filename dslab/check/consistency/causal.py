@@ -128,7 +128,7 @@ def check(operations: Sequence[Operation], model: str = "register", consistency:
                                 lambda some: Registers(operations, kind.initial, kind.initial).with_writers(some))
     who = "a process" if culprit is None else str(operations[culprit].process)
     what = "its reads" if culprit is None else f"`{operations[culprit]}`"
-    why = f"no order that is allowed for {who} explains {what} ({consistency})"
+    why = f"no order of operations that {who} may observe explains {what} ({consistency})"
     return HistoryVerdict(VIOLATION, consistency, model, None, culprit, part, why, tried)
 
 
