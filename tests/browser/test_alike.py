@@ -1,4 +1,4 @@
-"""Labs, threads and charts say "broken" in the same words, and are played and enlarged in the same way."""
+"""Labs, threads and charts say "violated" in the same words, and are played and enlarged in the same way."""
 
 from __future__ import annotations
 
@@ -70,10 +70,10 @@ def test_a_lab_says_broken_at_every_width(page: Page, count: int):
         page.set_viewport_size({"width": width, "height": 650})
         page.evaluate(charts.PAINTED)
         banner = page.locator(".ds-chips .is-violated").evaluate(READ)
-        assert re.fullmatch(r"(Broken: )?At [\d.]+ s: Somebody has written\.", banner), width
+        assert re.fullmatch(r"(Violated: )?At [\d.]+ s: Somebody has written\.", banner), width
         assert [more.evaluate(READ) for more in page.locator(".ds-chip-broken").all()] == ["2 more"][:count - 1]
     open_tab(page, "properties")
-    expect(page.locator(".ds-chip-list .ds-chip", has_text=re.compile("Broken.*Nobody"))).to_have_count(count)
+    expect(page.locator(".ds-chip-list .ds-chip", has_text=re.compile("Violated.*Nobody"))).to_have_count(count)
 
 
 def test_a_chart_says_broken_at_every_width(page: Page):
@@ -81,14 +81,14 @@ def test_a_chart_says_broken_at_every_width(page: Page):
     for width in (846, 320):
         page.set_viewport_size({"width": width, "height": 650})
         charts.settle(page)
-        assert page.locator(".ds-chip.is-violated").evaluate(READ) == "Broken property: “No late write”"
+        assert page.locator(".ds-chip.is-violated").evaluate(READ) == "Violated property: “No late write”"
 
 
 def test_saved_pictures_say_broken():
     for widget, words in ((broken_chart(), "No late write"), (broken_lab(1), "Nobody writes, rule 0")):
         saved = widget._repr_mimebundle_()[0]
-        assert f"Broken property: “{words}”." in saved["text/plain"]
-        assert f">Broken property: “{words}”.</text>" in saved["image/svg+xml"]
+        assert f"Violated property: “{words}”." in saved["text/plain"]
+        assert f">Violated property: “{words}”.</text>" in saved["image/svg+xml"]
 
 
 @pytest.mark.parametrize("kind", ["lab", "threads", "chart"])

@@ -80,7 +80,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     for (const turn of fresh) {
       speaker.tell(turn === shown.turn ? plainSentence() : plainText(turn.headline));
       const failure = !store.asking && violationsOf(store.branch).find(({ event }) => event === turn.event);
-      if (failure) speaker.tell(`Broken: ${plainText(failure.text)}`);
+      if (failure) speaker.tell(`Violated: ${plainText(failure.text)}`);
     }
   }
 

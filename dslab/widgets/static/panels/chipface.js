@@ -3,7 +3,7 @@ import { h, icon } from "../shared/format.js";
 
 /** For each status: its icon, its verdict, and what the verdict adds where there is room. */
 const CHIP_FACES = {
-  violated: ["cross", "Broken", " property"], unknown: ["unknown", "Cannot be judged"], waiting: ["hourglass", "Not yet"],
+  violated: ["cross", "Violated", " property"], unknown: ["unknown", "Cannot be judged"], waiting: ["hourglass", "Not yet"],
   undecided: ["hourglass", "Not decided yet"], held: ["check", "holds so far"], reached: ["check", "has happened"], kept: ["check", "holds"],
   past: ["bookmark", "Reached"], pending: ["hourglass", "Not judged yet"],
 };

@@ -57,7 +57,7 @@ function comingFailureChip(doc, breaksUs, stalledUs) {
 /** @param {Context} ctx */
 export function createChips(ctx) {
   const { doc, store, spec } = ctx;
-  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Broken properties" });
+  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Violated properties" });
   const list = h(doc, "div", { class: "ds-chip-list", role: "group", "aria-label": "Properties" });
   const bar = h(doc, "div", { class: "ds-bar-violation", role: "group", "aria-label": "About this property", hidden: true });
   const seen = new Map();        // for each branch, the furthest time and event
@@ -96,7 +96,7 @@ export function createChips(ctx) {
       breaksUs !== null && comingFailureChip(doc, breaksUs, spec.stalled_us),
       first && chip(first, true),
       others > 0 && h(doc, "button", {
-        class: "ds-chip ds-banner ds-chip-broken", type: "button", "data-control": "broken", "aria-label": `${others} more broken: show all properties`, onclick: () => ctx.showTab("properties"),
+        class: "ds-chip ds-banner ds-chip-broken", type: "button", "data-control": "broken", "aria-label": `${others} more violated: show all properties`, onclick: () => ctx.showTab("properties"),
       }, `${others} more`),
     ].filter(Boolean);
   }
@@ -218,7 +218,7 @@ function toldFailure(items, cursor, chosenName) {
 }
 
 export function failureFace(doc, { text }, when) {
-  return [h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), h(doc, "span", { class: "ds-vh" }, "Broken: "),
+  return [h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), h(doc, "span", { class: "ds-vh" }, "Violated: "),
     h(doc, "span", { class: "ds-failure" }, when && h(doc, "time", {}, when), markup(doc, asSentence(text)))];
 }
 

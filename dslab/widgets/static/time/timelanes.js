@@ -78,7 +78,7 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
     const flagged = store.onSlide ? [] : branch.verdicts ?? [];
     for (const verdict of flagged.filter((v) => v.status === "violated" && v.time_us != null && inside(v.time_us))) {
       shapes.push(s(doc, "g", { transform: `translate(${fix(x(verdict.time_us))} ${y})`, class: "ds-flag" },
-        s(doc, "title", {}, `Broken property: “${spec.properties?.find(({ name }) => name === verdict.name)?.title ?? verdict.name}”`),
+        s(doc, "title", {}, `Violated property: “${spec.properties?.find(({ name }) => name === verdict.name)?.title ?? verdict.name}”`),
         s(doc, "circle", { r: 8 }), iconGroup(doc, "cross", -6, -6, 12, "is-on-danger")));
     }
     if (spec.predict && !store.asking && !branch.parent && inside(spec.start_us)) {
