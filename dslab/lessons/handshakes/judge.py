@@ -78,7 +78,7 @@ def _question(found: Found) -> str:
         return f"What in the last message proves to {fooled.name} who created it?"
     (number, got), caller = passed_on[0], call.side.name
     if fooled.name in subterms(got):
-        return f"The message in step {number} names {fooled.name}. Why does {caller} continue?"
+        return f"The message in step {number} names {fooled.name}. Why does {caller} go on?"
     if got != made and fooled.name in subterms(made):
-        return f"Why was {attacker} able to alter {fooled.name}'s message before step {number}?"
+        return f"Why could {attacker} change {fooled.name}'s message before step {number}?"
     return f"In step {number}, how could {caller} tell who has made the encrypted part?"

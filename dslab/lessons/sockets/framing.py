@@ -124,13 +124,13 @@ def _about_error(error: BaseException) -> str:
 def _about_bytes(kept: bytes, expected: Framed, found: Framed) -> str:
     messages, wanted = found[0], expected[0]
     if messages == wanted:
-        return "The messages are correct. Which bytes belong to a message that is still incomplete?"
+        return "The messages are correct. Which bytes belong to a message that is not complete yet?"
     if [message.removesuffix(b"\n") for message in messages] == wanted:
         return r"Is the \n part of the message, or does it only mark the end?"
     if [message for message in messages if message] == wanted:
         return "Where does the empty message come from?"
     if b"" in wanted and len(messages) < len(wanted):
-        return r"Each \n ends a message, even an empty one. What does your function do with such a message?"
+        return r"Each \n ends a message, even one without bytes. What does your function do with such a message?"
     if b"\r" in b"".join(wanted):
         return r"Only \n ends a message. `splitlines` and `strip` also act on \r. What does your function do with it?"
     if [message.strip() for message in messages] == [message.strip() for message in wanted]:

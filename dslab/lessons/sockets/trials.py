@@ -126,7 +126,7 @@ def lines(visit: Visit) -> str:
     anna.send(GET * 2)
     for place in ("first", "second"):
         visit.expect(anna, visit.value, f"anna sent {shown(GET * 2)} in one piece and waited for the {place} reply.",
-                     "Two identical lines are two separate requests. Does each of them get a reply?")
+                     "Two equal lines are two separate requests. Does each of them get a reply?")
     for cut in (-2, -1, visit.random.randrange(1, 10)):
         request = visit.add(anna)
         anna.send(request[:cut], request[cut:])

@@ -54,7 +54,7 @@ class OldReports(NamedTuple):
         better = sum(load < loads[server] for server, loads in picks for load in loads.values())
         worse = sum(load > loads[server] for server, loads in picks for load in loads.values())
         if got[rarest] < len(picks) / 50 and better and (worse > better / 2 or not got[rarest]):
-            return (f"{rarest} received {got[rarest]} of the {len(picks):,} requests. How can `order` and `loads` give "
+            return (f"{rarest} got {got[rarest]} of the {len(picks):,} requests. How can `order` and `loads` give "
                     "every server a chance?")
         if better > 1.5 * worse:
             return "Your policy mostly picked servers with a high load. Which server should win a comparison?"
@@ -92,7 +92,7 @@ def _situation(loads: dict[str, int], order: list[str], factor: float) -> tuple[
     right, most = first_with_room(loads, order, factor), limit(loads, factor)
     story = (f"Including the new request, the {len(loads)} servers have {count(sum(loads.values()) + 1, 'request')}. "
              f"The factor is {factor:g}, so the limit is {most}.")
-    room = f"With this request, {right} would have a load of {loads[right] + 1}, which is allowed."
+    room = f"With this request, {right} would have {loads[right] + 1} in total, which is allowed."
     counted = f"{room} Does your limit count the new request, and is it rounded up?"
     skipped = counted if loads[right] + 1 == most else f"{room} Why does your function go past it in `order`?"
     questions: dict[Any, str] = {TypeError: NAMES, KeyError: NAMES, StopIteration: counted}
@@ -100,7 +100,7 @@ def _situation(loads: dict[str, int], order: list[str], factor: float) -> tuple[
         questions |= {None: counted, IndexError: counted}
     for server in order:
         questions[server] = skipped if loads[server] < most else (
-            f"With this request, {server} would have a load of {loads[server] + 1}. How can your function tell that it "
+            f"With this request, {server} would have {loads[server] + 1} in total. How can your function tell that it "
             "is full?")
     return story, (loads, order, factor), right, questions
 

@@ -134,7 +134,7 @@ class _Books:
         if recorded != self.recorded:
             again = recorded == balance and self.recorded is not None and "marker" in self.story[-1]
             return _differs("recorded", self.recorded, recorded,
-                            once if again else f"At exactly what point must {bank} record its balance?")
+                            once if again else f"At which single moment must {bank} record its balance?")
         due = [] if self.recorded is None else self.peers
         if sorted(self.markers) != sorted(due):
             return (f"markers sent to {', '.join(due) or 'nobody'}",

@@ -93,7 +93,7 @@ ELEVEN = _case(
     [*(_asks(10, "inc 3", replica) for replica in ("n1", "n10", "n11")), _asks(10, "inc 0", "n2", "c2")],
     until=1_000,
     nodes=11,
-    question="Does your state keep exactly what each replica has added, under that replica's full name?",
+    question="Does your state keep exactly what each replica has added, under that replica's whole name?",
 )
 
 COUNTER = (ARRIVES_TWICE, TWO_ADD, ADDS_AGAIN, OLDER_OVERTAKES, THROUGH_ANOTHER, IN_TURN, ELEVEN)
@@ -208,7 +208,7 @@ SIMILAR_NAMES = _case(
     [*(_asks(10, f"add {element}", "n1") for element in ("oat milk", "Milk", "crème: 0.2 l, low-fat")),
      *(_asks(20, command, "n1") for command in ["add milk", "remove milk"] * 5)],
     until=900,
-    question="An element can be any string. Does your set store and compare each element and each tag as a whole?",
+    question="An element can be any text. Does your set store and compare each element and each tag as a whole?",
 )
 
 SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMOVES, OFTEN_REMOVED, BOTH_REMOVE,

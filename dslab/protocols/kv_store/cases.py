@@ -119,7 +119,7 @@ SERVICE = (
          *(at(300, "pause", node=node) for node in (*ONE, "c1")),
          *(at(1_200_000, "resume", node=node) for node in (*ONE, "c1"))),
     _one("exact-texts", "One client uses strings that differ only slightly, and nothing fails.",
-         "Does your service store and compare each string exactly as received, including spaces and capital "
+         "Does your service store and compare each string exactly as it came in, including spaces and capital "
          "letters?", 800,
          *ask(100, "c1", *EXACT_TEXTS)),
     _one("two-late-copies", "c1 has to resend two appends. Then the two slow copies arrive, the older first.",

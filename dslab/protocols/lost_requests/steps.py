@@ -67,7 +67,7 @@ CASES = (
           "What does your server still know about request 1 after so many others?")._replace(until=14_500),
     _case("similar-names", 'c11 sent "add 5". Then c1 sent "add 1" eleven times. No message was lost.',
           [_add(0, "c11", 5), *(_add(150, "c1", 1) for _ in range(11))],
-          "Which keys do c11's request 1 and c1's request 11 have in your table?", clients=11),
+          "Which keys do request 1 of c11 and request 11 of c1 have in your table?", clients=11),
 )
 
 

@@ -58,7 +58,7 @@ def votes() -> Iterator[tuple[Any, ...]]:
                 f"n2 asks n1 for its vote. n1's log ends at index {len(own)}, with term {own[-1]}.",
                 (Server(term=4, voted_for=None, log_terms=own), "n2", request),
                 granted,
-                {not granted: "Do you compare the last terms first and then the lengths, each as a separate number?"},
+                {not granted: "Do you compare the last terms first and then the lengths, each as a number of its own?"},
             )
 
 
@@ -75,7 +75,7 @@ def commits() -> Iterator[tuple[Any, ...]]:
                 continue  # an older entry is safe too once every follower has acknowledged it in this term
             match_index = {f"n{number}": index for number, index in enumerate(held, start=2)}
             server = Server(term=3, log_terms=log, commit_index=committed, match_index=match_index)
-            story = f"n1 is the leader of {size} servers, so a quorum is {size // 2 + 1} of them."
+            story = f"n1 leads {size} servers, so a quorum is {size // 2 + 1} of them."
             yield story, (server,), index, dict.fromkeys(range(3), "Which entries from term 3 does a quorum hold?")
 
 
@@ -85,7 +85,7 @@ def reads() -> Iterator[tuple[Any, ...]]:
         for rounds in combinations_with_replacement(range(4), size - 1):
             confirmed = {f"n{number}": last for number, last in enumerate(rounds, start=2) if last}
             is_ready = applied_term == 2 and rounds[(size - 1) // 2] >= 2
-            yield f"n1 is the leader of {size} servers.", (2, applied_term, 2, confirmed, size), is_ready, {}
+            yield f"n1 leads {size} servers.", (2, applied_term, 2, confirmed, size), is_ready, {}
 
 
 def decisions() -> Iterator[tuple[Any, ...]]:

@@ -307,7 +307,7 @@ TWO_HALVES = _safety_case(
     [_at(2, "partition", groups=[["n1", "n2"]]), _stands("n1", 10), _stands("n3", 10)],
     until=100,
     nodes=4,
-    question="Each candidate has two votes. In a cluster of four, how many servers form a majority?",
+    question="Each candidate has two votes. In a cluster of four servers, how many form a majority?",
 )
 
 LONG_OUTAGE = Case(

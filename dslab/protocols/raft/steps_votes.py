@@ -111,4 +111,4 @@ def _end(server: Any) -> tuple[int, int]:
 
 def _tell(end: tuple[int, int]) -> str:
     term, index = end
-    return f"ends at index {index} with term {term}" if index else "is empty"
+    return f"ends at index {index} of term {term}" if index else "is empty"

@@ -22,7 +22,7 @@ def _small_queues() -> Iterator[tuple[Any, ...]]:
             # Links keep their order, and the clock of n3 is ahead of all that it has received.
             if all(early[0] < late[0] for early, late in combinations(queue, 2) if late[1] in (early[1], "n3")):
                 stable = [update for update in expected.get((first, second), []) if update in queue]
-                yield "These updates are waiting in n3's queue.", (list(queue), heard), stable, []
+                yield "Each of these updates waits at n3 until it can be delivered.", (list(queue), heard), stable, []
 
 
 ADD, DOUBLE, TAKE, OWN = [2, "n1", "+50"], [2, "n2", "×2"], [5, "n1", "-30"], [11, "n3", "+20"]
