@@ -64,8 +64,8 @@ class Skeleton(quorum.Coordinator):
         more = list(operation["acks"])
         if len(more) > len(fewer) and operation["state"] == "done" and self.is_stored(fewer) \
                 and not self.is_stored(more):
-            raise TypeError(f"{type(self).__name__}.is_stored accepts the set ({', '.join(fewer)}) as enough, but not "
-                            f"the larger set ({', '.join(more)})")
+            raise TypeError(f"{type(self).__name__}.is_stored says that the set ({', '.join(fewer)}) is enough, but "
+                            f"the larger set ({', '.join(more)}) is not")
 
     def heard(self, name, replica, version, value):
         operation = self.operation(name)

@@ -134,7 +134,7 @@ class _Probe:
                     "When does a server need help?")
         if len(asked) > 2 or (not heard and len(set(asked) - {asker, target}) != 2):
             return (f'{asker} sends PingRequest("{target}") to two helpers',
-                    f"{asker} sent it to {', '.join(asked[:8]) or 'no server'} {self.when}",
+                    f"{asker} sent it to {', '.join(asked[:8]) or 'nobody'} {self.when}",
                     "What does `on_ping_timeout` send to each server in `self.choose_helpers()`?")
         if target in self.crashed:
             if heard:
