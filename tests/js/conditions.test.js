@@ -73,18 +73,18 @@ test("values: numbers, texts, lists such as ballots, parts of records and of log
 
 test("what is wrong is said in one sentence that names the place", () => {
   for (const [text, words] of [
-    ["", /Write a condition/], ["n1.term ==", /ends too early: a value is missing/], ["n9.term == 1", /There is no node n9; there are n1, n2/], ['role == "leader"', /Whose role\? Write any\(role/],
+    ["", /Write a condition/], ["n1.term ==", /ends too early: a value is missing/], ["n9.term == 1", /There is no node n9; the nodes are n1, n2/], ['role == "leader"', /Which node's role do you mean\? Write any\(role/],
     ["n1", /a field, such as n1\./], ["n1.term == 3 n2.term", /character 14.*expected “and”, “or” or the end/], ["(n1.term == 3", /“\)” is missing/], ["n1.term == 3 == 3", /between two comparisons/],
-    ["n1.term == 'x", /At character 12/], ["frobnicate(1)", /“frobnicate\(…\)” with 1 values is unknown/], ["sent(1,2,3,4)", /unknown/], ["n1.term == 3;", /At character 13/],
+    ["n1.term == 'x", /At character 12/], ["frobnicate(1)", /“frobnicate\(…\)” with 1 argument is unknown/], ["sent(1,2,3,4)", /unknown/], ["n1.term == 3;", /At character 13/],
   ]) {
     assert.throws(() => readCondition(text, spec), (error) => error instanceof ConditionError && words.test(error.message), text);
   }
 });
 
 test("worst inputs: depth, length, prototypes and code are refused or mean nothing", () => {
-  assert.throws(() => readCondition("(".repeat(120) + ")".repeat(120), spec), /nests at most 40/);
-  assert.throws(() => readCondition("not ".repeat(70) + "true", spec), /nests at most/);
-  assert.throws(() => readCondition("[".repeat(140), spec), /nests at most/);
+  assert.throws(() => readCondition("(".repeat(120) + ")".repeat(120), spec), /nested at most 40/);
+  assert.throws(() => readCondition("not ".repeat(70) + "true", spec), /nested at most/);
+  assert.throws(() => readCondition("[".repeat(140), spec), /nested at most/);
   assert.throws(() => readCondition(`n1.role == "${"x".repeat(400)}"`, spec), /at most 300/);
   for (const name of ["__proto__", "constructor", "toString", "hasOwnProperty"]) {
     assert.equal(made({}, `n1.${name} == none`), false, name);

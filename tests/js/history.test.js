@@ -38,14 +38,14 @@ function drawn(given = chart(), look = {}) {
 
 test("an order is judged operation by operation, and the first that does not fit is named with the value it met", () => {
   const puzzle = chart({ table });
-  assert.equal(judgePoints(puzzle, {}).text, "Give each operation the moment at which it takes effect.");
+  assert.equal(judgePoints(puzzle, {}).text, "Choose the moment at which each operation takes effect.");
   const right = judgePoints(puzzle, { 0: 2, 3: 4.5, 2: 5.5, 1: 8 });
   assert.deepEqual([right.done, right.order, right.values, right.wrong], [true, [0, 3, 2, 1], ["1", "1", "2", "2"], null]);
   const wrong = judgePoints(puzzle, { 0: 2, 2: 2.5, 3: 4.5, 1: 8 });
   assert.deepEqual([wrong.done, wrong.wrong], [false, 3]);
-  assert.equal(wrong.text, "“c3 does read 1” does not fit in place 3. After “c2 does write 2”, the value is 2.");
-  assert.equal(judgePoints(puzzle, { 3: 4.5 }).text, "“c3 does read 1” does not fit in place 1. At the beginning, the value is nothing.");
-  assert.equal(judgePoints(puzzle, { 0: 2 }).text, "1 placed, 3 to go; every answer fits so far.");
+  assert.equal(wrong.text, "“c3 does read 1” does not fit at position 3. After “c2 does write 2”, the value is 2.");
+  assert.equal(judgePoints(puzzle, { 3: 4.5 }).text, "“c3 does read 1” does not fit at position 1. At the beginning, the value is nothing.");
+  assert.equal(judgePoints(puzzle, { 0: 2 }).text, "1 placed, 3 to go; every result fits so far.");
 });
 
 test("against brute force: an order is right exactly where walking the register by hand gives every answer", () => {
@@ -72,7 +72,7 @@ test("a pending operation need not be placed, a failed one cannot, and program o
   assert.deepEqual(rangeOf(open, 3), [4, 10]);
   const loose = chart({ table: { ...table, rule: "program" } });
   assert.deepEqual(rangeOf(loose, 3), [0, 10]);
-  assert.match(judgePoints(loose, { 1: 1, 0: 2 }).text, /^c1 did another operation first/);
+  assert.match(judgePoints(loose, { 1: 1, 0: 2 }).text, /^c1 performed another operation first/);
 });
 
 test("keys have one stop in each part of an interval between others' ends and points", () => {
@@ -111,9 +111,9 @@ test("what fits nowhere is marked by shape and words, its contradiction is thick
   assert.ok(item(1).classList.contains("is-stuck") && item(1).querySelector(".ds-hist-disc"));
   assert.ok(item(2).classList.contains("is-part") && item(0).classList.contains("is-aside"));
   assert.match(el.querySelector(".ds-hist-status").textContent, /fits nowhere/);
-  assert.match(el.querySelector(".ds-hist-facts").textContent, /It fits nowhere\./);
-  assert.match(item(1).getAttribute("aria-label"), /fits nowhere/);
-  assert.match(factsOf(chart(), 2), /Third in the order; then the value is 2/);
+  assert.match(el.querySelector(".ds-hist-facts").textContent, /It does not fit anywhere\./);
+  assert.match(item(1).getAttribute("aria-label"), /does not fit anywhere/);
+  assert.match(factsOf(chart(), 2), /Third in the order; the value is then 2/);
 });
 
 test("an order that real time does not allow has numbers but no moments", () => {
@@ -141,7 +141,7 @@ test("arrows move among operations, Enter selects; in a puzzle they move the poi
   puzzle.key(2, "End");
   puzzle.key(2, "Delete");
   assert.deepEqual(puzzle.events.slice(2), [["place", 2, 5.5], ["place", 2, null]]);
-  assert.match(puzzle.said.at(-1), /Give each operation/);
+  assert.match(puzzle.said.at(-1), /Choose the moment/);
 });
 
 test("the widget: points survive in the model, a false claim is refused, a true one ends the puzzle", () => {

@@ -67,7 +67,7 @@ test("a value is chosen by a majority in one ballot, at the event of the last vo
   assert.deepEqual(third.marks.map(({ state }) => state), ["open", "open", "accepted"]);
   assert.equal(third.dead, false);
   assert.match(ballotSentence(at(8)).text, /`y` is chosen: 2 of 3 accepted it in ballot 2.n2/);
-  assert.match(ballotSentence(at(3)).text, /2 of 3 must accept one ballot, and so far 1 did/);
+  assert.match(ballotSentence(at(3)).text, /2 of 3 must accept one ballot, and so far 1 has/);
 });
 
 test("against brute force: chosen are exactly the ballots that a majority accepted up to the event", () => {
@@ -165,7 +165,7 @@ test("phases: k of 2f+1 per digest, the primary's pre-prepare stands for its pre
   chosen.focus();
   chosen.dispatchEvent(new document.defaultView.KeyboardEvent("keydown", { key: "ArrowLeft", bubbles: true, cancelable: true }));
   assert.equal(document.activeElement.dataset.slot, "1");
-  assert.match(it.text("caption")[0], /Number 1: 4 replicas, 1 may be faulty, 3 make a quorum/);
+  assert.match(it.text("caption")[0], /Number 1: 4 replicas, 1 may be faulty, 3 form a quorum/);
 });
 
 test("two digests committed for one number are said as what is wrong", () => {

@@ -93,7 +93,7 @@ test("after a restart the lab says so, takes back what waited, and still plays",
   kernel.statusChanged.emit("restarting");
   await settle();
   assert.equal(says(), "The kernel was restarted: run this cell again.");
-  assert.equal(notice(), "Not done: crash n5.");
+  assert.equal(notice(), "This action was not carried out: crash n5.");
   assert.equal(root.querySelector("[data-commandlinker-command]").dataset.commandlinkerCommand, "notebook:run-cell");
   crash();
   assert.equal(model.sent.length, 1, "nothing is sent any more");
@@ -106,7 +106,7 @@ test("after a restart the lab says so, takes back what waited, and still plays",
 test("a kernel that has ended, and one that does not know the lab, are told apart", async () => {
   const ended = lab();
   ended.kernel.disposed.emit();
-  assert.equal(ended.says(), "The kernel has ended: run this cell again.");
+  assert.equal(ended.says(), "The kernel has stopped: run this cell again.");
   const unknown = lab();
   unknown.crash();
   unknown.model.idle();

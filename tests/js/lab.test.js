@@ -622,14 +622,14 @@ test("a failure is one sentence, and only a failed check shows its tools and its
   const verdicts = [{ ...broken[0], nodes: [], assumption: "It assumes luck.", excused: true }];
   const it = lab({ branch: { verdicts } });
   it.control("violation").click();
-  assert.equal(it.find(".ds-remarks").textContent, "Broken: n1 and n2 lead.");
+  assert.equal(it.find(".ds-remarks").textContent, "Violated: n1 and n2 lead.");
   assert.equal(it.root.querySelectorAll(".dslab-node .ds-blame").length, 1);
   it.find(".ds-banner").click();
-  assert.match(it.find(".ds-bar-violation").textContent, /^This breaks “.*It assumes luck\.$/);
+  assert.match(it.find(".ds-bar-violation").textContent, /^This violates “.*It assumes luck\.$/);
   it.control("end").click();
   assert.equal(it.find(".ds-failure").textContent, "At 0.000 s: n1 and n2 lead.");
   const checked = lab({ spec: { failure: { actions: [] } }, branch: { verdicts } });
-  assert.match(checked.find(".ds-bar-violation").textContent, /^It assumes luck. So the code need not be wrong.*Minimise$/);
+  assert.match(checked.find(".ds-bar-violation").textContent, /^It assumes luck. The code is therefore not necessarily wrong.*Minimise$/);
 });
 
 test("minimise: one command, its progress in words, the branch and the sizes at the end", async () => {
@@ -698,7 +698,7 @@ test("run until asks for more of the run, goes on in it, and stops when somethin
   field.value = "n1.term >= 99";
   field.form.dispatchEvent(new it.window.Event("submit", { cancelable: true }));
   assert.deepEqual(it.model.sent.map(({ do: what }) => what), ["extend"]);
-  assert.match(it.find(".ds-notice").textContent, /never reaches: n1\.term >= 99\. Computing more/);
+  assert.match(it.find(".ds-notice").textContent, /never met: n1\.term >= 99\. Extending the run/);
   const until = it.model.sent[0].until_us;
   it.model.set("branches", it.model.get("branches").map((branch) => ({ ...branch, until_us: until })));
   it.model.reply({ id: it.model.sent[0].id, ok: true, branch: null });

@@ -41,7 +41,7 @@ test("in a ring every server keeps its two neighbours", () => {
 test("a link is described by what is wrong with it", () => {
   const frame = { cut: new Set(["n1>n2"]), links: [{ source: "n1", target: "n3", loss: 0.9, latency: [5, 60] }, { source: "*", target: "n3", loss: 0.2 }] };
   assert.equal(linkState(frame, "n1", "n2").words, "cut");
-  assert.equal(linkState(frame, "n1", "n3").words, "loses 20 %, takes 5–60 ms");
+  assert.equal(linkState(frame, "n1", "n3").words, "loses 20%, takes 5–60 ms");
   assert.equal(linkState(frame, "n2", "n1").words, "open");
 });
 
@@ -250,8 +250,8 @@ test("a prediction needs a choice and a confidence, and meets its outcome", () =
   assert.doesNotMatch(panel.el.textContent, /Only|times/, "nothing is told before the outcome");
   ctx.store.asking = false;
   panel.update();
-  assert.equal(panel.el.querySelector(".ds-outcome").textContent, "It went otherwise. You said: n1. You were fairly sure. Only three can agree. "
-    + "The right answer: n3 leads. 2 * 3 * 4, a*b*c, *x*. When fairly sure, you were right 3 of 5 times.");
+  assert.equal(panel.el.querySelector(".ds-outcome").textContent, "Not as you predicted. You said: n1. You were fairly sure. Only three can agree. "
+    + "The right answer: n3 leads. 2 * 3 * 4, a*b*c, *x*. When fairly sure, you were right 3 out of 5 times.");
 });
 
 test("the description is a paragraph of the present", () => {
@@ -259,8 +259,8 @@ test("the description is a paragraph of the present", () => {
   const text = describeFrame(frameAt(ctx, 25), ctx.store);
   assert.match(text, /^2\.012 seconds, event 26 of 29, branch A\./);
   assert.match(text, /n1: leader, cut off, term 3, 7 log entries, 5 committed\./);
-  assert.match(text, /Partition: side 1 has n1 and n2; side 2 has n3, n4 and n5\./);
-  assert.match(text, /In flight: append entries from n3 to n4\.$/);
+  assert.match(text, /Partition: side 1 contains n1 and n2; side 2 contains n3, n4 and n5\./);
+  assert.match(text, /In transit: append entries from n3 to n4\.$/);
 });
 
 test("the inspector tells a message's effects once more of the run may be known", () => {

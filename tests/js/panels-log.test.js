@@ -51,7 +51,7 @@ test("only the voters of a configuration count, and a snapshot holds what it sta
   assert.deepEqual([commitNote(nodes, "n1", 1).k, commitNote(nodes, "n1", 1).n], [2, 3]);
   assert.equal(commitNote(nodes, "n1", 2).text, "n1 may commit it when 1 more server holds it.");
   nodes[0].fields.configuration = { voters: ["n2", "n3", "n4"], outgoing: ["n1", "n2", "n3"] };
-  assert.match(commitNote(nodes, "n1", 2).text, /majorities of the old and of the new servers/);
+  assert.match(commitNote(nodes, "n1", 2).text, /majorities of both the old and the new servers/);
 });
 
 test("truncated entries are ghosts only on the event that removed them", () => {
@@ -73,7 +73,7 @@ test("an entry of an old term on a majority is not committed (§5.4.2)", () => {
   const nodes = [make("n1", 2, "leader", old, "crashed"), make("n2", 4, "follower", old), make("n3", 4, "candidate", old), make("n4", 4, "follower", old), make("n5", 3, "follower", [old[0]])];
   const note = commitNote(nodes, "n3", 2, { stations: [{ term: 2, leader: "n1" }] });
   assert.equal(note.title, "Entry 2 is on 4 of 5 servers but not committed.");
-  assert.equal(note.text, "Its leader n1 crashed first. n3 may commit it only together with a later entry of term {term:4}.");
+  assert.equal(note.text, "Its leader n1 crashed first. n3 may commit it only together with a later entry from term {term:4}.");
 });
 
 test("an entry short of a majority says how many more it needs", () => {
@@ -84,8 +84,8 @@ test("an entry short of a majority says how many more it needs", () => {
 
 test("a doomed entry names the entry that wins", () => {
   const note = commitNote(at(25).nodes, "n1", 6, {});
-  assert.equal(note.title, "Entry 6 of n1 conflicts.");
-  assert.match(note.text, /committed entry there is `y=2` of term \{term:4\}/);
+  assert.equal(note.title, "n1’s entry 6 conflicts.");
+  assert.match(note.text, /committed entry there is `y=2` from term \{term:4\}/);
 });
 
 test("moments of an entry are the events that appended, committed and truncated it", () => {
@@ -185,5 +185,5 @@ test("a leader without the entry will replace it", () => {
   const make = (id, term, role, log) => ({ id, status: "up", fields: { term, role, log, commit_index: 0 } });
   const nodes = [make("n1", 1, "leader", [entry(1, "a")]), make("n2", 2, "leader", []), make("n3", 2, "follower", [])];
   const note = commitNote(nodes, "n1", 1, { stations: [{ term: 1, leader: "n1" }] });
-  assert.equal(note.text, "Its leader n1 has an old term. n2 leads term {term:2} without it and will replace it.");
+  assert.equal(note.text, "Its leader n1 has an old term. n2 is leader in term {term:2} but lacks this entry, so it will replace it.");
 });

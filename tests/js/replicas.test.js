@@ -70,17 +70,17 @@ test("the newest request gives the key; quorums meet where both were answered; w
   assert.deepEqual(model.shared, ["n2"]);
   const cells = model.read.cells.map(({ state, behind, repaired }) => [state, behind, repaired]);
   assert.deepEqual(cells, [["promised", false, false], ["accepted", false, false], ["accepted", true, true]]);
-  assert.match(quorumSentence(model), /n2 stored the write of `2` and answered the read/);
+  assert.match(quorumSentence(model), /n2 stored the write of `2` and replied to the read/);
   assert.deepEqual(storesOf(specOf({ a: ["role"], b: ["hints"] })), ["b"]);
 });
 
 test("quorums that do not meet are told with their sizes, a request under way with what it still needs", () => {
   const apart = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], need: 1 } } }], ["n3", { reads: { r: { ...read, answers: { n3: [[1, "n1"], "1"] }, need: 1, repairs: [] } } }]];
-  assert.match(quorumSentence(quorumModel(...at(three, apart))), /No replica that answered the read has confirmed the write\. 1 \+ 1 is not more than 3\./);
+  assert.match(quorumSentence(quorumModel(...at(three, apart))), /No replica that replied to the read has confirmed the write\. 1 \+ 1 does not exceed 3\./);
   const going = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], state: "going" } } }]];
-  assert.match(quorumSentence(quorumModel(...at(three, going))), /The write waits: 1 of 2 have stored it/);
+  assert.match(quorumSentence(quorumModel(...at(three, going))), /The write is waiting: 1 of 2 has stored it/);
   const failed = [...states.slice(0, 3), ["n1", { writes: { w: { ...write, acks: ["n1"], state: "failed" } } }]];
-  assert.match(quorumSentence(quorumModel(...at(three, failed))), /The write failed: 1 of 2 confirmed it in time\. The replicas that stored the value still keep it/);
+  assert.match(quorumSentence(quorumModel(...at(three, failed))), /The write failed: 1 of 2 confirmed it in time\. The replicas that stored the value still hold it/);
   assert.equal(quorumSentence(quorumModel(...at(three, [["n1", {}], ["n2", {}], ["n3", {}]]))), "No client has written or read a key yet.");
 });
 
@@ -89,7 +89,7 @@ test("an answer that comes after a request is done belongs to no quorum", () => 
   const late = [...states.slice(0, 4), ["n3", { reads: { r: alone } }], ["n3", { reads: { r: { ...alone, answers: read.answers } } }]];
   const model = quorumModel(...at(three, late));
   assert.deepEqual(model.read.cells.map((cell) => cell.late), [false, true, false]);
-  assert.match(quorumSentence(model), /^No replica is in both quorums\. 1 \+ 2 is not more than 3\./);
+  assert.match(quorumSentence(model), /^No replica is in both quorums\. 1 \+ 2 does not exceed 3\./);
 });
 
 test("a write that failed, or ended after the read began, shares no quorum with it", () => {
@@ -131,12 +131,12 @@ test("the table: newest solid, older dashed, the shared row shaded, an arrow to 
   assert.equal(el.querySelector(".ds-repairs svg").getAttribute("aria-label"), "n2 repairs n3");
   assert.deepEqual([...el.querySelectorAll("tfoot b")].map((item) => item.textContent), ["quorum", "quorum"]);
   assert.equal(el.querySelectorAll(".is-threshold").length, 2);
-  assert.match(rows[2].textContent, /answered \[1, 'n1'\], older, repaired by the read/);
+  assert.match(rows[2].textContent, /replied \[1, 'n1'\], older, repaired by the read/);
 });
 
 test("a version that is kept beside a newer one is not called a sibling", () => {
   const late = [["n1", { siblings: { x: [[{ n1: 1 }, "a"], [{ n1: 2 }, "b"]] } }]];
-  assert.equal(quorumSentence(quorumModel(...at(three, late))), "n1 keeps a version although it has a newer one.");
+  assert.equal(quorumSentence(quorumModel(...at(three, late))), "n1 keeps an old version even though it has a newer one.");
 });
 
 test("siblings stand in halves, and a hint says for whom it is kept", () => {
@@ -244,7 +244,7 @@ test("a chain stands in its own order, what is known to be at the tail is solid,
   assert.match(chainSentence({ rows, head: rows[0], tail: rows[0] }), /^n1 is outside the chain and has x=2/);
   assert.match(chainSentence({ rows: [rows[0], { ...rows[1], status: "crashed" }], head: rows[0], tail: rows[0] }), /and had x=2/);
   const rejoined = { id: "n2", place: 2, updates: ["y=3"] };
-  assert.match(chainSentence({ rows: [rows[0], rejoined], head: rows[0], tail: rejoined }), /^n2 has a history of updates that differs/);
+  assert.match(chainSentence({ rows: [rows[0], rejoined], head: rows[0], tail: rejoined }), /^n2's update history differs/);
   const { el } = view(createChainView, spec, all);
   assert.deepEqual([...el.querySelectorAll("tbody tr")].map((row) => [row.querySelectorAll(".is-newest").length, row.querySelectorAll(".is-older").length]), [[1, 1], [1, 0], [0, 0]]);
   for (const odd of [null, 3, "x", [], {}, [null], [["n1"]], [[null, 1]]]) {
@@ -260,9 +260,9 @@ test("primary and backup: the newest view counts, what both have run is solid, a
   const server = (node, role, view, run, ready, tag = [2, 1]) => [node, { role, view, run, tag, ready }];
   const all = [["v", { view: [2, "n1", "n2"], at_work: 2, silent: {} }], server("n1", "primary", [2, "n1", "n2"], 1, true), server("n2", "backup", [2, "n1", "n2"], 2, false), server("n3", "idle", [1, "n1", null], 0, false, [0, 0])];
   const said = (changed) => pairSentence(pairModel(at(spec, all.map((item) => changed[item[0]] ?? item))[1], spec));
-  assert.equal(said({}), "View 2: n2 has run 1 operation ahead of n1. n1 answers when it hears of that.");
-  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, true) }), "View 2: n2 runs each operation before n1 answers the client.");
-  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, false) }), "View 2: n2 has not confirmed that it has the data yet, so n1 answers no client.");
+  assert.equal(said({}), "View 2: n2 is 1 operation ahead of n1. n1 replies once it learns of this.");
+  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, true) }), "View 2: n2 runs each operation before n1 replies to the client.");
+  assert.equal(said({ n1: server("n1", "primary", [2, "n1", "n2"], 2, false) }), "View 2: n2 has not yet confirmed that it has the data, so n1 does not reply to clients.");
   assert.equal(said({ v: ["v", { view: [3, "n2", null], at_work: 2, silent: {} }], n2: server("n2", "primary", [3, "n2", null], 2, true, [3, 1]) }), "View 3: n2 is primary and has no backup, so no server could take its place. n1 still believes that it is the primary of view 2.");
   assert.equal(said({ v: ["v", { view: [0, null, null], at_work: 0, silent: {} }], n1: server("n1", "idle", [0, null, null], 0, false), n2: server("n2", "idle", [0, null, null], 0, false), n3: server("n3", "idle", [0, null, null], 0, false) }), "There is no primary yet.");
   const { el } = view(createPairView, spec, all);

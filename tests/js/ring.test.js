@@ -176,7 +176,7 @@ test("a hop that goes wrong is told as it is: a worse finger, one past the key, 
     return explainHop(shown, shown.hops[0], ringHistory(trace)).why;
   };
   assert.equal(whyOf("c"), "a's finger 2 goes furthest without passing the key");
-  assert.equal(whyOf("b"), "a's finger 1 was taken, though finger 2 is nearer and not past the key");
+  assert.equal(whyOf("b"), "a's finger 1 was chosen, though finger 2 is nearer and not past the key");
   assert.equal(whyOf("d"), "a's finger 3 lies past the key");
   assert.equal(whyOf("nobody"), "named by a");
 });
@@ -284,7 +284,7 @@ test("a race is followed on the tables that are shown; the owner is who owns the
     assert.equal(successors.hops.length, ring.at.filter((at) => at !== ring.at[0] && slowWay(ring.at[0], at, 128) <= slowWay(ring.at[0], ring.at[ring.ids.indexOf(owner)], 128)).length);
     assert.ok(fingers.hops.length <= successors.hops.length);
     assert.equal(prefixes.goal, ring.named(ring.at.reduce((best, at) => ((at ^ key) < (best ^ key) ? at : best))));
-    assert.deepEqual([successors.basis, fingers.basis, prefixes.basis], ["the tables shown", "the tables shown", "made from the positions"]);
+    assert.deepEqual([successors.basis, fingers.basis, prefixes.basis], ["from the tables shown", "from the tables shown", "derived from positions"]);
   }
   const broken = stableRing(4, 6);
   for (const fields of broken.fields) Object.assign(fields, { successors: [broken.ids[0]], fingers: [] });

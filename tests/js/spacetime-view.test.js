@@ -69,8 +69,8 @@ test("Enter chooses an event and says what it can have influenced; Shift+Enter r
   assert.equal(it.all(".ds-st-stamp").length, it.all(".ds-st-head").length);
   it.key(it.active(), "ArrowUp");
   it.key(it.active(), "Enter", { shiftKey: true });
-  assert.match(it.note(), /B before A: the shortest path has 0 messages/);
-  assert.match(it.note(), /Vector of A \[n1 \d+/);
+  assert.match(it.note(), /B happens before A: the shortest path has 0 messages/);
+  assert.match(it.note(), /A's vector is \[n1 \d+/);
   it.key(it.active(), "Escape");
   assert.doesNotMatch(it.note(), /before|after|concurrent/);
   assert.equal(it.view().dataset.cone, undefined);
@@ -86,7 +86,7 @@ test("a button of the note keeps the focus while the note changes", () => {
   assert.equal(it.active().getAttribute("aria-pressed"), "true");
   it.find(".ds-st-stop:not([aria-pressed='true'])").focus();
   it.key(it.active(), "Enter");
-  assert.match(it.note(), /A before B|B before A|concurrent/);
+  assert.match(it.note(), /A happens before B|B happens before A|concurrent/);
 });
 
 test("Enter on the chosen event goes there; a message chosen elsewhere is marked here", () => {
@@ -152,7 +152,7 @@ test("as a table: times, lanes, logical times and vectors", () => {
   const it = open();
   it.find("[data-tool=table]").click();
   const [head, ...rows] = it.all(".ds-st-table tr").map((row) => [...row.children].map((cell) => cell.textContent));
-  assert.deepEqual(head.slice(0, 4), ["Time, s", "Node", "What happens", "Logical time"]);
+  assert.deepEqual(head.slice(0, 4), ["Time (s)", "Node", "What happens", "Logical time"]);
   assert.ok(rows.length > 20 && rows.every((row) => row[4].split(" ").length === 6));
   assert.equal(it.all(".ds-st-table .ds-now").length, 1);
 });
@@ -165,7 +165,7 @@ test("key V compares with the branch beside; the note says where they part; once
   });
   it.key(it.root, "v");
   assert.equal(it.view().dataset.compare, "B");
-  assert.match(it.note(), /^Branches differ from event \d+\. A has no further event; in B, n2 crashed/);
+  assert.match(it.note(), /^The branches diverge at event \d+\. A has no further events; in B, n2 crashed/);
   it.find("[data-tool=divergence]").click();
   assert.equal(it.root.dataset.branch, "A");
   it.find("[data-tool=side]").click();

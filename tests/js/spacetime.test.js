@@ -221,7 +221,7 @@ test("labels along time are round and far enough apart", () => {
 test("two branches: the shared part once, partners in order, and what only one of them has", () => {
   const mine = traceOf(electionRun());
   assert.deepEqual(branchDiff(mine, traceOf(electionRun())).prefix, mine.n);
-  assert.match(diffWords(mine, traceOf(electionRun()), { prefix: mine.n }, "A", "B").title, /equal/);
+  assert.match(diffWords(mine, traceOf(electionRun()), { prefix: mine.n }, "A", "B").title, /identical/);
   const other = traceOf(partitionRun());
   const longer = electionRun();
   longer.crash(2100000, "n2");
@@ -230,7 +230,7 @@ test("two branches: the shared part once, partners in order, and what only one o
   assert.equal(diff.prefix, mine.n);
   assert.equal(diff.onlyMine.size, 0);
   assert.deepEqual([...diff.onlyOther].map((i) => theirs.kind(i)), ["crash"]);
-  assert.match(diffWords(mine, theirs, diff, "A", "B").text, /A has no further event; in B, n2 crashed/);
+  assert.match(diffWords(mine, theirs, diff, "A", "B").text, /A has no further events; in B, n2 crashed/);
   const apart = branchDiff(mine, other);
   assert.equal(apart.prefix, commonEvents(mine, other));
   const partners = [...apart.partner];
@@ -239,7 +239,7 @@ test("two branches: the shared part once, partners in order, and what only one o
   assert.equal(linkedEvent(apart, apart.prefix - 1), apart.prefix - 1);
   if (partners.length) assert.equal(linkedEvent(apart, partners[0][0]), partners[0][1]);
   const at = (trace) => trace.frameAt(trace.n - 1);
-  assert.match(stateDiff(at(mine), at(theirs), "A", "B"), /n2 is up in A, crashed in B/);
+  assert.match(stateDiff(at(mine), at(theirs), "A", "B"), /n2 is up in A but crashed in B/);
   assert.match(stateDiff(at(mine), at(mine), "A", "B"), /same state/);
 });
 
