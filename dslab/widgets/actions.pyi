@@ -6,62 +6,62 @@ class Actions:
     def crash(self, node: str, *, at: float | None = None) -> None:
         """Stops a node at once; whatever it has not saved is lost."""
     def restart(self, node: str, disk: bool = True, *, at: float | None = None) -> None:
-        """Starts a crashed node again, with its disk or (disk=False) without."""
+        """Restarts a crashed node, keeping its disk unless disk=False."""
     def join(self, node: str, to: str | None = None, *, at: float | None = None) -> None:
-        """Starts a server that is absent; it asks the server `to`, or the first that runs, to let it in."""
+        """Starts an absent server, which joins through the server `to` (by default, the first running server)."""
     def leave(self, node: str, *, at: float | None = None) -> None:
-        """Lets a server go in order: it hands over what it has and is absent."""
+        """Shuts a server down gracefully: it hands over its data and becomes absent."""
     def pause(self, node: str, *, at: float | None = None) -> None:
-        """Freezes a node; what reaches it waits."""
+        """Freezes a node; incoming messages and expired timers wait until it resumes."""
     def resume(self, node: str, *, at: float | None = None) -> None:
-        """Lets a paused node go on."""
+        """Resumes a paused node."""
     def lose_disk(self, node: str, *, at: float | None = None) -> None:
         """Wipes a node's disk; a running node keeps its memory."""
     def skew(self, node: str, offset: float = 0, rate: float = 1.0, *, at: float | None = None) -> None:
-        """Sets a node's clock off by `offset` ms, or lets it run `rate` times as fast."""
+        """Shifts a node's clock by `offset` ms, or makes it run `rate` times as fast."""
     def timeout(self, node: str, timer: str | None = None, *, at: float | None = None) -> None:
-        """Makes a node's timer run out now; without a name, the one that was set first."""
+        """Makes a node's timer expire now (by default, the timer that was set first)."""
     def load_dice(self, node: str, outcomes: Sequence[int], *, at: float | None = None) -> None:
-        """Decides what a node draws next from self.random: numbers of outcomes, counted from 0."""
+        """Fixes a node's next draws from self.random, given as outcome indices counted from 0."""
     def turn_traitor(self, node: str, behaviour: str, fields: Mapping[str, Any] | None = None,
                      to: Sequence[str] | None = None, by: float | None = None, *, at: float | None = None) -> None:
-        """Makes a node lie: silent, equivocate (to some, in `fields`), corrupt (to all) or delay (by ms)."""
+        """Makes a node Byzantine: silent, equivocate (false `fields` to some nodes), corrupt (to all) or delay (by ms)."""
     def turn_loyal(self, node: str, *, at: float | None = None) -> None:
-        """Lets a Byzantine node send again what its code sends."""
+        """Makes a Byzantine node follow its code again."""
     def partition(self, groups: Sequence[Sequence[str]], in_flight: str = "lost", *, at: float | None = None) -> None:
-        """Splits the network into groups that cannot talk; servers in no group are one more."""
+        """Splits the network into groups that cannot communicate; unlisted servers form one more group."""
     def heal(self, *, at: float | None = None) -> None:
         """Removes the partition and all cuts."""
     def cut(self, source: str, target: str, *, at: float | None = None) -> None:
-        """Stops messages in one direction of a link."""
+        """Blocks messages in one direction of a link."""
     def mend(self, source: str, target: str, *, at: float | None = None) -> None:
-        """Opens one direction of a link again."""
+        """Restores one direction of a link."""
     def link(self, source: str, target: str, latency: float | Sequence[float] | None = None, loss: float | None = None,
              duplicate: float | None = None, fifo: bool | None = None, early: bool = False, *,
              at: float | None = None) -> None:
-        """Changes one direction of a link (`*`: all nodes): latency in ms, chances of loss and duplication, order."""
+        """Changes one direction of a link (`*`: all nodes): latency in ms, loss and duplication rates, ordering."""
     def drop(self, message: int, *, at: float | None = None) -> None:
-        """Takes a message out of the air."""
+        """Drops a message that is in transit."""
     def hold(self, message: int, *, at: float | None = None) -> None:
-        """Keeps a message in the air until it is released."""
+        """Holds a message in transit until it is released."""
     def release(self, message: int, *, at: float | None = None) -> None:
-        """Lets a held message fly on."""
+        """Releases a held message."""
     def delay(self, message: int, by: float, *, at: float | None = None) -> None:
-        """Makes a message arrive later, by a number of ms."""
+        """Delays a message by the given number of ms."""
     def duplicate(self, message: int, *, at: float | None = None) -> None:
         """Makes a message arrive twice."""
     def deliver(self, message: int, *, at: float | None = None) -> None:
         """Makes a message arrive now."""
     def request(self, command: Any, to: str | None = None, client: str = "c1", *, at: float | None = None) -> None:
-        """Lets a client send a command to a server, or to the one it used last."""
+        """Makes a client send a command to a server (by default, the one it used last)."""
     def drop_next(self, source: str, target: str, type: str | None = None, rank: int = 1, *,
                   at: float | None = None) -> None:
-        """Loses the next message from `source` to `target`, or the `rank`-th from now. Only `type` counts, if given."""
+        """Drops the next (or `rank`-th) message from `source` to `target`, counting only those of `type`, if given."""
     def delay_next(self, source: str, target: str, latency: float, type: str | None = None, rank: int = 1,
                    hold: bool = False, *, at: float | None = None) -> None:
-        """Lets a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order."""
+        """Makes a message, chosen as in `drop_next`, take `latency` ms. With `hold`, it ignores cuts and FIFO order."""
     def duplicate_next(self, source: str, target: str, latency: float | None = None, type: str | None = None,
                        rank: int = 1, hold: bool = False, *, at: float | None = None) -> None:
         """Copies a message, chosen as in `drop_next`. The copy arrives with it, or as `delay_next` would deliver it."""
     def crash_after(self, node: str, messages: int, *, at: float | None = None) -> None:
-        """Crashes a node once it has sent so many more messages, even inside a loop; with 0, when it tries to send."""
+        """Crashes a node after it sends this many more messages, even mid-loop; with 0, when it next tries to send."""
