@@ -15,7 +15,7 @@ from dslab.sim import DslabError, NodeError, Simulation
 
 from .setups import Position, Setup
 
-DAMAGED = "This link is damaged or incomplete. Ask for it again and copy all of it."
+DAMAGED = "This link is damaged or incomplete: ask for it again and copy all of it."
 TOO_LARGE = "This run is too large for a link, so share it with Save as a page."
 _WRAPPING = re.compile(r"=\r?\n|[\s>\u00ad\u200b]")      # what mail programs put into a long line
 
@@ -46,7 +46,7 @@ def decode(text: str) -> tuple[list[Position], str]:
     if not found or zlib.crc32(found[2].encode()) != int(found[3], 16):
         raise LinkError(DAMAGED)
     if found[1] != "1":
-        raise LinkError("This link requires a different version of the course. Update yours or ask for a saved page.")
+        raise LinkError("This link requires a different version of the course: update yours or ask for a saved page.")
     data = zlib.decompressobj().decompress(urlsafe_b64decode(found[2] + "=="), limits.LINK_BYTES + 1)
     if len(data) > limits.LINK_BYTES or len(found[0]) > limits.LINK_CHARACTERS:
         raise LinkError(TOO_LARGE)
