@@ -160,7 +160,7 @@ def test_an_own_system_can_be_resized_and_chosen_again_but_not_linked(source):
     playground.set("protocol", "own-0")
     playground.set("nodes", 4)
     assert len(playground.lab.trace().servers) == 4 and playground.figures()[0].answered == 19
-    with pytest.raises(DslabError, match="no code"):
+    with pytest.raises(DslabError, match="cannot contain code"):
         playground.link()
 
 
@@ -181,7 +181,7 @@ def test_the_chooser_has_all_titles_without_importing_the_protocols():
 
 def test_a_failure_opens_at_its_moment_and_needs_every_action():
     playground = Controller("quorum", beside={"variant": "reads-alone"})
-    assert "breaks" in playground.press("find_failure")
+    assert "is violated" in playground.press("find_failure")
     right, lab = playground.labs
     schedule = lab.schedule()
     assert lab.cursor["time_us"] == broken(lab)[0].time_us
@@ -193,7 +193,7 @@ def test_a_failure_opens_at_its_moment_and_needs_every_action():
 
 def test_a_stall_is_explained_without_advice_for_programmers():
     said = Controller("bully", variant="waits-for-ever").press("find_failure")
-    assert "has no answer" in said and "stays down" in said and "tolerates" not in said
+    assert "has not received a reply" in said and "stays down" in said and "tolerates" not in said
 
 
 def test_small_quorums_fail():
@@ -206,11 +206,11 @@ def test_a_fault_outside_the_model_is_no_failure():
         return "a count is lost" if world.memory["total"] < before else None
 
     system = System(Counter, 1, clients=1, always=[never_forgets])
-    assert "breaks" in Controller(system).press("find_failure")
+    assert "is violated" in Controller(system).press("find_failure")
     assumes(NO_CRASH)(never_forgets)
     for playground in (Controller(system), Controller("ring", nodes=3, loss=0.5)):
         lab = playground.lab
-        assert "That is no proof" in playground.press("find_failure") and playground.lab is lab
+        assert "This is not a proof" in playground.press("find_failure") and playground.lab is lab
 
 
 def test_a_long_run_is_not_called_a_failure(monkeypatch):

@@ -120,5 +120,5 @@ def test_what_is_past_a_limit_is_refused(data, words):
 
 def test_other_versions_are_told():
     playground, data = Controller("ring"), ["other", [{"protocol": "ring", "nodes": 3}, []]]
-    assert "another version" in refusal(playground, pack(data, version=2))
+    assert "a different version" in refusal(playground, pack(data, version=2))
     assert "This run differs" in playground.open(pack(data))

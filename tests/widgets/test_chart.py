@@ -30,7 +30,7 @@ def test_before_the_answer_no_outcome_leaves_python_and_no_control_moves():
     assert (chart.chart["granted"], chart.chart["width"], chart.values["limit"]) == ("a", 700, 50)
     assert "Predict: When?" in saved_form(chart)[1]
     chart.prediction = {"choice": "never", "confidence": 1}
-    assert repr(chart) == "It has passed 50. A value rises. Broken property: “Stays low”."
+    assert repr(chart) == "It has passed 50. A value rises. Violated property: “Stays low”."
     assert chart.chart["feedback"]["right"] is False
 
 

@@ -47,5 +47,5 @@ def test_without_a_violation_there_is_only_the_sentence(result: str) -> None:
 
 def test_anything_else_is_refused() -> None:
     """The error says what to give."""
-    with pytest.raises(DslabError, match="what explore"):
+    with pytest.raises(DslabError, match="the result of explore"):
         show_counterexample("paxos")

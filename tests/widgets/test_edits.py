@@ -63,7 +63,7 @@ def test_a_dragged_message_arrives_where_it_is_put_down(ms):
         ([], 250, ""),
         ([], 110, "still arrives at 110 ms. To change the order, move it past another event at n2."),
         ([], 150, "now arrives at 150 ms, but it has not moved past any other event at n2."),
-        ([], 50, "now arrives at once. It cannot arrive before it is sent."),
+        ([], 50, "now arrives immediately. It cannot arrive before it is sent."),
         ([at(120, "crash", "n2")], 150, "is lost: n2 is not running."),
         (
             [at(120, "pause", "n2"), at(180, "resume", "n2")],
@@ -101,7 +101,7 @@ def test_a_later_action_follows_its_message_or_is_reported():
     edit(lab, add=[["duplicate", {"message": 0}]], us=100_000)
     assert lab.schedule()[-1] == at(305, "drop", message=3) and "c" not in arrivals(lab)
     reply = edit(lab, add=[["crash", {"node": "n1"}]], us=250_000)
-    assert reply["text"] == "n1 no longer sends that Note to n2, so its drop is gone."
+    assert reply["text"] == "n1 no longer sends that Note to n2, so the drop action was removed."
     assert [action["do"] for action in lab.schedule()] == ["duplicate", "crash"]
 
 
@@ -124,7 +124,7 @@ def test_an_action_on_an_equal_message_does_not_move_to_a_new_copy():
 
 def test_an_action_on_a_copy_goes_with_it_although_an_equal_message_follows():
     lab = lab_of(at(100, "duplicate", message=0), at(100, "drop", message=1), node=Repeater)
-    assert "its drop is gone" in edit(lab, remove=[0])["text"]
+    assert "the drop action was removed" in edit(lab, remove=[0])["text"]
     assert lab.schedule() == []
 
 
@@ -137,7 +137,7 @@ def test_a_message_that_was_duplicated_on_its_way_is_dragged_without_its_copy(ms
 
 def test_an_action_that_hit_nothing_does_not_hit_a_new_message():
     lab = lab_of(at(305, "drop", message=3))
-    assert "hit no message" in edit(lab, add=[["duplicate", {"message": 0}]], us=100_000)["text"]
+    assert "did not match any message" in edit(lab, add=[["duplicate", {"message": 0}]], us=100_000)["text"]
     assert "c" in arrivals(lab)
 
 
@@ -168,7 +168,7 @@ def test_a_message_that_is_dragged_into_a_partition_says_so():
     lab = lab_of(at(150, "partition", groups=[["n1"], ["n2"]]))
     assert edit(lab, arrive=0, us=140_000)["text"].startswith("That Note now arrives at 140 ms")
     assert "n1 is cut off from n2" in edit(lab, arrive=0, us=160_000)["text"]
-    assert "lost as it leaves" in send(lab, "lift", message=1)["error"]
+    assert "lost or delivered as soon as it is sent" in send(lab, "lift", message=1)["error"]
 
 
 def test_a_lifted_message_shows_a_timeout_beyond_the_end_and_changes_nothing():

@@ -31,7 +31,7 @@ def test_the_saved_picture_is_the_first_step_whatever_follows():
     lab.crash("n1", at=900)
     data, _ = lab._repr_mimebundle_()
     says, _, rest = "|".join(re.findall(r">([^<]+)</text>", data["image/svg+xml"])).partition("|Step 1 of ")
-    words = "Three servers keep the same data. One leads. Click the leader."
+    words = "Three servers store the same data. One is leader. Click the leader."
     assert data["text/plain"] == says.replace("|", " ") == words
     assert set(rest.split("|")[1:]) == {"n1", "n2", "n3", "leader, term 1", "follower, term 1"}
 
@@ -54,7 +54,7 @@ def test_only_a_guided_lab_carries_the_program_of_guides():
     ([STEP | {"until": "chosen is n4"}, END], "the name 'n4'; choose from leader"),
     ([STEP | {"says": "{boss} leads."}, END], "'says' in step 1 of the guide cannot use the name 'boss'"),
     ([STEP | {"otherwise": [END]}, END], "item 1 of 'otherwise' in step 1 of the guide has no 'when'"),
-    ([STEP | {"when": "down"}, END], "never true in this run"),
+    ([STEP | {"when": "down"}, END], "never applies in this run"),
 ])
 def test_a_mistake_names_its_step_and_what_to_write(guide, words):
     with pytest.raises(GuideError, match=words):
@@ -64,7 +64,7 @@ def test_a_mistake_names_its_step_and_what_to_write(guide, words):
 def test_a_guide_must_fit_the_other_arguments():
     assert guided(start=700).cursor["time_us"] == 700_000
     question = Prediction("Who?", [("a", "n1", ""), ("b", "n2", "")], "a", 100)
-    cases = {"not true at 5 ms": {"start": 5}, "has none": {"verbs": []}, "make two labs": {"predict": question}}
+    cases = {"not apply at 5 ms": {"start": 5}, "has none": {"verbs": []}, "create two labs": {"predict": question}}
     for words, more in cases.items():
         with pytest.raises(GuideError, match=words):
             guided(**more)

@@ -71,7 +71,7 @@ def test_an_order_is_right_exactly_where_walking_the_model_by_hand_says_so(model
                 chart.order(*order)
                 assert chart.solved == (order in right)
             except PlacingError as error:
-                assert order not in right and "is over before" in str(error)
+                assert order not in right and "ends before" in str(error)
     assert seen == {True, False}
 
 
@@ -82,11 +82,11 @@ def test_the_witness_of_the_checker_solves_the_puzzle_and_the_picture_of_the_puz
     data, _ = chart._repr_mimebundle_()
     assert "in this order" not in data["text/plain"] and "Is there an order" in data["text/plain"]
     assert "value" not in data["image/svg+xml"]
-    assert chart.order(*chart.verdict.witness) == 'It works: in the order "AB" every answer fits.' and chart.solved
-    assert chart.order("B", "A") == "“c2 reads 1” does not fit in place 1. At the beginning, the value is None."
+    assert chart.order(*chart.verdict.witness) == 'That works: the order "AB" explains every result.' and chart.solved
+    assert chart.order("B", "A") == "“c2 reads 1” does not fit at position 1. At the beginning, the value is None."
     chart.clear()
-    assert chart.place("A", 1) == "1 placed, 1 to go; every answer fits so far."
-    assert chart.place("B", 3).startswith("It works")
+    assert chart.place("A", 1) == "1 placed, 1 to go; every result fits so far."
+    assert chart.place("B", 3).startswith("That works")
     shown, _ = HistoryChart(ops)._repr_mimebundle_()
     assert "in this order: 1. c1 writes 1; 2. c2 reads 1." in shown["text/plain"]
 
@@ -100,11 +100,11 @@ def test_what_cannot_be_placed_is_refused_with_a_reason() -> None:
     ]
     chart = HistoryChart(ops, puzzle=True)
     for wrong, words in (
-        (lambda: chart.place(0, 5), "A runs from 0 to 5; 5 is not inside it"),
+        (lambda: chart.place(0, 5), "A runs from 0 to 5; 5 is not inside that interval"),
         (lambda: chart.place(9, 1), "there is no operation 9; choose from A, B, C"),
-        (lambda: chart.place("B", 7), "B failed: it has no effect and no moment"),
-        (lambda: chart.order(0, 0), "once only"),
-        (lambda: chart.order("C", "A"), "A is over before C begins"),
+        (lambda: chart.place("B", 7), "B failed, so it has no effect and cannot be placed"),
+        (lambda: chart.order(0, 0), "only once"),
+        (lambda: chart.order("C", "A"), "A ends before C begins"),
         (lambda: HistoryChart(ops).order(0), "puzzle=True"),
         (lambda: HistoryChart(ops, consistency="eventual", puzzle=True), "points can be placed for"),
     ):
@@ -124,8 +124,8 @@ def test_sequential_puzzles_keep_each_clients_order_and_not_real_time() -> None:
     ]
     assert HistoryChart(ops).verdict.verdict == "violation"
     chart = HistoryChart(ops, consistency="sequential", puzzle=True)
-    assert chart.order(1, 0, 2).startswith("It works")
-    assert "did another operation first" in chart.order(2, 1, 0)
+    assert chart.order(1, 0, 2).startswith("That works")
+    assert "performed another operation first" in chart.order(2, 1, 0)
 
 
 def test_another_initial_value_is_that_of_checker_and_puzzle() -> None:
@@ -133,7 +133,7 @@ def test_another_initial_value_is_that_of_checker_and_puzzle() -> None:
     ops = [Operation("c1", "read", "x", None, "0", 0, 2)]
     assert HistoryChart(ops).verdict.verdict == "violation"
     chart = HistoryChart(ops, initial="0", puzzle=True)
-    assert chart.verdict.verdict == "ok" and chart.place(0, 1).startswith("It works")
+    assert chart.verdict.verdict == "ok" and chart.place(0, 1).startswith("That works")
 
 
 @pytest.mark.needs("node")

@@ -281,15 +281,15 @@ def test_a_fork_sends_nothing_but_its_own_part_before_it_answers(lab: Lab) -> No
 
 BAD = [
     (lambda lab: lab.crash("n9"), "crash: node must be one of n1, n2, n3, n4, n5, c1, not 'n9'"),
-    (lambda lab: lab.crash(), "crash lacks 'node'"),
+    (lambda lab: lab.crash(), "crash is missing 'node'"),
     (lambda lab: lab.crash("n1", at=-1), "crash: 'at' must be ms"),
     (lambda lab: lab.crash("n1", "n2"), "crash takes node and at="),
     (lambda lab: lab.partition(["n1"], ["n1"]), "partition: groups must be a list of groups"),
     (lambda lab: lab.request(object()), "class object is not plain data"),
-    (lambda lab: lab.request("\ud800"), "request: its text has an invalid Unicode character"),
+    (lambda lab: lab.request("\ud800"), "request: the text contains an invalid Unicode character"),
     (lambda lab: lab.seek(99_999), "the cursor's time must be a number from 0 to 1500"),
-    (lambda lab: lab.trace("Q"), "there is no branch 'Q'; there are A"),
-    (lambda lab: lab.answer("a"), "this lab asks for no prediction"),
+    (lambda lab: lab.trace("Q"), "there is no branch 'Q'; choose from A"),
+    (lambda lab: lab.answer("a"), "this lab does not ask for a prediction"),
 ]
 
 
@@ -597,7 +597,7 @@ def test_a_recorded_run_is_shown_but_nothing_else_can_happen_in_it() -> None:
     assert (lab.branches, lab.chunks, lab.cursor) == before
     again = run_again(lab.code())
     assert again.schedule() == schedule and again.digest() == trace.digest()
-    with pytest.raises(DslabError, match="give the system that ran"):
+    with pytest.raises(DslabError, match="pass the system that produced the trace"):
         Lab.recorded(trace, system=raft.cluster(5))
     with pytest.raises(DslabError, match="needs a Trace"):
         Lab.recorded(lab, system=system)  # type: ignore[arg-type]

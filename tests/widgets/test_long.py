@@ -66,7 +66,7 @@ def test_what_a_leader_repeats_to_a_silent_follower_travels_once_and_is_read_who
 
 
 def test_exports_are_whole(whole):
-    assert forked().export_svg() == whole["svg"] and "Broken property" in whole["svg"]
+    assert forked().export_svg() == whole["svg"] and "Violated property" in whole["svg"]
     assert re.subn('"long":true,"pending":false,', "", forked().export_html()) == (whole["html"], 2)
 
 

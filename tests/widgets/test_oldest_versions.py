@@ -49,8 +49,8 @@ EDITS = [  # of a right answer, with what the check then says
     ("def echo_back(command)", "stopped with `SyntaxError: expected ':' (line 2)`"),
     ("import signal\nsignal.raise_signal(signal.SIGINT)\n" + RIGHT, "stopped with `KeyboardInterrupt`"),
     ("import asyncio\nawait asyncio.sleep(0)\n[][0]\n" + RIGHT, "stopped with `IndexError"),
-    (RIGHT.replace("echo_back", "echo"), "does not define `echo_back`"),
-    (WITH_HELPER.replace("def same", "def identity"), "does not define `same`"),
+    (RIGHT.replace("echo_back", "echo"), "no longer defines it. Run a cell that defines `echo_back`"),
+    (WITH_HELPER.replace("def same", "def identity"), "no longer defines it. Run a cell that defines `same`"),
     ("from copy import copy as echo_back", PASSED),
     (f"exec({RIGHT!r})", PASSED),
 ]
@@ -131,7 +131,7 @@ def test_a_verdict_is_about_the_answer_that_ran_last(kernel):
         for edit, said in EDITS if kernel.host == "no ids" else EDITS[:1]:
             assert said in kernel.check(MARKER + WITH_HELPER, MARKER + edit), (kernel.host, edit)
         if kernel.host != "no ids":
-            assert "does not define" in kernel.check(RIGHT, "def echo(command): pass"), kernel.host
+            assert "no longer defines" in kernel.check(RIGHT, "def echo(command): pass"), kernel.host
     assert "stopped with `NameError" in kernel.check("%%capture\n" + MARKER + EDITS[0][0])
     assert PASSED in kernel.check("%%time\n" + MARKER + RIGHT)
     assert "stopped with `NameError" in kernel.check(MARKER + "late\n" + RIGHT)

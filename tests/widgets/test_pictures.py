@@ -197,7 +197,7 @@ def test_a_recording_has_the_lanes_of_its_run():
     [
         (3, "lanes", "no picture 'lanes'; choose from 'Cluster', 'Lanes'"),
         (3, ["Lanes"], "choose from"),
-        (12, "Lanes", "room for 9 nodes, and this lab has 12"),
+        (12, "Lanes", "room for 9 nodes, but this lab has 12"),
     ],
 )
 def test_a_wrong_picture_is_refused(servers, picture, words):

@@ -152,5 +152,5 @@ def test_a_case_has_the_size_seed_and_length_of_its_branch_and_no_idle_click():
 def test_a_case_that_cannot_repeat_the_run_says_so():
     """The clicks make n1's first three ticks arrive at one instant, in the reverse order of their sending."""
     lab = ticking(at(20, "hold", 0), at(40, "hold", 2), *(at(65, "deliver", number) for number in (4, 2, 0)))
-    with pytest.warns(UserWarning, match="does not repeat the lab's run exactly"):
+    with pytest.warns(UserWarning, match="does not reproduce the lab's run exactly"):
         lab.case("reversed")

@@ -21,7 +21,7 @@ def test_a_lab_shows_the_first_lines_and_after_an_action_the_first_new_ones(caps
     lab = Lab(System(Talking, 2), seed=1, until=2_005)
     shown = capsys.readouterr().out.splitlines()
     assert (shown[0], len(shown)) == ("[n1 at 10 ms, event 3] n1 10", 40)
-    assert shown[-1] == "... (400 lines in this run; these are the first, and dslab.show_printed() shows them all)"
+    assert shown[-1] == "... (400 lines in this run; these are the first few, and dslab.show_printed() shows them all)"
     lab.crash("n1", at=1_005)
     shown = capsys.readouterr().out.splitlines()
     assert shown[:-1] == [f"[n2 at {1_010 + 10 * i} ms, event {204 + i}] n2 {1_010 + 10 * i}" for i in range(39)]

@@ -69,20 +69,20 @@ def test_a_right_answer_says_what_is_known_and_what_comes_next(passes):
     for words in ("Right. Now <code>a</code> is known.", "Two cases were tried.", "1 of 3", 'href="#cell-id=b-why"',
                   "Next part: About b."):
         assert words in card
-    assert says().startswith("1 of 4 exercises right. Next: make <b> (8 minutes), in the notebook “One”.")
+    assert says().startswith("1 of 4 exercises correct. Next: make <b> (8 minutes), in the notebook “One”.")
 
 
 def test_an_exercise_is_done_when_each_of_its_checks_has_passed(passes):
     for _ in range(2):
         assert "1 of 2 checks passed" in passes("b", "b-first")
     assert "is known" not in passes("b", code="a cell of the student's own")
-    assert says("01-one").startswith("0 of 3 exercises right. Next: make <b>")
+    assert says("01-one").startswith("0 of 3 exercises correct. Next: make <b>")
     assert "Next part: About c." in passes("b", code='judge("second")\r\n')
     assert "Next: make &lt;a&gt;" in passes("c")
     assert "Next part: About b." in passes("a")
     assert 'href="02-two.ipynb" itemref="#cell-id=d-why"' in passes("c")
-    assert "You have finished the exercises of this notebook." in passes("d")
-    assert "You have finished the exercises of the course." in says()
+    assert "You have finished the exercises in this notebook." in passes("d")
+    assert "You have finished the exercises in the course." in says()
 
 
 def test_an_unanswered_check_neither_gives_nor_takes_a_tick(passes):
@@ -107,10 +107,10 @@ def test_a_tick_holds_only_for_the_answer_that_earned_it(passes, tmp_path):
     save("def f():\n    return 1")
     passes("a")
     save("def f():  \r\n\r\n    return 1\n")
-    assert says("01-one").startswith("1 of 3 exercises right. Next")
-    assert show.Progress("01-one", json.dumps({"a": "f = 0"})).card.text.startswith("0 of 3 exercises right.")
+    assert says("01-one").startswith("1 of 3 exercises correct. Next")
+    assert show.Progress("01-one", json.dumps({"a": "f = 0"})).card.text.startswith("0 of 3 exercises correct.")
     save("def f():\n    return 2")
-    assert says("01-one").startswith("0 of 3 exercises right. 1 answer was right once")
+    assert says("01-one").startswith("0 of 3 exercises correct. 1 answer passed earlier")
 
 
 def test_a_failure_takes_a_tick_back_until_the_check_passes_again(tmp_path):
@@ -124,7 +124,7 @@ def test_a_failure_takes_a_tick_back_until_the_check_passes_again(tmp_path):
 
 def test_the_ticks_of_a_released_file_were_right_once(passes, tmp_path):
     (tmp_path / FILE).write_text("\n2026-03-01 a-check\n2026-03-02 b-first")
-    assert says("01-one") == ("0 of 3 exercises right. 1 answer was right once, and must be checked again. "
+    assert says("01-one") == ("0 of 3 exercises correct. 1 answer passed earlier but must be checked again. "
                               "Next: make <b> (8 minutes). You got this far on 2 March.")
 
 
@@ -156,8 +156,8 @@ def test_the_card_of_a_wrong_answer_loses_no_word_and_joins_folded_lines():
 
 
 def test_advice_stands_below_the_tick(passes, tmp_path):
-    card = passes("a", said="right. Good.\n\nThis advice costs no points.\na: It reads <b>.\n  Expected: 3")
-    assert card.index("dc-tick") < card.index("costs no points") < card.index(">It reads &lt;b&gt;.")
+    card = passes("a", said="right. Good.\n\nThis advice does not affect your points.\na: It reads <b>.\n  Expected: 3")
+    assert card.index("dc-tick") < card.index("does not affect your points") < card.index(">It reads &lt;b&gt;.")
     assert list(Record(tmp_path).passed) == ["a-check"]
 
 

@@ -99,7 +99,7 @@ def returns_false(world: Any) -> bool:
     (breaks, "not evaluable", "no_such_field"), (divides, "not evaluable", "ZeroDivisionError"),
     (leaves, "not evaluable", "SystemExit"), (returns_nodes, "violated", "n1"),
     (returns_a_trap, "not evaluable", "TypeError"), (returns_false, "violated", "Returns false: violated"),
-    (returns_no_offenders, "violated", "returns a list. Let it return None"),
+    (returns_no_offenders, "violated", "returns a list. Make it return None"),
     (returns_no_words, "violated", "returns ''"),
 ])
 def test_an_error_in_a_property_is_its_verdict(lab: Lab, prop: Any, status: str, says: str) -> None:
