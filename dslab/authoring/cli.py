@@ -114,7 +114,7 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
         if key not in by_name and key in (*course.all_parts, *map(notebook_name, course.omitted)):
             raise ValueError(f"{course.settings.path} omits {key}: list it there to build it")
         if key not in by_name:
-            raise ValueError(f"there is no notebook {name}: choose from {', '.join(by_name)}")
+            raise ValueError(f"there is no notebook {name}; available notebooks: {', '.join(by_name)}")
         chosen.append(by_name[key])
     return chosen or sources
 

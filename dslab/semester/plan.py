@@ -47,6 +47,8 @@ def quoted(text: object) -> str:
 def nearest(word: str, words: Collection[str]) -> str:
     """How a message about an unknown word ends."""
     close = get_close_matches(word, words, 1)
+    if not close and len(words) == 1:
+        return f"the only choice is {quoted(next(iter(words)))}"
     return f"did you mean {quoted(close[0])}?" if close else f"choose one of {some(map(quoted, words), 30)}"
 
 

@@ -56,7 +56,7 @@ class Constants:
         for what, name, value, before in self._watched:
             if value != before if self._exact else not same(value, before):
                 _put_back(value, copy_of(before, helper=lambda helper: helper))
-                raise DeterminismError(f"it changes {what}, a {type(value).__name__} that all nodes share; give each "
+                raise DeterminismError(f"it changes {what}, which all nodes share; give each "
                                        f"node its own copy in on_start, as self.{name}")
 
 

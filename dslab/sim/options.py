@@ -87,8 +87,10 @@ def _has_other_shape(value: Any, default: Any) -> bool:
 
 
 def _differs(value: Any, default: Any) -> bool:
+    if isinstance(value, _SEQUENCES) and isinstance(default, _SEQUENCES):
+        return False
     kinds = type(value), type(default)
-    return kinds[0] is not kinds[1] and kinds not in ((int, float), (list, tuple), (tuple, list))
+    return kinds[0] is not kinds[1] and kinds != (int, float)
 
 
 def check_options(options: Mapping[str, Any], classes: Sequence[type[Node]]) -> None:

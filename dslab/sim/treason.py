@@ -97,7 +97,7 @@ def _alike(value: Any, lie: Any) -> bool:
 
 def _kind(value: Any) -> str:
     if isinstance(value, Message):
-        return f"a {type(value).__name__}, which only its author can sign"
+        return f"a message of type {type(value).__name__}, which only its author can sign"
     if isinstance(value, (list, tuple)):
         return f"a list in which each item is {_kind(value[0])}" if value else "a list"
     names = ((bool, "True or False"), (int, "a whole number"), (float, "a number"), (str, "a string"), (dict, "a dict"))

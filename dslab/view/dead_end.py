@@ -40,7 +40,7 @@ def _suspended(scene: Scene, undelivered: list[MessageRecord]) -> str | None:
     waited_for = {record.target for record in undelivered if record.fate == "in flight"}
     for node in scene.nodes.values():
         if node.status == "paused" and (node.timers or node.id in waited_for):
-            return f"{node.id} is paused and cannot continue until you resume it."
+            return f"{node.id} is paused and cannot continue until resumed."
     held = next((record for record in undelivered if record.fate == "held"), None)
     return f"{held.source}'s `{held.type}` to {held.target} is held, and no timer is running." if held else None
 

@@ -257,7 +257,7 @@ class Scene:
         """Says why a node does not run, as in "n3 is down"; None if it runs, or if there is no such node."""
         if node not in self.nodes or (status := self.nodes[node].status) == "up":
             return None
-        return f"{node} is {'down' if status == 'crashed' else status}"
+        return f"{node} is " + {"crashed": "down", "absent": "offline"}.get(status, status)
 
     def obstacle(self, source: str, target: str) -> str | None:
         """Says why a message that is sent now would not be handled, as in "n1 cannot reach n3"; None if it would."""

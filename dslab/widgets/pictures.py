@@ -39,7 +39,7 @@ def check_picture(picture: Any, spec: dict[str, Any]) -> None:
     if picture == LANES:
         raise DslabError(
             f"the 'Lanes' picture has room for {MOST_LANES} nodes, but this lab has {_count_nodes(spec)}; use fewer "
-            f"servers or clients, or choose from {choices}"
+            f"servers or clients, or choose another picture ({choices})"
         )
     raise DslabError(f"this lab has no picture {picture!r}; choose from {choices}")
 

@@ -133,7 +133,7 @@ def test_a_node_that_changes_an_option_is_found():
         def go(self):
             self.election["a"].append(self.id)
     shared = {"a": []}
-    with pytest.raises(DeterminismError, match=r"n1 in on_start.*changes the option 'election', a dict that all"):
+    with pytest.raises(DeterminismError, match=r"n1 in on_start.*changes the option 'election', which all"):
         simulate(System(type("S", (Sharer,), {"election": None}), 2, options={"election": shared}), seed=1, until=1)
 
 

@@ -74,7 +74,7 @@ def test_a_property_that_reads_a_helper_cannot_be_judged(verdict, read, attribut
         [*map(read, world.servers)]
 
     status, words = verdict(HELPER, never_wrong)
-    assert status == "not evaluable" and "cannot be judged" in words and f".{attribute} holds a Entry" in words
+    assert status == "not evaluable" and "cannot be judged" in words and f".{attribute} contains a Entry" in words
 
 
 UNSHOWN = """
@@ -251,12 +251,12 @@ def test_a_constant_that_nobody_changes_is_no_shared_state(verdict):
     assert verdict(CONSTANTS.replace("CHANGE", "self.x = self.table[0]"), table=[1])[0] == "held"
 
 
-@pytest.mark.parametrize(("change", "words"), [("LIMITS['retry'].append(1)", "the global 'LIMITS', a dict"),
-                                               ("SETTINGS.pause += 1", "the global 'SETTINGS', a Settings"),
-                                               ("self.NAMES.pop()", "Server.NAMES, a list"),
-                                               ("Helper().note()", "Helper.notes, a list")])
+@pytest.mark.parametrize(("change", "words"), [("LIMITS['retry'].append(1)", "the global 'LIMITS'"),
+                                               ("SETTINGS.pause += 1", "the global 'SETTINGS'"),
+                                               ("self.NAMES.pop()", "Server.NAMES"),
+                                               ("Helper().note()", "Helper.notes")])
 def test_changing_one_is_refused_in_the_handler_that_does_it(verdict, change, words):
-    with pytest.raises(DslabError, match=f"in on_go_timeout.*it changes {words} that all nodes share"):
+    with pytest.raises(DslabError, match=f"in on_go_timeout.*it changes {words}, which all nodes share"):
         verdict(CONSTANTS.replace("CHANGE", change))
 
 

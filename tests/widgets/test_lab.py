@@ -288,7 +288,7 @@ BAD = [
     (lambda lab: lab.request(object()), "class object is not plain data"),
     (lambda lab: lab.request("\ud800"), "request: the text contains an invalid Unicode character"),
     (lambda lab: lab.seek(99_999), "the cursor's time must be a number from 0 to 1500"),
-    (lambda lab: lab.trace("Q"), "there is no branch 'Q'; choose from A"),
+    (lambda lab: lab.trace("Q"), "there is no branch 'Q'; existing branches: A"),
     (lambda lab: lab.answer("a"), "this lab does not ask for a prediction"),
 ]
 

@@ -47,8 +47,8 @@ def differing(answer, nodes=2, **options):
                     raise TypeError(f"{answer.__name__} returned {given!r}, which names a node twice")
             short = [node for node in leaves if len(node) != self.depth]
             if short:
-                raise TypeError(f"{answer.__name__} returned {short[0]!r} as a leaf, but it has {len(short[0])} bits; "
-                                f"leaves have {self.depth}")
+                raise TypeError(f"{answer.__name__} returned {short[0]!r} as a leaf, but its length is "
+                                f"{len(short[0])}; leaves have {self.depth} bits")
             return list(below), list(leaves)
 
     return _named(Asking, f"differing({answer.__name__}, ", nodes, options)

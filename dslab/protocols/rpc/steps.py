@@ -177,7 +177,7 @@ class _Watcher:
                          "The server still has this id. What does your stub remember after a restart?" if self.restarted
                          else "How can the server tell this call from a retry of the earlier one?")
         if now < one.next_copy - SLACK:
-            raise _Wrong(f"does not retry before {_ms(one.next_copy)}", f"sends one at {_ms(now)}",
+            raise _Wrong(f"does not retry before {_ms(one.next_copy)}", f"retries at {_ms(now)}",
                          "Should a reply ever make your stub send a request?" if heard else
                          f"A retry is due {TIMEOUT} ms after the previous attempt. Which line sent this one?")
         one.copies.append(m)

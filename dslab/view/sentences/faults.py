@@ -31,6 +31,7 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
     why = ignored(event)
     if why:
         why = why.replace("is loyal", "is not faulty")  # the trace's words are part of its digest
+        why = why.replace("is absent", "is offline")
         why = re.sub(r"no timer (.+) running", r"no `\1` timer running", why.replace("is crashed", "is down"))
         why = why.replace("is not in flight", "is not in transit, or is bound to be lost")    # it is still drawn then
         if event.kind == "restart":
@@ -143,9 +144,9 @@ def _resume(event: Event, scene: Scene, reading: Reading) -> Said:
 def _lose_disk(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
     if node.status == "crashed":
-        return say(f"{node.id} loses its disk", "When it restarts, all its saved data will be gone.")
+        return say(f"{node.id}'s disk is wiped", "All the saved data will be gone after the restart.")
     return say(
-        f"{node.id} loses its disk", "It still has its data in memory, but a crash now would lose it."
+        f"{node.id}'s disk is wiped", "The data is still in memory, but a crash now would lose it."
     )
 
 

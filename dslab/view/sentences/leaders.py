@@ -120,7 +120,7 @@ def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> st
     names = [name for name in among if name not in reached]
     if not names:
         return ""
-    words = {"crashed": "down", "paused": "paused", "absent": "absent", "up": "unreachable"}
+    words = {"crashed": "down", "paused": "paused", "absent": "offline", "up": "unreachable"}
     conditions = {words[scene.nodes[name].status] for name in names}
     how = conditions.pop() if len(conditions) == 1 else "unreachable"
     who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)} servers"

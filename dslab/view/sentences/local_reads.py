@@ -97,7 +97,7 @@ class LocalReads(SoleTeller):
         if place < self.seen_before[client]:
             reason = "It misses a write that a client knew about before this request began."
         else:
-            reason = "This request overlaps the missed write, so linearizability allows that."
+            reason = "The request misses a concurrent write, but linearizability allows that."
         return turning(say(headline, reason), "stale reply", client, number, major=True, why=True)
 
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:

@@ -97,7 +97,7 @@ class Repairs(SoleTeller):
         if level:
             said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "")
         if followed := {str(child)[:-1] for child in answer.get("nodes", ())}:
-            which = counted(len(followed), "hash", "hashes") if level else "the root"
+            which = counted(len(followed), "tree node") if level else "the root"
             are_equal = self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store")
             reason = (f"The stores {'are equal, yet' if are_equal else 'differ, so'} it asks for the children of "
                       f"{which}.")

@@ -112,7 +112,7 @@ class Rings(Teller):
     def _doubt(self, asker: str, named: str, key: int) -> str | None:
         """Says what is wrong with a server's belief that `named` owns a key; None if it is right."""
         if silence := self.scene.silence(asker, named):
-            return f"But {silence}, and the lookup has not noticed."
+            return f"But {silence}, which the lookup did not detect."
         owner = self._true_owner(key)
         if owner is None or owner == named:
             return None

@@ -14,7 +14,7 @@ from .teller import SILENT, Facts, Teller, TurningPoint, turning
 PROPOSED = {"locked": "to lock the keys", "prepared": "to vote yes", "decided": "the decision",
             "applied": "to apply the writes", "read": "a read's timestamp"}
 LOGGED = {
-    "locked": ("locks its keys", "It coordinates {writes}."),
+    "locked": ("locks its keys", "It coordinates the transaction {writes}."),
     "prepared": ("locks its keys and votes yes", "Its prepare timestamp is {timestamp}."),
     "decided": ("decides on timestamp {timestamp}", "The decision is in its log. The keys are still locked."),
     "applied": ("applies the writes", "The new versions have timestamp {timestamp}. The locks are released."),
@@ -87,7 +87,7 @@ class Shards(Teller):
         if timestamp == self.prepared.get(name):
             return "The other group's vote rules out anything lower."
         if timestamp == self.facts.before[str(event.node)]["highest"] + 1:
-            return "That just exceeds its group's highest timestamp."
+            return "That is its group's highest timestamp plus 1."
         if (clock := self._clock(event)) is None:
             return ""
         if (margin := round(timestamp) - clock) > 0:

@@ -71,8 +71,8 @@ class Vectors(Teller):
                 if author is None or held not in (seen := lines_of(author.fields)):
                     return f"{holds}."
                 if lacking := [line for line in seen[:seen.index(held)] if line not in window]:
-                    return f"{holds}: it lacks {quoted(lacking[0]['text'])}, which {author.id} had seen."
-                return f"{holds}, although it has everything that {author.id} had seen."
+                    return f"{holds} while waiting for {quoted(lacking[0]['text'])}, which {author.id} had seen."
+                return f"{holds}, despite having everything that {author.id} had seen."
         return self._relation
 
     def _compare(self, line: dict[str, Any]) -> None:

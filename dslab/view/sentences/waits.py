@@ -73,8 +73,8 @@ class TotalOrders(Teller):
         elif skipped:
             reason = f"The wait ends, but {m.source}'s {quoted(skipped[0][2])} has not arrived."
         elif not is_first and done[1:] and done[-2][0] == stamp:
-            rule = "following" if str(sender) > str(done[-2][1]) else "contrary to"
-            tie = f"The timestamps tie. {done[-2][1]}'s update precedes {sender}'s, {rule} name order."
+            rule = "lower" if str(sender) > str(done[-2][1]) else "higher"
+            tie = f"The timestamps are equal. The sender with the {rule} ID, {done[-2][1]}, goes first."
             if tie != self._tie:
                 reason = self._tie = tie
         return turning(say(said[0], reason), "delivers", m.target, text, major=is_first, why=True, times=6)
