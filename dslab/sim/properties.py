@@ -83,7 +83,7 @@ class PartlyRecorded(Judged):
         if name == "__dict__" and OWN + "status" in state and not is_course_code(sys._getframe(1)):
             warn_at(sys._getframe(1), _ambiguity("status"))
         if why := state["_unrecorded"].get(name):
-            raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} contains a {why}")
+            raise NotRecorded(f"{state['id']}.{name.removeprefix(OWN)} contains an object of class {why}")
         return super().__getattribute__(name)
 
 

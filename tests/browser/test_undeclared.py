@@ -87,4 +87,5 @@ def test_a_property_that_reads_a_helper_says_once_that_it_cannot_be_judged(page:
     expect(chip).to_have_text("Cannot be judged: “Quiet”")
     chip.click()
     expect(page.locator(".ds-bar-violation")).to_contain_text(
-        "“No server logs.” This cannot be judged: n1.logger holds a Logger, which cannot be recorded")
+        "“No server logs.” This cannot be judged: n1.logger contains an object of class Logger, "
+        "which cannot be recorded")

@@ -74,7 +74,8 @@ def test_a_property_that_reads_a_helper_cannot_be_judged(verdict, read, attribut
         [*map(read, world.servers)]
 
     status, words = verdict(HELPER, never_wrong)
-    assert status == "not evaluable" and "cannot be judged" in words and f".{attribute} contains a Entry" in words
+    assert status == "not evaluable" and "cannot be judged" in words
+    assert f".{attribute} contains an object of class Entry" in words
 
 
 UNSHOWN = """
