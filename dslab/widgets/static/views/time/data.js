@@ -46,7 +46,7 @@ export function lacksFor(line, clock, servers) {
   return servers.map((author, at) => ({ author, needs: needs[at], has: has[at] })).filter((entry) => entry.needs > entry.has);
 }
 
-export const lackWords = (lacks, reader) => (lacks ? `: needs ${lacks.needs} from ${lacks.author}, ${reader} has ${lacks.has}` : "");
+export const lackWords = (lacks, reader) => (lacks ? `: needs ${lacks.needs} from ${lacks.author}, but ${reader} has ${lacks.has}` : "");
 
 /** Each stay of a line in `held`, from event to event; `to` is null if it lasts. `shown` says how it ended. */
 export function heldSpans(trace) {
