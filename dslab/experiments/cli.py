@@ -39,8 +39,8 @@ def build_parser() -> Parser:
     parser = Parser(prog="python -m dslab experiment", description="Reproduce a measurement from a paper.")
     experiments = parser.add_subparsers(dest="experiment", metavar="NAME", required=True)
     about = "Raft paper, Figure 16: time without a leader"
-    raft = experiments.add_parser("raft-elections", help=about, description=f"{about}. Prints a table and saves a "
-                                                                            "plot.")
+    raft = experiments.add_parser("raft-elections", help=about,
+                                  description=f"{about}. Prints a table and saves a plot.")
     raft.add_argument(
         "--preset",
         choices=("figure-16", "wan"),
@@ -62,39 +62,24 @@ def build_parser() -> Parser:
         help="trials per range (default: 1000, or 10000 with --preset wan, as published)",
     )
     raft.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: 1)")
-    raft.add_argument(
-        "--servers", type=whole_number(3, 25), default=5, metavar="N", help="number of servers before the crash "
-                                                                            "(default: 5)"
-    )
-    raft.add_argument(
-        "--failed", type=whole_number(0, 12), metavar="N", help="number of servers that are down, with --preset wan "
-                                                                "(default: 1)"
-    )
+    raft.add_argument("--servers", type=whole_number(3, 25), default=5, metavar="N",
+                      help="number of servers before the crash (default: 5)")
+    raft.add_argument("--failed", type=whole_number(0, 12), metavar="N",
+                      help="number of servers that are down, with --preset wan (default: 1)")
     output = raft.add_mutually_exclusive_group()
     output.add_argument("--json", action="store_true", help="print one JSON object and do not draw a plot")
-    output.add_argument(
-        "--out",
-        type=Path,
-        default=Path("raft-elections.png"),
-        metavar="FILE",
-        help="where to save the plot (default: raft-elections.png)",
-    )
+    output.add_argument("--out", type=Path, default=Path("raft-elections.png"), metavar="FILE",
+                        help="where to save the plot (default: raft-elections.png)")
     raft.set_defaults(run=raft_elections, parser=raft)
 
     about = "time without a leader on real processes, compared with the simulator's prediction"
     live = experiments.add_parser("live-elections", help=about, description=f"Measure {about}.")
-    live.add_argument(
-        "--kills", type=whole_number(1, 1000), default=20, metavar="N", help="number of times to kill the leader with "
-            "SIGKILL (default: 20)"
-    )
-    live.add_argument(
-        "--servers", type=whole_number(3, 9), default=5, metavar="N", help="number of servers, one process each "
-                                                                           "(default: 5)"
-    )
-    live.add_argument(
-        "--timeouts", type=timeouts, default=RECOMMENDED, metavar="LOW-HIGH", help="election timeout range in ms "
-            "(default: 150-300)"
-    )
+    live.add_argument("--kills", type=whole_number(1, 1000), default=20, metavar="N",
+                      help="number of times to kill the leader with SIGKILL (default: 20)")
+    live.add_argument("--servers", type=whole_number(3, 9), default=5, metavar="N",
+                      help="number of servers, one process each (default: 5)")
+    live.add_argument("--timeouts", type=timeouts, default=RECOMMENDED, metavar="LOW-HIGH",
+                      help="election timeout range in ms (default: 150-300)")
     live.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: 1)")
     live.add_argument("--json", action="store_true", help="print one JSON object")
     live.set_defaults(run=live_elections, parser=live)

@@ -322,9 +322,8 @@ def grade_notebook(
     """
     merged = merge(assignment, hand_in)
     if not merged.answers:
-        problem = moved_answers(hand_in) or ("no answer cell was found: write your answers in the notebook you were "
-                                             "given, and hand that in")
-        return unreadable(assignment, name, problem, merged.flags)
+        problem = "no answer cell was found: write your answers in the notebook you were given, and hand that in"
+        return unreadable(assignment, name, moved_answers(hand_in) or problem, merged.flags)
     modules = modules if modules.packages else modules_of(assignment, hand_in, merged)
     run = partial(run, modules=modules) if modules.packages else run
     try:
