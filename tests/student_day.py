@@ -159,7 +159,7 @@ def try_update(student):
 
 def try_doctor(student):
     said = student.dslab("doctor")
-    assert ".venv is ready" in said and "could not be tried" not in said, said
+    assert ".venv is ready" in said and "could not be tested" not in said, said
     if WINDOWS:
         assert "python3 -m" not in said and "fetch kafka" not in said, said
     return ".venv is ready"

@@ -129,5 +129,5 @@ def test_changes_count_whether_or_not_they_are_committed(tmp_path):
         "arrived", "edited", "moved", "new größe"]
     assert changed_files("HEAD", tmp_path) == ["edited", "new größe"]
     for wrong in ("nowhere", "--output=x"):
-        with pytest.raises(SetupError, match=f"knows no '{wrong}'"):
+        with pytest.raises(SetupError, match=f"does not recognise '{wrong}'"):
             changed_files(wrong, tmp_path)

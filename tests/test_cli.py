@@ -132,7 +132,7 @@ def test_each_command_explains_its_arguments(command, options):
         (["run", "raft", "--nodes", "0"], "whole number from 1 to 1000"),
         (["run", "raft", "--seed", "x"], "whole number from 0 up"),
         (["run", "raft", "--until", "1.5"], "whole number"),
-        (["run", "raft", "--schedule", "nowhere.json"], "takes a JSON file"),
+        (["run", "raft", "--schedule", "nowhere.json"], "expects a JSON file"),
         (["run", "raft", "--json", "nowhere/trace.json"], "cannot be written"),
         (["lab", "--port", "0"], "from 1 to 65535"),
         (["lab", "--port", "http"], "from 1 to 65535"),
@@ -148,8 +148,8 @@ def test_a_wrong_argument_is_one_line(here, arguments, says):
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        ("{", "is not JSON (line 1)"),
-        ("[" * 100_000, "is not JSON"),
+        ("{", "is not valid JSON (line 1)"),
+        ("[" * 100_000, "is not valid JSON"),
         ("{}", "a schedule is a list of actions"),
         ("[3]", "action"),
         ('[{"at": 1, "do": "crash", "node": "n9"}]', "n9"),
@@ -254,7 +254,7 @@ def test_a_missing_part_is_explained(monkeypatch):
     """The sentence that a left-out test shows: what is missing and how to get it."""
     monkeypatch.setitem(PARTS, "haproxy", type(PARTS["haproxy"])(("no-such-program",), "labs", "haproxy.org"))
     find.cache_clear()
-    assert why_missing("haproxy") == "needs haproxy: no no-such-program on PATH; get it: haproxy.org"
+    assert why_missing("haproxy") == "needs haproxy: no no-such-program on PATH; to install: haproxy.org"
     find.cache_clear()
 
 
@@ -293,7 +293,7 @@ def start_lab(home: Path, port=None, browser=False) -> subprocess.Popen:
 def announced(process: subprocess.Popen, home: Path) -> tuple[re.Match, str]:
     """The address that a server says it is at, once it does, and all it said."""
     said = home / "said"
-    wait_until(lambda: "Ctrl-C here stops it" in said.read_text("utf-8") or process.poll() is not None)
+    wait_until(lambda: "Ctrl-C here to stop it" in said.read_text("utf-8") or process.poll() is not None)
     lines = said.read_text("utf-8")
     address = re.search(
         r"^JupyterLab is at (http://127\.0\.0\.1:(\d+)/\S+\?token=(\w+))$", lines, re.MULTILINE
@@ -345,8 +345,8 @@ def test_lab_takes_the_next_free_port_and_says_so(tmp_path):
             taken.bind(("127.0.0.1", 8888))
             taken.listen()
         with running_lab(tmp_path, browser=os.name != "nt") as (_, address, lines):
-            assert f"Port 8888 is in use: taking {address[2]}\n" in lines
-            assert ("No browser can be opened here" in lines) == (sys.platform == "linux")
+            assert f"Port 8888 is in use: using {address[2]} instead\n" in lines
+            assert ("Cannot open a browser here" in lines) == (sys.platform == "linux")
 
 
 @pytest.mark.slow

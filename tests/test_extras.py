@@ -78,7 +78,7 @@ def test_an_extra_from_its_first_import_to_its_repair(course, tool, monkeypatch)
     assert (site / "cramjam-98.dist-info/INSTALLER").read_text().strip() == tool
 
     said, progress = run(course, PROVIDE.format("java") + "; extras.provide('java')")  # the index has no Java
-    assert "Java could not be installed, because the package index has no ready-made" in said
+    assert "Java could not be installed, because the package index has no prebuilt" in said
     assert progress.count("Installing Java") == 1
     assert run(course, IMPORT) == ("98\n", "")
 
@@ -125,7 +125,7 @@ def test_new_pins_renew_the_extras_that_are_there_and_survive_their_failure(cour
     updated.failing = {"--only-binary": "it was killed"}
     updated.ensure()
     assert [step for step in updated.steps if "without" in step] == [
-        "Going on without the pinned version of Java, because it was killed"]
+        "Continuing without the pinned version of Java, because it was killed"]
     assert updated.ready()
     next_start = Scripted(course)
     next_start.finish_extras()

@@ -89,7 +89,7 @@ REFUSED = {
     'import { count as total } from "./library.js";': "can change",
     'import library from "./library.js";': "this import",
     'import * as library from "./library.js";': "this import",
-    'import { select } from "d3";': "file of ours",
+    'import { select } from "d3";': "relative path",
     'import "./missing.js";': "no file",
     'import "./main.js";': "cycle",
     "export default 1;": "this export",
@@ -97,14 +97,14 @@ REFUSED = {
     'export { shown } from "./library.js";': "this export",
     "const a = 1; export { a as b };": "this export",
     "export { shown };": "not declared",
-    "function f() { return import.meta.url; }": "no address",
-    'function f() { return import("./library.js"); }': "no address",
+    "function f() { return import.meta.url; }": "no URL",
+    'function f() { return import("./library.js"); }': "no URL",
     "const a = await f();": "await",
     "var a;": "var",
     "const { a = 1 } = {};": "pattern",
     "const a = 1\nconst b = 2;": "semicolon",
-    "function f() {": "no partner",
-    'f("text);': "no partner",
+    "function f() {": "is unmatched",
+    'f("text);': "is unmatched",
 }
 
 

@@ -44,14 +44,14 @@ def test_the_names_of_lessons_work_but_are_not_listed():
     ("simulat", "; did you mean 'simulate'?"),
     ("lab", "; did you mean 'Lab'?"),
     ("rafts", "; did you mean 'raft'?"),
-    ("judge_kez", "; dir(dslab) lists the library"),
+    ("judge_kez", "; dir(dslab) lists the library's names"),
     ("no.such", ""),
     ("_private", ""),
 ])
 def test_an_unknown_name_gets_advice(name, advice):
     with pytest.raises(AttributeError) as caught:
         getattr(dslab, name)
-    assert str(caught.value) == f"dslab has no name {name!r}{advice}"
+    assert str(caught.value) == f"dslab has no attribute {name!r}{advice}"
 
 
 def test_importing_dslab_loads_none_of_it():
@@ -60,7 +60,7 @@ def test_importing_dslab_loads_none_of_it():
                "print(*sorted(name for name in sys.modules if name.startswith(('dslab', 'difflib'))))")
     answer = subprocess.run([sys.executable, "-c", program], cwd=ROOT, capture_output=True, text=True, check=True)
     assert answer.stdout.splitlines() == [
-        "dslab has no name 'live' yet; write `import dslab.live` first", "dslab dslab.moved dslab.protocols"]
+        "dslab has no attribute 'live' yet; write `import dslab.live` first", "dslab dslab.moved dslab.protocols"]
 
 
 # ---- the examples and the page

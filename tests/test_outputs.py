@@ -13,9 +13,9 @@ from dslab.outputs import RECORD, Output, OutputError, marked, record_of, write_
 def test_an_input_is_known_under_any_name(tmp_path, link):
     (history := tmp_path / "h.edn").write_text("<svg")
     link(history, tmp_path / "h.svg")
-    with pytest.raises(OutputError, match="reads this file"):
+    with pytest.raises(OutputError, match="overwrite its own input"):
         write_file(tmp_path / "h.svg", "picture", inputs=[None, history], ours=marked(b"<svg"))
-    with pytest.raises(OutputError, match="something else"):
+    with pytest.raises(OutputError, match="another output"):
         write_file(tmp_path / "new", "picture", others=[tmp_path / "." / "new"])
     assert history.read_text() == "<svg"
 
@@ -25,7 +25,7 @@ def test_only_an_empty_file_or_our_own_is_replaced(tmp_path):
     for text in ("<svg 1", "<svg 2"):
         write_file(file, text, ours=marked(b"<svg"))
     file.write_text("mine")
-    with pytest.raises(OutputError, match="did not write"):
+    with pytest.raises(OutputError, match="was not written by this command"):
         write_file(file, "<svg 3", ours=marked(b"<svg"))
     assert file.read_text() == "mine" and {path.name for path in tmp_path.iterdir()} == {"x.svg", ".x.svg.dslab"}
 
@@ -38,7 +38,7 @@ def test_an_edited_file_is_kept_although_it_still_has_our_marks(tmp_path, capsys
             write_file(file, text, ours=marked(b"<svg"))
     assert [path.read_text() for path in sorted(tmp_path.glob("x.*"))] == [
         "<svg 2", "<svg from elsewhere", "<svg with a label"]
-    assert "was changed after dslab wrote it; that version is now x.svg.kept-2" in capsys.readouterr().err
+    assert "was changed after dslab wrote it; that version has been kept as x.svg.kept-2" in capsys.readouterr().err
 
 
 def test_a_table_is_kept_in_a_folder_that_was_copied_without_its_record(tmp_path):
@@ -65,7 +65,7 @@ def test_a_folder_has_one_writer_and_one_owner(tmp_path):
         with pytest.raises(OutputError, match="another run"):
             Output(tmp_path, "reports", "midterm")
     for kind, of, key in (("exams", None, ""), ("reports", "final", ""), ("reports", "midterm", "b")):
-        with pytest.raises(OutputError, match="it holds the reports of"):
+        with pytest.raises(OutputError, match="already contains the reports for"):
             Output(tmp_path, kind, of, key=key)
     with pytest.raises(OutputError, match="part of the reports"):
         write_file(tmp_path / "students" / "ada.html", "other", ours=lambda _: True)

@@ -222,6 +222,6 @@ def test_a_home_folder_that_takes_nothing(home, how, reason):
         pytest.skip("needs the right to mount a file system of one's own")
     with started(home, *inside) as (_, url, token, said):
         assert said.read_text("utf-8") == (
-            f"Your home folder cannot be written ({reason}): JupyterLab forgets its settings when you stop it\n"
+            f"Your home folder is not writable ({reason}): JupyterLab's settings will be lost when you stop it\n"
         )
         assert asyncio.run(in_kernel(url, token, "print(6 * 7)")) == "42\n"

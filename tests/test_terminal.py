@@ -81,4 +81,4 @@ def test_fetch_is_advised_only_where_it_helps(name, monkeypatch):
     variable = f"DSLAB_{name.upper()}"
     assert f"-m dslab fetch {name}" in advice("posix", {})
     assert advice("nt", {}) == "on Windows, run the course in WSL"
-    assert advice("posix", {variable: "none"}) == f"remove the variable {variable}"
+    assert advice("posix", {variable: "none"}) == f"unset the {variable} variable"

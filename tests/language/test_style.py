@@ -32,7 +32,7 @@ def test_advice_names_the_file_and_the_line(tmp_path):
     shape, sentence = advice(own_section(tmp_path, OWN))
     assert shape.startswith("11_own/spares/lesson.py, line 1: ")
     assert "`Prediction`" in shape and "one exercise" in shape and '"reading"' in shape and '"why"' not in shape
-    assert sentence.startswith("11_own/spares/lesson.py, line 5: split this sentence of 36 words")
+    assert sentence.startswith("11_own/spares/lesson.py, line 5: split this 36-word sentence")
     assert sentence.endswith(': "Given … euros, we must decide and wait and wait and wait …"')
 
 

@@ -125,7 +125,7 @@ def add_a_part(clone: Path) -> None:
     start, build = steps(ADD)
     run(clone, *start)
     apply_diff(clone, ADD)
-    assert "1 exercise and 2 mutants proved" in run(clone, *build)
+    assert "1 exercise and 2 mutants verified" in run(clone, *build)
     assert numbers(clone) == "3.1 3.2 3.3 3.4 3.6 3.7"
 
 
@@ -149,7 +149,7 @@ def take_the_corrections(clone: Path) -> None:
         "dslab/notebooks.sha256", "notebooks/03-storage.ipynb", "notebooks/README.md", "notebooks/data/course.json",
         "notebooks/data/cells.json", "notebooks/data/outline.json", "notebooks/source/course.toml",
         "notebooks/source/built.txt"}
-    assert re.fullmatch(r".*course\.toml\D+3\b.*Git has left two versions.*\n", run(clone, build, status=1))
+    assert re.fullmatch(r".*course\.toml\D+3\b.*there is a Git merge conflict.*\n", run(clone, build, status=1))
     write(clone, "course.toml", choice.replace('"spanner"', '"spanner", "backups"'))
 
     assert "both have the number 3.7" in run(clone, build, status=1)

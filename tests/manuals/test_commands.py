@@ -183,7 +183,7 @@ def test_a_program_is_tested_as_its_manual_says(capsys):
     assert Path("maelstrom-lin-kv.html").is_file()
     write("search.py", blocks(PAGES["dslab/docs/testing-programs.md"], "python")[1])
     dslab("find-failure search.py --case failure.json", status=1)
-    assert 'breaks "Linearizable"' in capsys.readouterr().out
+    assert 'violates "Linearizable"' in capsys.readouterr().out
     dslab("run search.py --case failure.json", status=1)
     assert "violated  Linearizable" in capsys.readouterr().out
 
@@ -227,7 +227,8 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     dslab("grade ANSWERS.csv --assignment QUIZ --out REPORTS")
     said = "".join(capsys.readouterr())
     assert "b: 12 of 30" in said
-    for line in ("b: no full sheet on whole-raft (0 of 3 questions)", "No full sheet, so the mark is provisional: b."):
+    for line in ("b: no full sheet on whole-raft (0 of 3 questions)",
+                 "These students did not get a full sheet, so their marks are provisional: b."):
         assert line in said and line in PAGES["dslab/docs/exams.md"]
 
 

@@ -42,4 +42,4 @@ def test_the_saved_run_breaks_the_fair_example(capsys):
     fair = ROOT / "notebooks/data/projects/fair"
     dslab.watch_project(fair, "nothing lost", report=fair / "failing-run.json")
     printed = capsys.readouterr().out
-    assert '"nothing lost" breaks' in printed and "got 114 from n3" in printed and "got 113 from n1" in printed
+    assert '"nothing lost" is violated' in printed and "got 114 from n3" in printed and "got 113 from n1" in printed
