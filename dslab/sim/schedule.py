@@ -21,7 +21,7 @@ from .verbs import REQUIRED, VERB_TABLE, VERBS, _client, _number
 
 Action = dict[str, Any]
 LONGEST_MS = 10_000_000_000        # about four months; beyond it microseconds lose their exactness in a browser
-_moment = _number(0, LONGEST_MS, "ms")
+_moment = _number(0, LONGEST_MS, "a number of ms")
 
 
 @accepts_numpy

@@ -39,7 +39,7 @@ REQUIRED = object()
 def _number(low: float, high: float, what: str) -> Callable[[Any, Any], str | None]:
     def check(value: Any, system: Any) -> str | None:
         ok = isinstance(value, (int, float)) and not isinstance(value, bool) and low <= value <= high
-        return None if ok else f"{what} from {low:g} to {high:g}"
+        return None if ok else f"{what} from {low:,.12g} to {high:,.12g}"
     return check
 
 
@@ -153,7 +153,7 @@ def _message_type(value: Any, system: Any) -> str | None:
     return None if isinstance(value, str) and value else 'the name of a message class, such as "Vote"'
 
 
-_duration = _number(0, 86_400_000, "ms")
+_duration = _number(0, 86_400_000, "a number of ms")
 _message = _number(0, 2**53, "a message's number")
 _probability = _number(0, 1, "a probability")
 
@@ -253,7 +253,7 @@ VERB_TABLE = {
         "Shifts a node's clock by `offset` ms, or makes it run `rate` times as fast.",
         "changed {node}'s clock",
         "{node}'s clock is off by {offset:g} ms and runs at {rate:g} times the true speed",
-        {"node": (REQUIRED, _node), "offset": (0, _number(-86_400_000, 86_400_000, "ms")),
+        {"node": (REQUIRED, _node), "offset": (0, _number(-86_400_000, 86_400_000, "a number of ms")),
          "rate": (1.0, _number(0.01, 100, "a factor"))},
         positional=1, statuses=("up", "paused"), happened="{node}'s clock changed",
         lasts=Lasting("{node}'s clock is wrong", "skew")),
@@ -274,7 +274,7 @@ VERB_TABLE = {
         "{node} becomes Byzantine",
         {"node": (REQUIRED, _node), "behaviour": (REQUIRED, _choice(*BEHAVIOURS)),
          "fields": (None, _optional(_lies)), "to": (None, _optional(_receivers)),
-         "by": (None, _optional(_number(0, 86_400_000, "ms")))},
+         "by": (None, _optional(_number(0, 86_400_000, "a number of ms")))},
         positional=2, happened="{node} became Byzantine"),
     "turn_loyal": Verb(
         "Makes a Byzantine node follow its code again.",
@@ -334,7 +334,7 @@ VERB_TABLE = {
         "Delays a message by the given number of ms.",
         "delayed {message}",
         "{message} is delayed by {by:g} ms",
-        {"message": (REQUIRED, _message), "by": (REQUIRED, _number(0, 86_400_000, "ms"))},
+        {"message": (REQUIRED, _message), "by": (REQUIRED, _number(0, 86_400_000, "a number of ms"))},
         positional=1, happened="a message to {node} was delayed"),
     "duplicate": Verb(
         "Makes a message arrive twice.",

@@ -44,7 +44,7 @@ GLOSSARY = {
     "lock": Entry("lock", "marks who believes it holds a lock"),
     "client": Entry("client", "sends requests to the servers"),
     "crashed": Entry("crashed", "does nothing until it restarts"),
-    "absent": Entry("absent", "has left, or has not joined yet"),
+    "absent": Entry("absent", "offline: has left, or has not joined yet"),
     "faulty": Entry("faulty", "may lie, delay messages or omit them"),
     "timer": Entry("grey arc", "shows the time left: {timers}"),
     "vote": Entry("vote", "is filled in once it is granted"),

@@ -282,7 +282,7 @@ def test_a_fork_sends_nothing_but_its_own_part_before_it_answers(lab: Lab) -> No
 BAD = [
     (lambda lab: lab.crash("n9"), "crash: node must be one of n1, n2, n3, n4, n5, c1, not 'n9'"),
     (lambda lab: lab.crash(), "crash is missing 'node'"),
-    (lambda lab: lab.crash("n1", at=-1), "crash: 'at' must be ms"),
+    (lambda lab: lab.crash("n1", at=-1), "crash: 'at' must be a number of ms"),
     (lambda lab: lab.crash("n1", "n2"), "crash takes node and at="),
     (lambda lab: lab.partition(["n1"], ["n1"]), "partition: groups must be a list of groups"),
     (lambda lab: lab.request(object()), "class object is not plain data"),
