@@ -120,7 +120,7 @@ def test_a_request_needs_an_answer_unless_its_client_has_crashed():
             pass
 
     system, asks = System(Deaf, 1, clients=1).recovering(every_request_is_answered), [at(0, "request", command="x")]
-    assert judged(system, asks).violation.text.startswith("c1 has no answer to `x`")
+    assert judged(system, asks).violation.text.startswith("c1 has not received a reply to `x`")
     assert judged(system, [*asks, at(5, "crash", node="c1"), at(9, "restart", node="c1")]).status == "held"
 
 

@@ -27,22 +27,23 @@ def recorded(*told):
 
 
 @pytest.mark.parametrize(("model", "told", "right", "why"), [
-    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2), ("drain", [1])], "ok", "element that went in"),
-    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("drain", [2])], "violation", "1 was put in and never came out"),
-    ("total-queue", [("enqueue", 1), ("dequeue", 1), ("dequeue", 1)], "ok", "1 of it more often than it went in"),
-    ("total-queue", [("enqueue", 1), ("dequeue", None)], "unknown", "1 did not come out, and may still be inside"),
-    ("total-queue", [("enqueue", 1), ("dequeue", None, "info"), ("drain", [])], "unknown", "got no reply"),
-    ("total-queue", [("dequeue", 5), ("enqueue", 5)], "violation", "5 came out and had not been put in"),
+    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2), ("drain", [1])], "ok", "every enqueued element"),
+    ("total-queue", [("enqueue", 1), ("enqueue", 2), ("drain", [2])], "violation", "1 was enqueued but never dequeued"),
+    ("total-queue", [("enqueue", 1), ("dequeue", 1), ("dequeue", 1)], "ok", "1 of them too many times"),
+    ("total-queue", [("enqueue", 1), ("dequeue", None)], "unknown",
+     "1 of the elements never came out, but may still be in the queue"),
+    ("total-queue", [("enqueue", 1), ("dequeue", None, "info"), ("drain", [])], "unknown", "unanswered request"),
+    ("total-queue", [("dequeue", 5), ("enqueue", 5)], "violation", "5 was dequeued without having been enqueued"),
     ("fifo-queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 1), ("dequeue", 2), ("dequeue", None)], "ok", "order"),
     ("queue", [("enqueue", 1), ("enqueue", 2), ("dequeue", 2)], "violation", "dequeue: 2` cannot be placed"),
     ("counter", [("add", 1), ("add", 2), ("read", 3)], "ok", "order"),
     ("counter", [("add", 1), ("add", 2, "info"), ("read", 2)], "violation", "read: 2` cannot be placed"),
-    ("unique-ids", [("generate", "a"), ("generate", "b")], "ok", "no id was given twice"),
-    ("unique-ids", [("generate", "a"), ("generate", "a")], "violation", "a was given twice"),
+    ("unique-ids", [("generate", "a"), ("generate", "b")], "ok", "no id was issued twice"),
+    ("unique-ids", [("generate", "a"), ("generate", "a")], "violation", "a was issued twice"),
     ("set-full", [("add", 1), ("read", []), ("read", [1])], "ok", "1 of 1 were missed by a stale read"),
-    ("set-full", [("add", 1), ("read", [1]), ("read", [])], "violation", "1 was there and is lost"),
-    ("set-full", [("add", 1), ("read", [1, 1])], "violation", "1 is there twice"),
-    ("set-full", [("add", 1)], "unknown", "no read came after"),
+    ("set-full", [("add", 1), ("read", [1]), ("read", [])], "violation", "1 was in the set but has been lost"),
+    ("set-full", [("add", 1), ("read", [1, 1])], "violation", "1 appears twice"),
+    ("set-full", [("add", 1)], "unknown", "no read took place after"),
     ("set", [("add", 1), ("read", []), ("read", [1])], "violation", "cannot be placed"),
 ])
 def test_recorded_workloads(model, told, right, why, tmp_path, capsys):
@@ -54,8 +55,8 @@ def test_recorded_workloads(model, told, right, why, tmp_path, capsys):
 
 
 @pytest.mark.parametrize(("model", "told", "says"), [
-    ("total-queue", [("add", 1)], "line 1: a total-queue has no 'add', only enqueue, dequeue, drain"),
-    ("counter", [("add", "x")], "line 1: add of a counter has a number, not x"),
+    ("total-queue", [("add", 1)], "line 1: a total-queue does not support 'add', only enqueue, dequeue, drain"),
+    ("counter", [("add", "x")], "line 1: add on a counter requires a number, not x"),
 ])
 def test_what_they_do_not_know_is_refused(model, told, says, tmp_path, capsys):
     (tmp_path / "history.jsonl").write_text(recorded(*told))

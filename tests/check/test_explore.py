@@ -155,7 +155,7 @@ def test_raft_without_a_durable_vote_elects_two_leaders():
     assert broken.system.code.endswith(".stepped()")
     sound = explore(raft.cluster(3, clients=0), timeouts={"election": 2})
     assert sound.result == "exhausted" and sound.goals == {"has_leader": True, "commits": False}
-    assert not sound.passed and "commits was met nowhere, so the search has not passed" in repr(sound)
+    assert not sound.passed and "commits was never reached, so the search has not passed" in repr(sound)
     assert sound.text.startswith("The search tried every run") and "No run reached commits" in sound.text
 
 
@@ -283,11 +283,11 @@ def test_every_outcome_of_a_draw_is_followed_and_replays(draw):
 
 
 @pytest.mark.parametrize(("draw", "words"), [
-    (lambda node: node.now, "n1 in on_flip_timeout: it reads self.now, and the explorer has no clock"),
+    (lambda node: node.now, "n1 in on_flip_timeout: it reads self.now, but the explorer has no clock"),
     (lambda node: node.random.random(), "calls self.random.random(), which has too many outcomes"),
     (lambda node: node.random.uniform(1, 2), "set_timer(..., between=(lowest, highest))"),
     (lambda node: node.random.randrange(100), "draws one of 100 outcomes from self.random; the explorer follows at"),
-    (lambda node: (x for x in ()), "n1.side holds what the explorer cannot compare"),
+    (lambda node: (x for x in ()), "n1.side contains a value that the explorer cannot compare"),
     (lambda node: node.send("n9", Ping(1)), "there is no node 'n9' to send to"),
     (lambda node: node.set_timer("flap", after=1), "timer 'flap' has no handler: did you mean 'flip'?"),
 ])
@@ -303,7 +303,7 @@ def test_draws_while_starting_are_refused():
     class Early(Node):
         def on_start(self):
             self.side = self.random.choice("ht")
-    with pytest.raises(NodeError, match=r"draws from self\.random while it starts"):
+    with pytest.raises(NodeError, match=r"draws from self\.random during start-up"):
         explore(System(Early, 1))
 
 
@@ -526,7 +526,7 @@ def test_traitor_that_sends_while_it_starts_is_refused():
         def on_ping(self, sender, m):
             """Nothing."""
     assert explore(System(Early, 3), traitors={"n1": []}).result == "exhausted"
-    with pytest.raises(NodeError, match="n1 in on_start: it sends while it starts, and a faulty server cannot lie"):
+    with pytest.raises(NodeError, match="n1 in on_start: it sends during start-up, but a faulty server cannot lie"):
         explore(System(Early, 3), traitors={"n1": [{"number": 2}]})
 
 
@@ -539,11 +539,11 @@ def test_spent_budget_is_never_a_pass():
 
     def interrupt(unfinished):
         raise KeyboardInterrupt
-    for arguments, why in (({"states": 500}, "500 states"), ({"depth": 3}, "depth of 3"),
+    for arguments, why in (({"states": 500}, "500 states"), ({"depth": 3}, "depth limit of 3"),
                            ({"memory": 1000}, "1,000 bytes"),
                            ({"progress": interrupt}, "Ctrl-C"), ({"search": "random walk", "states": 100}, "100 steps"),
                            ({"search": "depth-first", "states": 500}, "500 states"),
-                           ({"search": "depth-first", "depth": 3}, "depth of 3")):
+                           ({"search": "depth-first", "depth": 3}, "depth limit of 3")):
         found = explore(cluster, timeouts={"election": 2}, goals=(), **arguments)
         assert found.result == "budget spent" and why in found.why and not found.passed
         assert "proves nothing" in repr(found)
@@ -568,7 +568,7 @@ def test_search_goes_on_where_a_goal_was_met():
     assert second.result == "violated" and replays(second)
     verbs = [action["do"] for action in second.case.schedule]
     assert verbs.count("timeout") == 2 and verbs.index("crash") > verbs.index("deliver")
-    with pytest.raises(ScheduleError, match="commits was met nowhere"):
+    with pytest.raises(ScheduleError, match="commits was never reached"):
         first.where("commits")
     with pytest.raises(ScheduleError, match="no goal 'peace'"):
         first.where("peace")
@@ -600,7 +600,7 @@ def test_search_from_an_unfinished_one_is_no_pass():
     first = explore(cluster, timeouts=4, goals=(told,), states=18)
     assert first.result == "budget spent" and first.goals["told"]
     second = explore(cluster, goals=(), start=first.where("told"))
-    assert second.result == "budget spent" and not second.passed and "was not finished" in second.why
+    assert second.result == "budget spent" and not second.passed and "did not finish" in second.why
     assert "states where told was met" in repr(second)
     whole = explore(cluster, timeouts=1, goals=(told,))
     assert explore(cluster, goals=(), start=whole.where("told")).passed
@@ -662,18 +662,18 @@ def test_property_that_cannot_be_judged_is_no_pass():
 
 
 @pytest.mark.parametrize(("arguments", "words"), [
-    ({"network": "twice"}, "network is"), ({"search": "wide"}, "search is one of"),
+    ({"network": "twice"}, "network must be"), ({"search": "wide"}, "search must be one of"),
     ({"crashes": -1}, "crashes must be"),
-    ({"copying": "none"}, "copying is"), ({"timeouts": {"election": -1}}, r"timeouts\['election'\] must be"),
+    ({"copying": "none"}, "copying must be"), ({"timeouts": {"election": -1}}, r"timeouts\['election'\] must be"),
     ({"requests": [{"command": "x=1", "to": "n9"}]}, "to must be"), ({"symmetry": True}, "does not say which nodes"),
     ({"traitors": {"n1": [{"colour": "red"}]}}, "no message has a field 'colour'"),
-    ({"traitors": ["n1"]}, "traitors must be a dict"), ({"traitors": {"n1": {"term": 2}}}, "lies of n1 must be a list"),
+    ({"traitors": ["n1"]}, "traitors must be a dict"), ({"traitors": {"n1": {"term": 2}}}, "n1's lies must be a list"),
     ({"timeouts": {"electoin": 3}}, "no timer 'electoin'; the timers are .*election"),
     ({"timeouts": "any"}, "timeouts must be a whole number"), ({"states": "x"}, "states must be"),
     ({"states": -1}, "states must be"), ({"depth": "a"}, "depth must be"), ({"depth": -1}, "depth must be"),
     ({"memory": -1}, "memory must be"), ({"seed": "q"}, "seed must be"), ({"goals": never}, "goals must be a list"),
     ({"always": [3]}, "always must be a list"), ({"requests": ["x=1"]}, "requests must be a list"),
-    ({"start": 3}, "start must be what")])
+    ({"start": 3}, "start must be the result of")])
 def test_wrong_arguments_are_named(arguments, words):
     """One sentence."""
     with pytest.raises(DslabError, match=words):
@@ -726,7 +726,7 @@ def test_a_property_that_looks_at_all_nodes_waits_until_they_have_started():
 
 def test_goals_of_one_name_are_refused():
     """An unmet one would hide behind one that is met."""
-    with pytest.raises(ScheduleError, match="both called '<lambda>'"):
+    with pytest.raises(ScheduleError, match="two functions called '<lambda>'"):
         explore(System(Node, nodes=1), goals=[lambda world: False, lambda world: True])
 
 
@@ -757,7 +757,7 @@ def test_what_belongs_to_one_object_is_refused(what):
         def on_go_timeout(self):
             self.count += 1
 
-    with pytest.raises(NodeError, match=r"n1\.held holds what the explorer cannot compare"):
+    with pytest.raises(NodeError, match=r"n1\.held contains a value that the explorer cannot compare"):
         explore(System(Holder, nodes=1), timeouts=2, goals=())
 
 
@@ -801,9 +801,9 @@ def nested(node):
 
 
 @pytest.mark.parametrize(("handler", "words"), [
-    (lambda node, outside=[]: node.kept.append(outside.append(1) or len(outside)), "it does not do the same again"),
-    (nested, "is nested too deeply to be compared"),
-    (lambda node: node.kept.append(node.kept), "holds something that holds itself")])
+    (lambda node, outside=[]: node.kept.append(outside.append(1) or len(outside)), "behaves differently when rerun"),
+    (nested, "is nested too deeply to compare"),
+    (lambda node: node.kept.append(node.kept), "a value that contains itself")])
 def test_what_no_state_can_be_made_of_is_refused(handler, words):
     """One sentence with node and handler."""
     with pytest.raises(NodeError, match=words) as caught:
@@ -873,12 +873,12 @@ def test_symmetry_is_refused_where_a_handler_compares_names():
     cluster.interchangeable = (("n1", "n2"),)
     assert explore(cluster, timeouts=1).result == "violated"
     for search in ("breadth-first", "depth-first", "random walk"):
-        with pytest.raises(ScheduleError, match=r"Greeter\.on_greeting does something else when n1 and n2"):
+        with pytest.raises(ScheduleError, match=r"Greeter\.on_greeting behaves differently when n1 and n2"):
             explore(cluster, timeouts=1, symmetry=True, search=search, states=1_000)
 
 
 def test_a_search_without_a_step_proves_nothing_and_says_what_to_allow():
     found = explore(System(Greeter, 2, always=[nobody_is_senior]))
     assert (found.result, found.transitions, found.passed) == ("exhausted", 0, False)
-    assert str(found) == "exhausted: nothing could happen, which proves nothing; allow timers to run out (timeouts=1)"
+    assert str(found) == "exhausted: nothing could happen, which proves nothing; allow timers to expire (timeouts=1)"
     assert "requests=" in str(explore(raft.cluster(3), goals=())) and "timeouts=1" in str(explore(raft.cluster(3)))

@@ -66,9 +66,9 @@ def replays(found):
 
 def test_eventually_passes_and_tells_of_runs_that_end_without_it():
     found = explore(System(Race, 2, eventually=[done("n2")]))
-    assert found.passed and "in some run, but there are runs that end without it" in found.text
-    assert "in some run" in repr(found)
-    assert "in some run." in explore(System(Retrying, 2, eventually=[done("n2")])).text
+    assert found.passed and "in at least one run, but some runs end in a state where it does not hold" in found.text
+    assert "in at least one run" in repr(found)
+    assert "in at least one run." in explore(System(Retrying, 2, eventually=[done("n2")])).text
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_a_dead_end_has_numbered_steps():
     assert found.text.splitlines()[1:] == [
         "   1. Enter from n1 to n2 arrives.",
         "   2. Unlock from n1 to n2 arrives.",
-        "This is a dead end after 2 actions: somebody is not done, and nothing more can happen.",
+        "The run reaches a dead end after 2 actions: somebody is not done, and nothing more can happen.",
     ]
 
 
@@ -223,7 +223,7 @@ def test_ordinary_python_gets_true_verdicts():
     assert not explore(System(Race, 2, eventually=[done("n1"), done("n2")])).passed
     assert not explore(race, goals=[lambda world: "not done yet"]).passed
     assert explore(race, always=[partial(lambda limit, world: None, 1)]).passed
-    assert "let the nodes note them" in explore(race, always=[lambda world: len(world.messages) < 9]).text
+    assert "make the nodes record them" in explore(race, always=[lambda world: len(world.messages) < 9]).text
 
 
 def test_a_deadline_cannot_be_judged_but_a_sentence_may_name_the_time():
@@ -253,7 +253,7 @@ def test_no_property_that_reads_the_time_passes():
 @pytest.mark.parametrize("protocol", [chord, consistent_hashing])
 def test_the_deadlines_of_the_course_are_left_out_and_named(protocol):
     found = explore(protocol.cluster(2), requests=[{"command": "x=1"}], goals=[])
-    assert found.passed and "says nothing about" in found.text and "left out" in repr(found)
+    assert found.passed and "says nothing about" in found.text and "skipped" in repr(found)
 
 
 def test_a_namesake_hides_no_dead_end():
@@ -276,9 +276,9 @@ def test_only_a_failed_result_warns_as_a_truth_value():
 
 def test_the_text_names_what_was_not_tried():
     text = explore(three_phase.system(True)).text
-    assert "timer `alone` never ran out" in text and "Crashes, restarts, losses and duplicates were not tried" in text
+    assert "timer `alone` never expired" in text and "Crashes, restarts, losses and duplicates were not tried" in text
     text = explore(three_phase.system(False), timeouts=1, crashes=1).text
-    assert "allow 1 timeout and 1 crash" in text and "never ran out" not in text
+    assert "allow 1 timeout and 1 crash" in text and "never expired" not in text
     doubling = System(Race, 2, network=Network(duplicate=0.5))
     assert "no property" in explore(doubling).text and "network duplicates" in explore(doubling).text
     assert "network duplicates" not in explore(doubling, duplicates=1).text
@@ -306,7 +306,7 @@ class TwoTimers(Node):
 def test_only_a_timer_that_matters_contradicts_a_run(first, wrong, flagged):
     system = System(TwoTimers, 1, options={"first": first}, always=[lambda world: world.servers[0].rang not in wrong])
     found = explore(system, timeouts=2)
-    assert found.result == "violated" and ("contradicts" in found.text) == flagged
+    assert found.result == "violated" and ("is inconsistent" in found.text) == flagged
 
 
 @message
@@ -332,27 +332,27 @@ class Metronome(TwoTimers):
 def test_a_run_with_a_periodic_timer_is_flagged_only_if_the_simulator_does_not_fail(period, fewest):
     system = System(Metronome, 1, options={"period": period}, always=[lambda w: w.servers[0].rang not in range(fewest)])
     (verdict,) = check_trace(simulate(system, seed=1, until=200))
-    assert ("contradicts" in explore(system, timeouts=1).text) == (verdict.status == "held")
+    assert ("is inconsistent" in explore(system, timeouts=1).text) == (verdict.status == "held")
 
 
 def test_a_run_too_long_for_the_check_of_timers_says_so():
     system = System(Metronome, 1, always=[lambda world: world.servers[0].ticks < 210])
-    assert "too long to compare" in explore(system, timeouts={"tick": 210}).text
+    assert "too long to check against" in explore(system, timeouts={"tick": 210}).text
 
 
 def test_repaired_redlock_is_flagged_and_real_bugs_are_not():
-    assert "contradicts" in explore(redlock.system(False), timeouts={"try": 2, "expiry": 4}).text
+    assert "is inconsistent" in explore(redlock.system(False), timeouts={"try": 2, "expiry": 4}).text
     for found in (
         explore(redlock.system(True), timeouts={"try": 2}, crashes=1, restarts=1),
         explore(three_phase.system(True), timeouts=2),
     ):
-        assert found.result == "violated" and "contradicts" not in found.text
+        assert found.result == "violated" and "is inconsistent" not in found.text
 
 
 def test_every_verb_has_a_sentence_and_the_trace_supplies_names():
     assert all(verb.happens for verb in VERB_TABLE.values())
     schedule = [at(1, "timeout", node="n1"), at(1200, "partition", groups=[["n2"]])]
     assert numbered_steps(schedule, simulate(System(Retrying, 3), seed=1, schedule=schedule, until=2)) == [
-        "   1. At 1 ms, n1's timer `again` runs out.",
+        "   1. At 1 ms, n1's `again` timer expires.",
         "   2. At 1,200 ms, the network splits into {n2} and {n1, n3}.",
     ]

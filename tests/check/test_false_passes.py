@@ -93,7 +93,7 @@ def blinking(**options):
 @pytest.mark.parametrize("off", [50, 950, 4_000])
 def test_a_goal_that_comes_and_goes_gets_a_counterexample(on, off):
     found = find_failure(blinking(on=on, off=off), 1)
-    assert found.result == "violated" and "comes and goes" in found.text
+    assert found.result == "violated" and "holds only intermittently" in found.text
     assert replayed(found.system, found.case) == found.verdict
 
 

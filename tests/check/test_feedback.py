@@ -15,12 +15,12 @@ def failure(answer, cluster, like, *cases):
 
 def test_an_attribute_that_only_the_check_has_is_no_difference():
     text, _ = failure(lambda own, received, marked: received, ring.steps.passing, ring.steps.right, *ring.steps.RING)
-    assert "With your answer: n1 sends Election(number=2) to n2. With a right answer: n1 sends no Election" in text
+    assert "With your answer: n1 sends Election(number=2) to n2. With a correct answer: n1 sends no Election" in text
 
 
 def test_the_hint_is_left_out_where_the_task_names_no_attribute():
     text, _ = failure(lambda n, f: n, pbft.steps.counting, pbft.cluster, *pbft.steps.QUORUM)
-    assert "Requests are answered" in text and "first step" not in text and "leads" not in text
+    assert "Requests are answered" in text and "first step" not in text and "leader" not in text
 
 
 def test_a_message_that_waits_for_the_disk_is_not_called_unsent():

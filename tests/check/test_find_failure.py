@@ -227,7 +227,7 @@ def test_own_clients_get_requests_only_if_something_can_take_them():
 def test_a_pass_says_what_it_rests_on():
     found = find_failure(System(Beating, 2, always=[anything]), 9, until=500, kinds=["request", "pause"])
     assert found and found.case is None
-    for words in ("9 runs", "500 ms", "Tried: pause.", "Not tried: request, crash", "never ran out: doubt."):
+    for words in ("9 runs", "500 ms", "Tried: pause.", "Not tried: request, crash", "never expired: doubt."):
         assert words in found.text
 
 
@@ -324,4 +324,4 @@ def test_a_timer_that_ran_out_with_another_argument_is_not_listed():
             self.set_timer(("round", number + 1), after=100)
 
     found = find_failure(System(Rounds, 1, always=[anything]), 2, until=500, kinds=["pause"])
-    assert found and "never ran out" not in found.text
+    assert found and "never expired" not in found.text

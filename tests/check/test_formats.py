@@ -24,13 +24,13 @@ def test_edn(text, value):
 
 
 @pytest.mark.parametrize(("text", "says"), [
-    ("[1\n2", "line 2: this is not EDN: it ends before a closing ]"),
+    ("[1\n2", "line 2: invalid EDN: the input ends before a closing ]"),
     ("{:a\n}", "line 1: a map has a key without a value"),
-    ("]", "line 1: this is not EDN: a closing ] without an opening one"),
-    ('["a\n]', 'line 1: this is not EDN: a text has no closing "'),
-    ("", "line 1: this is not EDN: it ends where a value should be"),
-    ("[1 }", "line 1: this is not EDN: a closing } without an opening one"),
-    ("[" * 300, "line 1: this is not EDN: more than 100 brackets or tags are open"),
+    ("]", "line 1: invalid EDN: unmatched closing ]"),
+    ('["a\n]', 'line 1: invalid EDN: a string has no closing "'),
+    ("", "line 1: invalid EDN: the input ends where a value was expected"),
+    ("[1 }", "line 1: invalid EDN: unmatched closing }"),
+    ("[" * 300, "line 1: invalid EDN: brackets or tags are nested more than 100 deep"),
 ])
 def test_what_is_no_edn(text, says):
     with pytest.raises(HistoryError) as error:
@@ -150,27 +150,28 @@ def test_key_value():
 
 
 @pytest.mark.parametrize(("form", "text", "says"), [
-    ("knossos", "", "line 1: the file holds no event"),
-    ("knossos", "; nothing\n", "line 1: the file holds no event"),
-    ("knossos", "{:process 0 :type :began :f :read}", "line 1: the type of an event is one of invoke, ok, fail, info"),
-    ("knossos", "[1 2]", "line 1: an event is a map with process, type, f and value, not 1"),
+    ("knossos", "", "line 1: the file contains no events"),
+    ("knossos", "; nothing\n", "line 1: the file contains no events"),
+    ("knossos", "{:process 0 :type :began :f :read}",
+     "line 1: the type of an event must be one of invoke, ok, fail, info"),
+    ("knossos", "[1 2]", "line 1: an event must be a map with process, type, f and value, not 1"),
     ("knossos", "{:type :invoke :f :read}", "line 1: an event has no process"),
-    ("knossos", "{:process 0 :type :ok :f :read}", "line 1: process 0 is answered (ok) and has asked nothing"),
+    ("knossos", "{:process 0 :type :ok :f :read}", "line 1: process 0 has a response (ok) without an invocation"),
     ("knossos", "{:process 0 :type :invoke :f :read}\n\n{:process 0 :type :invoke :f :read}",
-     "line 3: process 0 asks while its question of line 1 is open"),
+     "line 3: process 0 invokes an operation while its operation on line 1 is still pending"),
     ("knossos", "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :write}",
-     "line 2: process 0 asked for read on line 1 and is answered about write"),
-    ("knossos", '{"process":0,"type":"invoke"}\n{"process":0,', "line 2: this is not JSON"),
-    ("knossos", '[{"process":0,"type":"invoke"},\n{"process":0,', "line 2: this is not JSON"),
-    ("knossos", "[{:process 0 :type :invoke :f :read}]\n[]", "line 2: this is not EDN: something follows"),
+     "line 2: process 0 invoked read on line 1, but the response is for write"),
+    ("knossos", '{"process":0,"type":"invoke"}\n{"process":0,', "line 2: invalid JSON"),
+    ("knossos", '[{"process":0,"type":"invoke"},\n{"process":0,', "line 2: invalid JSON"),
+    ("knossos", "[{:process 0 :type :invoke :f :read}]\n[]", "line 2: invalid EDN: unexpected text after"),
     ("porcupine-kv", "{:process 0 :type :invoke :f :cas :key 1}",
-     "line 1: an operation is get, put or append, not cas"),
+     "line 1: an operation must be get, put or append, not cas"),
     ("porcupine-kv", "{:process 0 :type :invoke :f :get}", "line 1: get needs a :key"),
-    ("jepsen-etcd", "hello\n", "line 1: the log holds no event"),
+    ("jepsen-etcd", "hello\n", "line 1: the log contains no events"),
     ("jepsen-etcd", "INFO  jepsen.util - 0\t:invoke\t:push\t1",
-     "line 1: an event of a client is :read, :write or :cas"),
+     "line 1: a client event must be :read, :write or :cas"),
     ("jepsen-etcd", "\nINFO  jepsen.util - 0\t:invoke\t:cas\t[1",
-     "line 2: this is not EDN: it ends before a closing ]"),
+     "line 2: invalid EDN: the input ends before a closing ]"),
     ("etcd", "", "there is no format 'etcd'; choose from jepsen-etcd, porcupine-kv, knossos"),
 ])
 def test_errors_name_the_line(form, text, says):

@@ -124,7 +124,7 @@ def test_many_writes_without_an_answer_are_no_trouble():
     assert "whole" not in world.memory and len(world.memory["ways"]["x"]) < 50
     take("invoke", "c2", 34, "x")
     found = take("complete", "c2", 34, "never")
-    assert found is not None and "was told never" in found.text
+    assert found is not None and "received never" in found.text
 
 
 def test_too_many_ways_are_judged_as_a_whole():
@@ -190,7 +190,7 @@ def test_a_run_is_judged_and_the_clients_are_named():
     trace = simulate(system, seed=1, schedule=schedule, until=400)
     verdict = check_trace(trace, system.always)[-1]
     assert (verdict.name, verdict.title, verdict.status) == ("linearizable", "Linearizable", VIOLATED)
-    assert verdict.violation.text == "c2 read x and was told None, when it could only hold 1 (written by c1)"
+    assert verdict.violation.text == "c2 read x and received None, but the value could only have been 1 (written by c1)"
     assert verdict.violation.nodes == ("c2", "c1") and trace.events[verdict.event].kind == "complete"
     again = type(trace).from_json(trace.to_json())
     assert check_trace(again, system.always)[-1].violation == verdict.violation
@@ -245,7 +245,7 @@ def test_naive_search_agrees():
 def test_a_search_in_stages_needs_the_same_properties():
     system = System(Replica, 1, clients=2)
     first = explore(system, goals=[lambda world: True], always=[])
-    with pytest.raises(ScheduleError, match="the earlier search did not keep that"):
+    with pytest.raises(ScheduleError, match="which the earlier search did not record"):
         explore(system, start=first.where("<lambda>"), always=[linearizable()], goals=[])
 
 

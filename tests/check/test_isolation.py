@@ -163,7 +163,7 @@ def test_an_element_appended_twice():
     """Elle demands unique elements; where reads alone do not decide, it is said why."""
     twice = [txn(1, 0, ("append", "x", 1)), txn(2, 2, ("append", "x", 1)), txn(3, 4, ("r", "x", (1,)))]
     found = transactional.check(twice, LIST, "strict-serializable")
-    assert (found.verdict, found.why) == ("unknown", "1 is appended to x twice, so no read tells whose it is")
+    assert (found.verdict, found.why) == ("unknown", "1 is appended to x twice, so reads cannot identify its writer")
 
 
 def test_smallest_cycle():
@@ -234,11 +234,11 @@ def test_names_of_levels():
 
 
 @pytest.mark.parametrize("operations, kind, why", [
-    ([txn(1, 0, ("add", "x", 1))], LIST, "a part of a list-append transaction"),
-    ([txn(1, 0, ("r", "x", 3))], LIST, "a read of a list shows a list"),
-    ([Operation(1, "read", "x", None, 3, 0, 1)], LIST, "a transaction is a list"),
-    ([txn(1, 0, ("w",))], REGISTER, "a part of a rw-register transaction"),
-    ([], "bank", "no transactions of 'bank'"),
+    ([txn(1, 0, ("add", "x", 1))], LIST, "each part of a list-append transaction"),
+    ([txn(1, 0, ("r", "x", 3))], LIST, "a read of a list must return a list"),
+    ([Operation(1, "read", "x", None, 3, 0, 1)], LIST, "a transaction must be a list"),
+    ([txn(1, 0, ("w",))], REGISTER, "each part of a rw-register transaction"),
+    ([], "bank", "no transaction type 'bank'"),
 ])
 def test_refused_histories(operations, kind, why):
     with pytest.raises(HistoryError, match=why):
@@ -275,7 +275,7 @@ def test_odd_recordings():
         assert transactional.check(operations, REGISTER, "strict-serializable").verdict == "ok"
     failed = read_history("\n".join([crashed, info.replace("info", "fail"), *read]), "elle-register")
     assert named(REGISTER, *failed) == {"G1a"}
-    with pytest.raises(HistoryError, match="answered"):
+    with pytest.raises(HistoryError, match="has a response"):
         read_history("\n".join([*read, read[1]]), "elle-register")
 
 
@@ -470,5 +470,5 @@ def test_what_is_too_large_is_judged_in_parts(monkeypatch):
     monkeypatch.setattr(transactional, "NEAR", 3)
     found = [transactional.check(history, "rw-register", "serializable") for history in histories]
     assert all(one.verdict in (right, "unknown") for one, right in zip(found, whole, strict=True))
-    in_parts = [one for one in found if one.verdict == "violation" and one.why.startswith("no order")]
+    in_parts = [one for one in found if one.verdict == "violation" and one.why.startswith("no version order")]
     assert in_parts and all(len(one.smallest) < 6 for one in in_parts)

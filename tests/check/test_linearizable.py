@@ -103,7 +103,7 @@ def test_the_stale_read_of_the_textbooks():
     """A write ends, and a read that begins after it answers with what was before."""
     found = check_history([write("a", 1, 0, 1), read("b", None, 2, 3)])
     assert (found.verdict, found.stuck, found.smallest) == ("violation", 1, (0, 1))
-    assert "`b read x: None` cannot be placed in any order together with `a write x 1`" in found.why
+    assert "`b read x: None` cannot be placed in any valid order together with `a write x 1`" in found.why
 
 
 def test_new_then_old_during_a_write():
@@ -262,10 +262,10 @@ def test_nothing_happened():
 
 @pytest.mark.parametrize(("history", "model", "says"), [
     ([write("a", 1, 0, 1)], "rgister", "there is no model 'rgister'; choose from register"),
-    ([write("a", 1, 0, 1)], "mutex", "a mutex has no 'write', only acquire, release"),
+    ([write("a", 1, 0, 1)], "mutex", "a mutex does not support 'write', only acquire, release"),
     ([op("a", "cas", 3, True, 0, 1)], "register", "a cas needs a pair [from to], not 3"),
     ([op("a", "txn", (("increment", "x", 1),), None, 0, None)], "multi-register", "[read|write key value]"),
-    (["x=1"], "register", "item 0 of the history is no operation"),
+    (["x=1"], "register", "item 0 of the history is not an operation"),
 ])
 def test_errors_say_what_is_accepted(history, model, says):
     with pytest.raises(HistoryError) as error:
@@ -274,12 +274,12 @@ def test_errors_say_what_is_accepted(history, model, says):
 
 
 def test_consistency_steps_and_commands_that_are_none():
-    with pytest.raises(HistoryError, match="there is no consistency 'strong'; choose from linearizable"):
+    with pytest.raises(HistoryError, match="there is no consistency model 'strong'; choose from linearizable"):
         check_history([], consistency="strong")
     with pytest.raises(HistoryError, match="steps must be a whole number, 1 or more, not 0"):
         check_history([], steps=0)
     entry = {"client": "c1", "number": 1, "invoked_us": 0, "completed_us": None, "result": None}
-    for command, says in ((7, "7 is no command"), ("", "'' is no command"), ("x:1", "is written x:1>2")):
+    for command, says in ((7, "7 is not a command"), ("", "'' is not a command"), ("x:1", "is written x:1>2")):
         with pytest.raises(HistoryError, match=says):
             operations([{**entry, "command": command}])
 

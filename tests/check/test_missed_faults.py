@@ -18,7 +18,7 @@ def missed(*schedule):
 @pytest.mark.parametrize(
     ("action", "words"),
     [
-        (at(40, "drop", 5), 'drop(5, at=40) names a message by its number.*target="n3", type="Decision"'),
+        (at(40, "drop", 5), 'drop(5, at=40) identifies a message by its number.*target="n3", type="Decision"'),
         (at(40, "duplicate", 99), "by its number.*`type` and `rank`"),
         (at(0, "drop_next", "n1", "n3", type="Decison"), 'Did you mean "Decision"'),
         (at(0, "drop_next", **DECISION, rank=2), "the 2nd Decision.*only 1 Prepare message and 1 Decision message"),

@@ -159,7 +159,7 @@ def test_a_sentence_or_a_failed_assert_means_no():
     "prop, remedy",
     [
         (lambda world: world.messages, "trace.messages"),
-        (lambda world: world.servers[0].quorum(), "function of the node"),
+        (lambda world: world.servers[0].quorum(), "function that takes the node"),
     ],
 )
 def test_what_a_property_cannot_see_has_a_remedy(prop, remedy):

@@ -13,7 +13,7 @@ def test_request_without_majority_is_unanswered():
         {"at": 600, "do": "request", "command": "x=1"},
     ]
     verdict = unanswered(simulate(raft.cluster(3), seed=1, schedule=schedule, until=1600))
-    assert verdict.violation.text == "c1 has waited 1000 ms for its answer to `x=1`, and no server leads"
+    assert verdict.violation.text == "c1 has waited 1000 ms for a reply to `x=1`, and there is no leader"
 
 
 def test_answered_requests_give_no_verdict():

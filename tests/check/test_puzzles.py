@@ -93,9 +93,9 @@ def test_every_order_is_judged_as_the_definition_does():
 def test_feedback_names_the_reason():
     made = next(made for made in (puzzle(seed, 2) for seed in range(100)) if made.answer)
     turned = judge_answer(made, made.order[::-1])
-    assert turned.belief == "S1" and "was answered before" in turned.text
-    assert "is in your order twice" in judge_answer(made, made.order + made.order[0]).text
-    assert "needs a place in the order" in judge_answer(made, made.order[:-1]).text
+    assert turned.belief == "S1" and "ended before" in turned.text
+    assert "appears twice in your order" in judge_answer(made, made.order + made.order[0]).text
+    assert "must appear in the order" in judge_answer(made, made.order[:-1]).text
     by_start = judge_answer(made, NAMES[:6])
     assert by_start.belief == "S3" and "but C read 0" in by_start.text
     assert "your set is empty" in judge_answer(made, set()).text
@@ -103,9 +103,10 @@ def test_feedback_names_the_reason():
 
 def test_what_is_no_answer_or_no_puzzle():
     made = puzzle(1)
-    for answer, says in ((None, "an answer is True, False"), ("AZ", "there is no operation 'Z'"),
-                         ([1], "there is no operation 1"), (3, "an answer is"), ({"AB"}, "there is no operation 'AB'")):
+    for answer, says in ((None, "an answer must be True, False"), ("AZ", "there is no operation 'Z'"),
+                         ([1], "there is no operation 1"), (3, "an answer must be"),
+                         ({"AB"}, "there is no operation 'AB'")):
         with pytest.raises(HistoryError, match=says):
             judge_answer(made, answer)
-    with pytest.raises(HistoryError, match="difficulty is a whole number from 1 to 5, not 6"):
+    with pytest.raises(HistoryError, match="difficulty must be a whole number from 1 to 5, not 6"):
         puzzle(1, 6)

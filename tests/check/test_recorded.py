@@ -191,14 +191,14 @@ def test_what_was_left_out_is_counted(tmp_path, capsys):
     text = lines([*events(3), {"process": "membership", "type": "info", "f": "join", "value": "n3"},
                   {"process": "c", "type": "invoke", "f": "read"}, {"process": "c", "type": "ok", "f": "read"}])
     assert verdict(capsys, "register", write(tmp_path, text))["notes"] == [
-        "1 event of nemesis left out", "1 event of membership left out"]
+        "1 event from nemesis ignored", "1 event from membership ignored"]
 
 
 def test_numbers_that_came_back_as_text_are_pointed_out(tmp_path, capsys):
     """Many stores answer text; the record is judged as it stands, and the report says why it fails."""
     found = verdict(capsys, "register", write(tmp_path, lines(list(events("3"))[:7])))
     assert found["verdict"] == "violation"
-    assert "the read of line 6 shows '3' where 3 was written" in found["notes"][-1]
+    assert "the read on line 6 returns '3', but 3 was written" in found["notes"][-1]
 
 
 @pytest.mark.parametrize("text", [
@@ -228,11 +228,11 @@ def test_an_order_that_nobody_noted_is_not_kept(level, right, tmp_path, capsys):
 
 @pytest.mark.parametrize(("text", "says"), [
     ('{"process":0,"type":"invoke","f":"read","index":1}\n{"process":0,"type":"ok","f":"read","index":0}\n'
-     '{"process":1,"type":"invoke","f":"read"}', "line 2: the field `index` goes back from 1 to 0"),
-    ("0\t:invoke\t:read\tnil\nhello\n", "line 2: this is no event"),
-    ("hello", "line 1: the log holds no event"),
-    ('{"valid?": true}', "line 1: the type of an event is one of"),
-    ('{"process":0,"type":"ok","f":"read","value":1}', "process 0 is answered (ok) and has asked nothing"),
+     '{"process":1,"type":"invoke","f":"read"}', "line 2: the `index` field decreases from 1 to 0"),
+    ("0\t:invoke\t:read\tnil\nhello\n", "line 2: this is not an event"),
+    ("hello", "line 1: the log contains no events"),
+    ('{"valid?": true}', "line 1: the type of an event must be one of"),
+    ('{"process":0,"type":"ok","f":"read","value":1}', "process 0 has a response (ok) without an invocation"),
 ])
 def test_what_cannot_be_read_is_refused_in_a_sentence(text, says, tmp_path, capsys):
     assert main(["register", str(write(tmp_path, text))]) == 2
@@ -245,7 +245,7 @@ def test_independent_can_be_said(tmp_path, capsys):
     text = lines(map(independent, events(3)))
     assert verdict(capsys, "cas-register", write(tmp_path, text), "--independent")["verdict"] == "ok"
     assert main(["cas-register", str(write(tmp_path, lines(events(3)))), "--independent"]) == 2
-    assert "each value is a pair" in capsys.readouterr().err
+    assert "each value must be a pair" in capsys.readouterr().err
     plain = lines([{"process": 0, "type": kind, "f": do, "value": [1, 2] if kind == "ok" or do == "write" else None}
                    for do in ("write", "read") for kind in ("invoke", "ok")])
     assert verdict(capsys, "register", write(tmp_path, plain))["notes"] == []

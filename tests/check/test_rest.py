@@ -91,7 +91,7 @@ def test_a_run_that_fails_or_prints_has_its_full_length(capsys):
             super().on_beat_timeout()
             print(self.now)
 
-    with pytest.raises(CheckFailed, match="broken"):
+    with pytest.raises(CheckFailed, match="violated"):
         check(Late)
     check(Loud)
     assert capsys.readouterr().out.splitlines()[-2].endswith("] 990.0")

@@ -43,7 +43,7 @@ def test_every_pair_of_neighbours():
         for stronger, weaker_ones in table.items():
             assert {(stronger, weaker) for weaker in weaker_ones} <= pairs
     assert {"S1", "S2", "S5", "S10"} <= {one.catalogue for one in SEPARATIONS}
-    with pytest.raises(HistoryError, match="no neighbours"):
+    with pytest.raises(HistoryError, match="not adjacent"):
         separating("causal", "linearizable")
 
 

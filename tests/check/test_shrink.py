@@ -87,7 +87,7 @@ def test_figure_8_gets_smaller_and_breaks_the_same_property():
     for i in range(len(small.case.schedule)):
         shorter = small.case._replace(schedule=small.case.schedule[:i] + small.case.schedule[i + 1:])
         assert replayed(small.system, shorter, raft.ALWAYS, "leader_completeness") is None
-    assert "5 servers became 3" in repr(small)
+    assert "5 servers reduced to 3" in repr(small)
 
 
 @pytest.mark.slow

@@ -94,7 +94,7 @@ def test_a_server_that_answers_passes_without_a_warning():
     ("server", "words"),
     [
         (Deaf, "was never answered"),
-        (Refuses, "only ever refused"),
+        (Refuses, "rejected every time"),
         (ReadsOnly, "`x="),
         (StarvesOneClient, "c2's request"),
         (DeafUntilItRaises, "was never answered"),
@@ -204,9 +204,9 @@ def test_servers_that_stay_down_need_not_recover():
 @pytest.mark.parametrize(("server", "command"), [(Deaf, "x"), (Refuses, "x"), (ReadsOnly, "x=1"), (Register, None)])
 def test_explore_names_a_request_that_no_run_answers(server, command):
     found = explore(store(server), requests=[{"command": "x"}, {"command": "x=1"}], timeouts=1)
-    assert found.to_json()["silence"] == (f"No run answered c1's request `{command}`." if command else "")
+    assert found.to_json()["silence"] == (f"No run produced a reply to c1's request `{command}`." if command else "")
     for text in (repr(found), found.text.splitlines()[1], explore_command.report(found)):
-        assert (f"run answered c1's request `{command}`" in text) == bool(command)
+        assert (f"run produced a reply to c1's request `{command}`" in text) == bool(command)
 
 
 def history(tmp_path, outcomes):
@@ -274,7 +274,7 @@ def test_verify_fails_a_silent_answer_only_where_replies_are_required(server, mo
 
 
 @pytest.mark.parametrize(
-    ("cases", "words"), [([], "made no run"), ([CUT_OFF._replace(until=5)], "Nothing was answered")]
+    ("cases", "words"), [([], "did not run anything"), ([CUT_OFF._replace(until=5)], "No request was answered")]
 )
 def test_verify_says_that_it_has_tested_nothing(cases, words):
     assert words in verify("shop", Deaf, shop, cases=cases)
@@ -369,5 +369,5 @@ def test_a_silent_answer_that_misses_a_goal_is_told_so():
     def never(cluster):
         return False
 
-    with pytest.raises(CheckFailed, match="none reached"):
+    with pytest.raises(CheckFailed, match="The search did not reach"):
         judge_search("shop", Deaf, lambda answer: search(store(answer, eventually=[never]), runs=1))

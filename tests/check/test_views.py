@@ -225,9 +225,9 @@ def test_refused_questions():
     append = [Operation("a", "append", "x", "1", None, 0, 1)]
     with pytest.raises(HistoryError, match="defined for reads and writes"):
         causal.check(append, "key-value", "causal")
-    with pytest.raises(HistoryError, match="no consistency 'casual'"):
+    with pytest.raises(HistoryError, match="no view-based consistency model 'casual'"):
         causal.check([], "register", "casual")
-    with pytest.raises(HistoryError, match="no 'append'"):
+    with pytest.raises(HistoryError, match="does not support 'append'"):
         sequential.check(append, "register")
     assert causal.check([], "register", "causal").verdict == sequential.check([]).verdict == "ok"
 

@@ -157,7 +157,7 @@ def test_a_receiver_that_forgets_on_reboot_is_caught():
 def test_a_search_whose_runs_were_mostly_not_judged_says_so(noted):
     found = search(lattice(WaitsForAll, tolerates=0), kinds=["crash"])
     first, *rest = found.text.splitlines()
-    [unjudged] = [int(line.split()[5]) for line in rest if line.startswith("No progress was demanded of")]
+    [unjudged] = [int(line.split()[5]) for line in rest if line.startswith("Progress was not required in")]
     assert found.passed and f"could not fully judge {unjudged} of them" in first
     assert unjudged > 10 and len(noted) == 1 and f"only {20 - unjudged} of its 20 runs" in noted[0]
 

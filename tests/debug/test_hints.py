@@ -35,7 +35,7 @@ def edited(name, *edits):
     ("helper_error", "partitions", "MyRaft.on_append_entries", 155, ""),
     ("heartbeat_truncates", "messages", "MyRaft.on_append_entries", None, ""),
     ("dedup_strict", "retries", "KVStore.apply", 51, ""),
-    ("beat_goes_on", "partitions", "MyRaft.check_term", None, "no longer leads")])
+    ("beat_goes_on", "partitions", "MyRaft.check_term", None, "is no longer leader")])
 def test_the_reply_names_a_planted_bug(monkeypatch, name, step, function, line, words):
     monkeypatch.setattr(judge, "SHORTENING", 1_000)
     with pytest.raises(CheckFailed) as caught:
@@ -68,20 +68,20 @@ NO_READS = (APPEND, f"if '=' in m.command: {APPEND}")
     ("x=1", [("self.log[prev:]", "[]")], "replication."),
     ("x=1", [NO_COMMIT], "the commit."),
     ("x=1", [NO_COMMIT, ("after=70", "after=900")],
-     "the commit. A majority has stored `x=1`, but no leader commits it. Leaders keep changing"),
+     "the commit. A majority has stored `x=1`, but no leader commits it. The leader keeps changing"),
     ("x=1", [("self.send(entry.client, ClientReply(entry.number, True, result))", "pass")], "the reply."),
     ("x", [NO_READS], "the reply. A leader receives the read"),
     ("x", [NO_READS, NO_COMMIT], "the commit. A majority has stored the leader's last entry")])
 def test_a_raft_that_stalls_is_told_the_stage(command, edits, stage):
     case = Case("stall", "", [at(400, "request", client="c1", command=command)], 2_500)
     hint = find_hint(cluster(load(edited("right", *edits))), case, stalled=True, monitor=monitor)
-    assert hint.observations[0].startswith(f"The stage that is not reached: {stage}") and hint.suspects
+    assert hint.observations[0].startswith(f"Stage not reached: {stage}") and hint.suspects
 
 
 @pytest.mark.parametrize(("old", "new", "function", "words"), [
     ("self.send(sender, UpdateAck(m.rid))", "pass", "on_update", "not reached: the result"),
     ("self.send(sender, QueryReply(m.rid, version, value))", "pass", "on_query", "not reached: a first quorum"),
-    ("len(self.everyone) // 2 + 1", "1", "on_start", "no majority"),
+    ("len(self.everyone) // 2 + 1", "1", "on_start", "not a majority"),
     ("self.ops = {}", "pass", "on_start", "`ops` is read before it has a value")])
 def test_a_store_gets_a_hint(old, new, function, words):
     add_hint(failed := first_failure("quorum", edited("q_right", (old, new))))
@@ -119,7 +119,7 @@ REQUEST = Case("request", "", [at(10, "request", to="n1", command="x=1")], 1_000
 def test_any_protocol_is_told_how_far_a_request_gets():
     hint, again = (find_hint(System(Relay, 2, clients=1), REQUEST, stalled=True) for _ in range(2))
     assert hint == again and hint.suspects[0].function == "Relay.on_job"
-    assert "the message Job to n2" in hint.observations[0] and "never runs" in hint.observations[0]
+    assert "the Job message to n2" in hint.observations[0] and "never runs" in hint.observations[0]
 
 
 def test_the_code_of_the_course_is_never_named():

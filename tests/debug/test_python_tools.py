@@ -72,7 +72,7 @@ def test_the_limit_is_stated_and_an_unfinished_line_keeps_its_server(monkeypatch
     capsys.readouterr()
     show_printed("n5")
     assert capsys.readouterr().out.splitlines() == [
-        "... (the first 3 lines are gone; only the last 2 of a run are kept)", "[n5 at 0 ms, event 5] a b"]
+        "... (the first 3 lines were discarded; only the last 2 of a run are kept)", "[n5 at 0 ms, event 5] a b"]
 
 
 @pytest.mark.slow
@@ -186,7 +186,7 @@ def test_the_loop_is_the_same_wherever_the_timeout_hits():
         return notes_of(Server)
 
     assert text_after(1) == (text := text_after(14))
-    assert "`while self.steps >= 0 and not self.done:`" in text and "In every round: self.done = False\n" in text
+    assert "`while self.steps >= 0 and not self.done:`" in text and "In every iteration: self.done = False\n" in text
 
 
 @pytest.mark.slow

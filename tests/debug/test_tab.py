@@ -45,7 +45,7 @@ def test_nothing_is_traced_until_the_tab_asks(monkeypatch):
 
 def test_an_event_has_its_message_lines_variables_and_all_attributes(lab):
     shown = last_event(lab)
-    assert (shown["node"], shown["does"], shown["message"]) == ("n2", "gets Add", "Add(amount=5)")
+    assert (shown["node"], shown["does"], shown["message"]) == ("n2", "receives Add", "Add(amount=5)")
     assert [block["lines"][0]["line"] for block in shown["blocks"]] == [line_of("def on_add"), line_of("def add")]
     assert shown["steps"][-1]["variables"]["doubled"] == "10"
     assert {row["name"]: (row["before"], row["after"], row["unread"]) for row in shown["attributes"]} == {

@@ -81,7 +81,7 @@ def test_a_scenario_that_is_not_reached_does_not_pass(load):
 
     fail(check, load("typo_attribute"))
     outcome = failed_lab().try_again(load("right"))
-    assert not outcome.passed and outcome.headline == "The scenario was not reached."
+    assert not outcome.passed and outcome.headline == "The scenario did not reach the state it tests."
 
 
 def test_a_store_gets_a_hint_and_is_steered_again(load):
@@ -110,8 +110,8 @@ def test_a_search_is_made_again():
 
     text = str(fail(dslab.judge_search, obey, dslab.generals.deciding.search))
     assert "Where to look first" in text and "deciding" in text
-    assert "The search was made again" in failed_lab().try_again(obey).details
-    with pytest.raises(DslabError, match="no name here"):
+    assert "The search was repeated" in failed_lab().try_again(obey).details
+    with pytest.raises(DslabError, match="cannot find your answer by name"):
         failed_lab().try_again()
 
 

@@ -107,7 +107,7 @@ def test_an_unknown_notebook_hides_the_answers_of_every_workshop(monkeypatch):
 def test_an_open_prediction_closes_every_way_to_the_code():
     lab = Lab(ring.cluster(), until=300, predict=Prediction("Who?", [("a", "A", ""), ("b", "B", "")], "a", 100))
     for ask in (lab.recording, lambda: lab.debug(1), lambda: all_that_is_sent(lab)):
-        with pytest.raises(DslabError, match="prediction first"):
+        with pytest.raises(DslabError, match="first make your prediction"):
             ask()
     lab.answer("a")
     lab.seek(200)

@@ -168,5 +168,5 @@ def test_kademlia_hops_fall_with_the_bucket_size(k, expected):
 @pytest.mark.parametrize("positions", [[], [-1], [1 << 48], [5, -3]])
 def test_positions_outside_the_ring(positions):
     """One sentence with the bounds."""
-    with pytest.raises(ValueError, match="a ring needs one position or more, from 0 to"):
+    with pytest.raises(ValueError, match="a ring requires at least one position, and each must be from 0 to"):
         Ring(positions)

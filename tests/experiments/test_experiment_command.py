@@ -79,9 +79,9 @@ def test_without_json_there_is_a_table_and_a_picture(tmp_path, capsys):
         (["raft-elections", "--failed", "1"], "--preset wan"),
         (["raft-elections", "--preset", "wan", "--failed", "3"], "at most 2"),
         (["raft-elections", "--preset", "lan"], "figure-16"),
-        (["raft-elections", "--timeouts", "1-2", "3-4", "--json"], "one range"),
-        (["raft-elections", "--out", "no/such/folder/a.png"], "make it first"),
-        (["raft-elections", "--out", "."], "name a file"),
+        (["raft-elections", "--timeouts", "1-2", "3-4", "--json"], "one --timeouts range"),
+        (["raft-elections", "--out", "no/such/folder/a.png"], "create it first"),
+        (["raft-elections", "--out", "."], "pass a file name"),
     ],
 )
 def test_a_wrong_argument_ends_in_one_line(arguments, accepted, capsys):
@@ -108,7 +108,7 @@ def test_ctrl_c_prints_what_is_done(capsys, monkeypatch):
     assert cli.main(["raft-elections", "--timeouts", "150-300", "--json"]) == 130
     said = capsys.readouterr()
     assert 0 < json.loads(said.out)["trials"] < 1000
-    assert said.err.startswith("Stopped")
+    assert said.err.startswith("Interrupted")
 
 
 def test_published_points_name_their_source_and_agree_with_the_text():

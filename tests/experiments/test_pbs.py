@@ -114,5 +114,5 @@ def test_a_seed_gives_the_same_numbers():
 @pytest.mark.parametrize(("n", "r", "w"), [(3, 4, 1), (3, 1, 0), (0, 1, 1), (3, -1, 1)])
 def test_impossible_quorums(n, r, w):
     """One sentence with all three numbers."""
-    with pytest.raises(ValueError, match=rf"R={r} and W={w} must be from 1 to N={n}"):
+    with pytest.raises(ValueError, match=rf"R and W must be from 1 to N={n}, got R={r} and W={w}"):
         measure(TRACES["WAN"], n=n, r=r, w=w, trials=10)

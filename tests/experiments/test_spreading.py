@@ -48,7 +48,7 @@ def test_bounded_loads(c, extra):
 @pytest.mark.parametrize("c", [1, 0.5, -1, float("nan")])
 def test_a_bound_that_leaves_no_room(c):
     """One sentence."""
-    with pytest.raises(ValueError, match="c must be above 1"):
+    with pytest.raises(ValueError, match="c must be greater than 1"):
         bounded_loads(c=c)
 
 

@@ -82,7 +82,7 @@ def test_a_picture_where_it_is_asked_for(tmp_path, capsys):
         (["chord-failures", "--failed", "1"], "not a number from 0 to 0.9"),
         (["gossip", "--nodes", "1"], "not a whole number from 2"),
         (["rumours", "--interest", "bored"], "'bored' is not one of feedback-counter"),
-        (["kademlia-hops", "--out", "no/such/folder/x.png"], "name a file in a folder that exists"),
+        (["kademlia-hops", "--out", "no/such/folder/x.png"], "expected a file name in an existing folder"),
         (["chord-churn", "--rules", "1999"], "'1999' is not one of 2001, 2003"),
     ],
 )

@@ -159,7 +159,8 @@ def test_only_a_web_server_lifts_the_shop_to_two_nines():
 
 
 @pytest.mark.parametrize(("design", "answer", "said"), [
-    (99, solution, "from 0 to 1"), ((3, [0.9, 0.9]), solution, "can't need 3 of 2"), ([0.9, 0.9], solution, "a pair"),
+    (99, solution, "from 0 to 1"), ((3, [0.9, 0.9]), solution, "cannot require 3 of 2"),
+    ([0.9, 0.9], solution, "a pair"),
     ((1, [0.9] * 30), solution, "smaller design"), (0.9, lambda design: None, "returns None"),
     ([1, (1, 0.9)], solution, "says 100.00%")])
 def test_the_chart_explains_what_it_cannot_show(design, answer, said):

@@ -22,7 +22,7 @@ def test_the_lines_hold_for_random_messages_and_cuts(seed):
     ("A4", "“add 100” and “add 2”", 102), ("A5", "“add 100”", 100)])
 def test_what_the_server_takes_out(label, messages, counter):
     false, picture = theory.PROOF.without[label](False)
-    assert f"taken out {messages} instead" in false["the theorem"]
+    assert f"extracted {messages} instead" in false["the theorem"]
     assert [server["counter"] for server in picture.chart["servers"]] == [counter]
     assert theory.PROOF.without[label](True).picture.chart["reason"] == "The server adds 350."
 

@@ -14,13 +14,17 @@ from dslab import Lab, show_without
 from dslab.sim.proof import Proof
 
 RELEASED = json.loads(Path(__file__).with_name("released_runs.json").read_text("utf-8"))
+RELEASED_HEADINGS = {"sent per second": "sent a second", "of which timed out": "of these timed out"}
 
 
 def fingerprint(run):
-    """Of the trace of a lab, or of the numbers in a chart."""
+    """Of the trace of a lab, or of the numbers in a chart under the headings that the release used."""
     if isinstance(run, Lab):
         return run.digest()[:12]
-    return hashlib.sha256(json.dumps(run.chart.get("table") or run.chart["servers"]).encode()).hexdigest()[:12]
+    text = json.dumps(run.chart.get("table") or run.chart["servers"])
+    for present, released in RELEASED_HEADINGS.items():
+        text = text.replace(present, released)
+    return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ from dslab.services.tls.records import HANDSHAKE
 from tests.notes.test_notes import PARTS
 
 CELLS = {cell.name: cell.text for cell in PARTS["5.2"]}
-SAFE = "The customer pays, and the stolen key opens nothing."
+SAFE = "The customer pays, and the stolen key decrypts nothing."
 
 
 def printed(text, capsys):
@@ -37,10 +37,10 @@ def test_the_row_of_the_lessons_chart(connection):
     assert bool(recordings.record_payment(connection).lines(recordings.steal_key())) == (connection == RSA)
 
 
-@pytest.mark.parametrize(("dropped", "read"), [(True, f'"{PAYMENT}"'), (False, "nothing")])
+@pytest.mark.parametrize(("dropped", "read"), [(True, f'reads "{PAYMENT}"'), (False, "cannot read anything")])
 def test_the_rows_of_the_cell(dropped, read, capsys):
     assert printed(CELLS["recording-without"].replace("True", str(dropped)), capsys) == [
-        f"{row}: The attacker reads {read}." for row in ("M1", "R6")]
+        f"{row}: The attacker {read}." for row in ("M1", "R6")]
 
 
 def test_problem_3_a_kept_number_opens_its_thirty_days():
@@ -83,7 +83,8 @@ def test_the_defaults_of_ssl(capsys):
     assert printed(CELLS["recording-at-work"], capsys)[:2] == [f"{MODERN}: {SAFE}", f"{ECDHE}: {SAFE}"]
 
 
-@pytest.mark.parametrize(("suites", "ending"), [("ECDHE", "refuses the customer."), ("HIGH", "opens the recording.")])
+@pytest.mark.parametrize(("suites", "ending"),
+                         [("ECDHE", "rejects the customer."), ("HIGH", "decrypts the recording.")])
 def test_both_kinds_of_defaults_are_told_apart(suites, ending):
     server = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
     server.set_ciphers(suites)

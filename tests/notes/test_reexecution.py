@@ -89,4 +89,4 @@ def test_problem_3():
 
 def test_the_second_sample_has_another_word_and_not_only_another_order(capsys):
     show_without(PROOF, "M3")
-    assert 'pairs for "dog" before, and now for "cat"' in capsys.readouterr().out
+    assert 'previously produced pairs for "dog", but now produces them for "cat"' in capsys.readouterr().out

@@ -64,11 +64,11 @@ def test_joserfc_accepts_one_token_and_its_decode_checks_no_claim(capsys):
 
 def test_the_rows_about_the_key_and_the_time():
     chart = run("token-setup", "token-without", old="show_token({", new="chart = show_token({")["chart"]
-    assert headline(chart, token="with Eve's key") == "The bank refuses the token"
-    assert headline(chart, token="with the stolen key") == "The bank opens the account of admin"
-    assert headline(chart, token="expired") == "The bank refuses a genuine token"
+    assert headline(chart, token="with Eve's key") == "The bank rejects the token"
+    assert headline(chart, token="with the stolen key") == "The bank opens admin's account"
+    assert headline(chart, token="expired") == "The bank rejects a genuine token"
     assert headline(chart, check=False) == "The bank accepts an expired token"
-    assert headline(chart, check=True, receiver="the slow bank") == "The bank opens the account of Ann"
+    assert headline(chart, check=True, receiver="the slow bank") == "The bank opens Ann's account"
     assert not accepts(bank.log_in("Ann", audience="bank", minutes=-1), bank.NOW - 30)
 
 
@@ -76,8 +76,8 @@ def test_the_rows_about_the_signature_and_the_audience():
     forged = tokens.changed(bank.log_in("Eve", audience="bank"), {"alg": "none"}, {"sub": "admin"})
     assert bank.careless_check(forged, bank.NOW) == "admin" and not accepts(forged)
     chart = show_token(visits.FOR_PHOTOS, bank.BANK, switch="aud")
-    assert headline(chart) == "The bank refuses a genuine token"
-    assert headline(chart, check=False) == "The bank accepts a token that is not for it"
+    assert headline(chart) == "The bank rejects a genuine token"
+    assert headline(chart, check=False) == "The bank accepts a token not meant for it"
 
 
 def test_three_tokens_arrive_and_a_newsletter_opens_the_account():

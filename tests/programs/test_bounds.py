@@ -65,9 +65,10 @@ def test_a_timerfd_counts_the_periods_that_were_not_read(run):
 
 @pytest.mark.parametrize(("what", "module", "name", "unit", "sentence"), [
     ("threads", limits, "THREADS", 1, "3 threads"), ("zombies", limits, "THREADS", 1, "has not waited"),
-    ("timerfds", limits, "TIMERS", 1, "3 timers"), ("messages", limits, "STEP_MESSAGES", 1, "3 messages at once"),
-    ("log", limits, "RUN_BYTES", limits.MIB, "3 MiB to its outputs"), ("files", disk, "FILES", 1, "3 files"),
-    ("folders", disk, "FOLDER_DEPTH", 1, "3 deep"), ("disk", disk, "DISK_BYTES", limits.MIB, "files hold more")])
+    ("timerfds", limits, "TIMERS", 1, "3 operating system timers"),
+    ("messages", limits, "STEP_MESSAGES", 1, "3 messages at once"),
+    ("log", limits, "RUN_BYTES", limits.MIB, "3 MiB of output"), ("files", disk, "FILES", 1, "3 files"),
+    ("folders", disk, "FOLDER_DEPTH", 1, "3 deep"), ("disk", disk, "DISK_BYTES", limits.MIB, "files exceed")])
 def test_a_program_may_come_near_a_bound_but_not_pass_it(run, monkeypatch, what, module, name, unit, sentence):
     monkeypatch.setattr(module, name, 3 * unit)
     assert run(f"{what} 2")["value"] == 2
@@ -83,7 +84,7 @@ def test_a_program_that_fills_the_memory_is_stopped(run, monkeypatch):
 
 def test_a_wait_that_the_tracer_does_not_know_gets_a_sentence(run, monkeypatch):
     monkeypatch.setattr(limits, "BLOCKED_CALLS", 2)
-    with pytest.raises(NodeError, match="keeps waiting in system call 73"):
+    with pytest.raises(NodeError, match="keeps blocking in Linux system call 73"):
         run("locks 2")
 
 

@@ -73,8 +73,8 @@ def test_a_missing_compiler_is_named(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(BuildError) as caught:
         Shell().program("node.c", C_PROGRAM)
-    assert str(caught.value) == ("node.c needs the command `cc`, which was not found. Install a C compiler and start "
-                                 "Jupyter again, or write the program in Python.")
+    assert str(caught.value) == ("node.c needs the command `cc`, which was not found. Install a C compiler and restart "
+                                 "Jupyter, or write the program in Python.")
 
 
 @pytest.mark.parametrize(("name", "right", "wrong", "place"), [

@@ -56,7 +56,7 @@ SAFE_WAYS = ("fdatasync", "sync", "syncfs", "o-dsync", "rwf-sync", "rwf-dsync", 
 
 
 @pytest.mark.parametrize(("way", "words"), [
-    *((way, "ok: ") for way in SAFE_WAYS), ("mmap-async", "violation"), ("mmap-64mb", "more than 32 MiB")])
+    *((way, "ok: ") for way in SAFE_WAYS), ("mmap-async", "violation"), ("mmap-64mb", "exceed 32 MiB")])
 def test_a_way_of_saving_under_a_kill(capsys, way, words):
     python = sys.executable
     # conda builds Python for an old C library
@@ -89,7 +89,7 @@ def test_saved_bytes_count_for_each_name(tmp_path, monkeypatch):
         files.sync_all()
         os.truncate(tmp_path / "a", 0)
         os.link(tmp_path / "a", tmp_path / "b")
-        with pytest.raises(NodeError, match="files hold more"):
+        with pytest.raises(NodeError, match="files exceed"):
             files.saved()
 
 

@@ -61,5 +61,5 @@ def test_a_program_that_ends_is_told_from_one_that_is_crashed(servers):
     later = [at(50, "restart", node="n0"), at(60, "crash", node="n0")]
     reading = read(Lab(servers("1 / 0"), schedule=ASK + later, until=100).trace())
     says = narrate(reading)
-    assert [says[e.id][0] for e in reading.events if e.kind == "crash"] == ["The program of n0 ends", "n0 crashes"]
+    assert [says[e.id][0] for e in reading.events if e.kind == "crash"] == ["n0's program exits", "n0 crashes"]
     assert "exited" not in scene.scene_at(reading, len(reading.events)).nodes["n0"].state

@@ -50,7 +50,8 @@ def test_a_flag_without_its_effect_gets_a_note(words):
 
 
 @pytest.mark.parametrize(("words", "said"), [
-    ("serve", "page"), ("demo", "workshop"), ("doc", "testing-programs.md"), ("tset", "begin with"), ("test", "--bin"),
+    ("serve", "page"), ("demo", "workshop"), ("doc", "testing-programs.md"), ("tset", "first argument must be"),
+    ("test", "--bin"),
     *[(f"test --bin x {words}", said) for words, said in [
         ("-w queue", "kafka"), ("--nemesis clock", "partition, kill"), ("--rate nan", "from 0"),
         ("--port 1", "after --"),
@@ -58,8 +59,9 @@ def test_a_flag_without_its_effect_gets_a_note(words):
         ("--time-limit 1e9", "3,600"), ("--rate 5000", "100,000 requests"), ("--availability 2", "total"),
         ("--nemesis kill --nemesis-interval 0.01", "1,000 faults"), ("--seeds 99999", "10,000"),
         ("--nodes-file nowhere", "cannot be read"), ("-w txn-list-append --consistency-models best", "serializable"),
-        ("--fault kill:n0:5-5", "such as"), ("--fault kill:n5:1-2", "n0 to n4"), ("--fault kill:n0:1-99999", "ends by"),
-        ("--fault kill:n0:1-9 --fault pause:n1:5-20", "after the one before"),
+        ("--fault kill:n0:5-5", "something like"), ("--fault kill:n5:1-2", "n0 to n4"),
+        ("--fault kill:n0:1-99999", "end within"),
+        ("--fault kill:n0:1-9 --fault pause:n1:5-20", "after the previous one"),
         ("--fault kill:n0:1-9 --nemesis kill", "only one"), ("--page no/where.html", "folder")]],
     ("test --bin ./nowhere", "nowhere"), ("test --bin ''", "empty"), ("test --bin \"'\"", "quotation"),
 ])

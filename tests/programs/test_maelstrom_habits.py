@@ -40,19 +40,21 @@ def run(dslab):
     ("-w unique-ids --fault kill:n0:5000-6000 dies", "error", "Traceback"),
     ("-w unique-ids --time-limit 5 --rate 100 --nemesis kill plain", "violation", "twice"),
     ("-w unique-ids --fault kill:n0:9000-10000 plain", "violation", "twice"),
-    ("-w echo --node-count 2 --concurrency 1 --fault kill:n1:100-200 plain", "ok", "n1 answered no client after"),
+    ("-w echo --node-count 2 --concurrency 1 --fault kill:n1:100-200 plain", "ok",
+     "n1 did not reply to any client after"),
     ("-w echo --node-count 2 --time-limit 40 --nemesis kill,pause,partition plain", "ok", ""),
-    ("-w echo mostly-errors", "violation", "demands all"),
+    ("-w echo mostly-errors", "violation", "requires all"),
     ("-w echo bare-init", "error", "in_reply_to"), ("-w echo no-src", "error", "src"),
     ("-w broadcast extra-field", "ok", 'field "message"'),
     ("-w kafka --concurrency 2n --rate 30 --time-limit 5 loses-last", "violation", "is lost"),
     ("-w unique-ids --node-count 3 --time-limit 3 clock-seed", "ok", ""),
-    (f"{TXN} zero", "violation", "Answer null"), (f"{TXN} stores-nothing", "ok", "No read saw a write"),
+    (f"{TXN} zero", "violation", "Reply with null"),
+    (f"{TXN} stores-nothing", "ok", "No read saw another transaction's write"),
     (f"{TXN} --max-writes-per-key 10000000 plain", "ok", ""),
     ("-w unique-ids no-code", "ok", 'without a "code"'), ("-w unique-ids one-bad-answer", "ok", "counts as unknown"),
     ("-w broadcast tells-sender", "ok", "ignored it"), ("-w echo environment", "ok", ""),
     ("-w echo argument notebooks", "ok", ""), ("-w echo envelope-id", "ok", ""),
-    ("-w echo --torn-writes plain", "ok", "only at a kill"),
+    ("-w echo --torn-writes plain", "ok", "unless a server is killed"),
     ("-w echo --torn-writes --time real plain", "error", "need virtual time")])
 def test_a_habit_gets_its_verdict(run, monkeypatch, words, verdict, said):
     monkeypatch.setenv("FANOUT", "3")
@@ -139,7 +141,7 @@ def test_a_run_stops_once_its_verdict_is_certain_and_always_at_the_same_event(ru
 def test_a_storm_is_named_before_the_run_ends(run, monkeypatch):
     monkeypatch.setattr(trial, "PROGRAM_EVENTS", 11_000)
     found = run("-w echo --node-count 2 storm")
-    assert "Warning: There is a storm" in found["stderr"] and "of them are Ping" in found["said"]
+    assert "Warning: There is a message storm" in found["stderr"] and "of them of type Ping" in found["said"]
 
 
 def test_progress_is_shown_without_a_terminal_too(monkeypatch, capsys):

@@ -82,9 +82,9 @@ def test_latency_is_between_servers_and_shows_in_the_stable_latency(dslab):
 @pytest.mark.parametrize(("words", "status", "said"), [
     ("-w echo refuses", 2, "no request was answered"), ("-w lin-kv refuses-write", 2, "of type write"),
     ("-w echo --rate 0", 2, "no request"), ("-w lin-kv refuses-cas", 0, ""),
-    ("-w echo refuses-some", 1, "echo demands all"), ("-w unique-ids refuses-some", 0, ""),
-    ("-w echo --availability 0.7 refuses-some", 0, ""), ("-w echo --availability 0.9 refuses-some", 1, "demands 90%"),
-    ("-w echo --availability total refuses-some", 1, "demands all"), ("-w echo prints", 2, "hello")])
+    ("-w echo refuses-some", 1, "echo workload requires all"), ("-w unique-ids refuses-some", 0, ""),
+    ("-w echo --availability 0.7 refuses-some", 0, ""), ("-w echo --availability 0.9 refuses-some", 1, "requires 90%"),
+    ("-w echo --availability total refuses-some", 1, "requires all"), ("-w echo prints", 2, "hello")])
 def test_too_few_answers_are_not_ok(dslab, words, status, said):
     found = dslab(words)
     assert found["status"] == status and said in found["why"] and bool(found["page"]) == (status == 1)
@@ -101,7 +101,7 @@ def test_a_run_without_answers_names_only_the_cause_that_fits(dslab, words, caus
 
 def test_an_element_that_is_read_twice_is_a_violation_with_a_note_on_maelstrom(dslab):
     found = dslab("-w broadcast --no-page --no-shorten doubles")
-    assert found["status"] == 1 and "Maelstrom lets" in found["notes"][0]
+    assert found["status"] == 1 and "Maelstrom allows" in found["notes"][0]
 
 
 def test_two_runs_that_differ_get_a_warning(dslab, tmp_path):
@@ -118,8 +118,8 @@ def test_logs_are_shown_on_request_and_cannot_steer_the_terminal(dslab):
 def test_a_run_in_real_time_says_that_it_cannot_be_repeated(dslab, monkeypatch):
     monkeypatch.setenv("DSLAB_NO_TRACING", "1")
     found = dslab("-w lin-kv --time-limit 0.3 --page run.html")
-    assert found["time"] == "real" and "cannot be repeated" in found["notes"][0]
-    assert "cannot be repeated" in Path("run.html").read_text("utf-8")
+    assert found["time"] == "real" and "cannot be reproduced" in found["notes"][0]
+    assert "cannot be reproduced" in Path("run.html").read_text("utf-8")
 
 
 def test_a_page_replaces_only_an_earlier_page(dslab):

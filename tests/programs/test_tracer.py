@@ -194,7 +194,7 @@ def test_a_bad_address_gives_efault(run):
 @pytest.mark.parametrize(("code", "init", "sentence"), [
     ("print('hello', flush=True)", INIT, "log to standard error"),
     ("", INIT.replace(", flush=True", "") + "time.sleep(99)", "flush the output"),
-    ("os.write(1, b'{')", INIT, "that line has no end"),
+    ("os.write(1, b'{')", INIT, "the line was still incomplete"),
     ("sys.exit(3)", "", "status 3 before it answered 'init'"),
     (INIT.replace("c0", "n7"), INIT, "'n7', but there is no such node"),
     ("print('[' * 99 + ']' * 99, flush=True)", INIT, "nested more than"),

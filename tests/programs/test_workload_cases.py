@@ -90,7 +90,7 @@ def test_one_answer_in_eleven_is_too_few_and_only_silence_points_to_the_flush(to
 
 @pytest.mark.parametrize(("workload", "fields", "demand"), [
     ("echo", {}, 'the field "echo" is missing'),
-    ("echo", {"in_reply_to": "1"}, 'needs the "msg_id" of its request as "in_reply_to"'),
+    ("echo", {"in_reply_to": "1"}, 'must set "in_reply_to" to the request\'s "msg_id"'),
     ("unique-ids", {"type": "generate"}, 'the "type" must be "generate_ok" or "error"'),
     ("lin-kv", {"type": "error", "code": "20"}, 'an error needs a whole number as its "code"'),
     ("broadcast", {"messages": {"1": True}}, '"messages" must be a list'),

@@ -51,7 +51,7 @@ def test_waiting_needs_a_limit_and_replies_need_links_that_lose_nothing(wait, to
     table, losing = broadcast.when_sure(wait), {"lossy", "partitioned"}
     assert broken(table, 0) == losing | too_short | {"asynchronous", "partially synchronous"}
     assert broken(table, 1) == losing | too_short | {"asynchronous"}
-    assert broken(table, 2) == losing and "for ever" in table.rows["lossy"][2]
+    assert broken(table, 2) == losing and "forever" in table.rows["lossy"][2]
 
 
 class Insisting(broadcast.Server):
@@ -100,16 +100,17 @@ WRONG = [
     ("pass", "", "ends with self.news = None"),
     ("self.news = m.text\n" + EAGER, "", "n2 received the message from n1 and sent nothing"),
     ("self.news = m.text\nself.broadcast(m)", "", "still not finished"),
-    ("if self.news is None: self.broadcast(m)", "", "Where does your on_news keep the text"),
+    ("if self.news is None: self.broadcast(m)", "", "Where does your on_news store the text"),
     ("self.news = m.text\nif sender == 'n1': self.broadcast(m)", "", "n2 sends to n1 and n3, then crashes"),
     (ONCE + "self.send(sender, m)", "", "rely on another server"),
-    ("if not self.news:\n    self.broadcast(News(self.news))\n    self.news = m.text", "", "n3 gets News(None)"),
+    ("if not self.news:\n    self.broadcast(News(self.news))\n    self.news = m.text", "", "n3 receives News(None)"),
     ("self.news = True", "", "self.news = True"),
     (ONCE + "self.broadcast(m.text)", "", "@message"),
     (ONCE + "self.send(self.peers, m)", "", "n3"),
     (ONCE + "self.broadcast(News(text))", "", "NameError"),
     (EAGER, "def on_start(self): self.seen = False", "super().on_start()"),
-    ("pass", "def on_start(self):\n    super().on_start()\n    self.news = self.announcement", "no other server"),
+    ("pass", "def on_start(self):\n    super().on_start()\n    self.news = self.announcement",
+     "never received it from another server"),
     (ONCE + "self.on_again_timeout()",
      "def on_again_timeout(self):\n    self.broadcast(News(self.news))\n    self.set_timer('again', after=9000)",
      "still not finished"),

@@ -176,7 +176,7 @@ def test_a_join_through_a_dead_contact_finds_another():
 @pytest.mark.parametrize("given", [
     {"positions": (1, 2)}, {"positions": (1, 1, 2)}, {"positions": (1, 2, 70), "bits": 6}, {"bits": 1}])
 def test_servers_that_cannot_stand_on_the_circle_are_refused(given):
-    with pytest.raises(NodeError, match=r"stand|positions|n3 has the position 70"):
+    with pytest.raises(NodeError, match=r"stand|positions|n3's position must be .*, not 70"):
         chord.cluster(3, **given)
 
 

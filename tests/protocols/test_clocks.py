@@ -84,11 +84,11 @@ def test_the_banks_never_had_the_balances_that_they_record():
     trace = run(chandy_lamport.cluster())
     assert [bank["recorded"] for bank in trace.state_at(len(trace) - 1).values()] == [100, 80, 100]
     assert [100, 80, 100] not in [[getattr(b, "balance", None) for b in world.servers] for world in trace.states()]
-    assert "records 20 as money on its way" in told(trace)["n1 receives 20 from n2"]
+    assert "records 20 as money in transit" in told(trace)["n1 receives 20 from n2"]
     assert "marker came first" in told(trace)["n3 receives 10 from n1"]
     careless = told(run(chandy_lamport.cluster(server=chandy_lamport.variants.BalancesOnly)))
     assert "does not record" in careless["n1 receives 20 from n2"]
-    assert "The snapshot is complete and shows 280" in careless
+    assert "The snapshot is complete and totals 280" in careless
 
 
 def test_a_smaller_number_may_be_concurrent():
@@ -110,7 +110,7 @@ def test_an_answer_waits_for_its_question():
     assert window(run(causal_delivery.cluster(causal_delivery.variants.ByAuthor), *slow), "Cem")[-1] == "Lunch?"
     trace = run(causal_delivery.cluster(), *slow)
     assert window(trace, "Cem") == ["Lunch?", "Yes!", "Where?"]
-    assert told(trace)["Cem holds back “Yes!”"] == "It comes after 1 message from Ada, and Cem's window has 0."
+    assert told(trace)["Cem holds back “Yes!”"] == "It depends on 1 message from Ada, but Cem has delivered 0."
     assert window(run(causal_delivery.cluster(), *slow, at(120, "drop", message=1)), "Cem") == []
 
 

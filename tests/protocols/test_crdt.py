@@ -101,7 +101,7 @@ def test_the_violation_names_replica_updates_and_values():
     trace = simulate(system, seed=1, schedule=case.schedule, until=case.until)
     found = next(v for v in check_trace(trace, system.always) if v.name == "follows_the_updates")
     assert found.violation.text == "n2 shows 5 instead of 8"
-    assert found.violation.expected == "8 (it has heard of inc 3 at n1, inc 5 at n2)"
+    assert found.violation.expected == "8 (it has seen inc 3 at n1, inc 5 at n2)"
     assert found.violation.nodes == ("n2",) and found.violation.found == "5"
 
 

@@ -287,7 +287,7 @@ def test_monotone_is_explained_wherever_it_is_said():
     """The workshop defines only the other three laws."""
     check = laws(crdt.steps.AnsweredCounter)
     assert "monotone, which means that merging in an old state" in " ".join(check(Counter).split())
-    assert "Monotone means that an old state" in " ".join(str(failure(check, SetsSlot)).split())
+    assert "In a monotone merge, an old state" in " ".join(str(failure(check, SetsSlot)).split())
 
 
 @pytest.mark.parametrize(("payload", "answer", "law"), [

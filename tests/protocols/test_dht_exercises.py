@@ -44,7 +44,7 @@ def test_the_measurement_has_the_numbers_that_the_workshop_tells():
     told = shares.measure(place_keys, 33)
     assert "83 of 240" in told and "20 of 240" in told
     assert "30 or more" in shares.measure(place_keys, 29)
-    assert "one server for each key" in shares.measure(lambda *_: None, 33)
+    assert "one server per key" in shares.measure(lambda *_: None, 33)
 
 
 def test_a_check_that_asks_twice_is_right_and_mends_the_ring():

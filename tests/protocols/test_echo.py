@@ -20,4 +20,4 @@ def test_every_request_is_answered_with_itself():
 def test_property_sees_a_wrong_echo():
     """It names both."""
     broken = find(echo.echoing(str.upper), echo.CALLS[0])
-    assert broken.verdict.violation.text == "n1 heard 'hello' and said 'HELLO'"
+    assert broken.verdict.violation.text == "n1 received 'hello' but replied with 'HELLO'"

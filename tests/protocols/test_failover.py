@@ -136,10 +136,10 @@ WRONG = [
     (lambda gaps: max(gaps[-20:]) + 75, "20% longer"),
     (lambda gaps: mean(gaps[-50:]) + 4 * statistics.pstdev(gaps[-50:]), "20% longer"),
     (lambda gaps: None, "reach a `return`"),
-    (lambda gaps: True, "How many ms"),
-    (lambda gaps: 2 * gaps, "How many ms"),
-    (lambda gaps: float("nan"), "How many ms"),
-    (lambda gaps: float("inf"), "How many ms"),
+    (lambda gaps: True, "how many milliseconds"),
+    (lambda gaps: 2 * gaps, "how many milliseconds"),
+    (lambda gaps: float("nan"), "how many milliseconds"),
+    (lambda gaps: float("inf"), "how many milliseconds"),
     (lambda gaps: gaps[-30], "only 10 items"),
     (remembering, "besides `gaps`"),
     (250, "must be a function"),
@@ -158,7 +158,7 @@ def test_a_copy_of_the_table_fails_at_other_speeds():
         longest = max(gaps[-10:])
         return 100 if longest < 50 else 350 if longest < 150 else 1_500
 
-    with pytest.raises(CheckFailed, match="8 times as long"):
+    with pytest.raises(CheckFailed, match=r"8 times as\s+long"):
         judge_timeouts("x", table, steps)
     with pytest.raises(CheckFailed):
         judge_timeouts("x", table, steps, seeds=[7])

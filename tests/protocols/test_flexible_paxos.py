@@ -12,7 +12,7 @@ from dslab.sim import DslabError
 def test_two_values_are_chosen_only_if_the_quorums_can_miss_each_other(promises, accepts):
     told = worst_run(promises, accepts)
     assert "so v is chosen" in told
-    assert ("It gets v chosen.\nThe proposers agree." if promises + accepts > 5 else "It gets w chosen.\nTwo") in told
+    assert ("and gets v chosen.\nThe proposers agree." if promises + accepts > 5 else "and gets w chosen.\nTwo") in told
 
 
 @pytest.mark.parametrize("size", [0, 6, 2.5, "3", None])

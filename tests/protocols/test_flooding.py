@@ -136,7 +136,7 @@ def test_a_root_that_only_waits_fails():
     ("self.on_echo(sender, m)", "self.on_echo(sender, m); self.parent = [1]", "not a neighbour"),
     ("self.on_echo(sender, m)", "self.broadcast(m)", "does not end"),
     ("send(self.parent,", "send('n0',", "no link"),
-    ("Echo()", "Echo", "leave out the brackets"),
+    ("Echo()", "Echo", "leave out the parentheses"),
     ("Echo()", "Echo(self.id)", "has no fields"),
     ("self.heard += 1", "heard += 1", "UnboundLocalError"),
     ("len(self.peers)", "self.peers", "n1 received: Wave from n0"),

@@ -79,7 +79,7 @@ def test_a_result_of_the_wrong_kind_is_named():
             super().run(entry)
 
     found = wrong_result(history(kv_store.one_group(server=Forgetful), cases.POWER_CUT.schedule))
-    assert "got None" in found[0] and 'must be "ok"' in found[1]
+    assert "received None" in found[0] and 'must be "ok"' in found[1]
 
 
 # It kills real processes with SIGKILL, which Windows lacks. CI runs on Linux, and skips nothing.
@@ -100,7 +100,7 @@ def test_no_process_starts_for_a_stub_and_a_machine_without_processes_is_no_erro
 
     monkeypatch.setattr(dslab.live, "start", refuse)
     assert "not answered yet" in SERVICE.kill_each(Stub)
-    assert "Real processes can't run here" in SERVICE.kill_each(kv_store.Server)
+    assert "Real processes cannot run here" in SERVICE.kill_each(kv_store.Server)
 
 
 def saved(tmp_path, *cells):
@@ -116,13 +116,13 @@ def test_a_saved_raft_carries_the_service_and_no_other_code_runs(tmp_path, capsy
         ("added", [], "def disk():\n    return raft.Server.durable\nprint('ran')"), ("magic", [], "%time 1"),
         ("a-exercise", ["exercise"], "class Restarting(raft.steps.Committed):\n    durable = disk()"),
         ("a-check", ["check"], "print('ran')")))
-    assert capsys.readouterr().out == "This Raft uses your Restarting. The steps before that are the ready ones.\n"
+    assert capsys.readouterr().out == "This Raft uses your Restarting. The earlier steps use the ready-made code.\n"
     told = SERVICE.random_history(type("Mine", (kv_store.ReadyService, mine), {}), 1)
     assert not wrong_result(told) and not no_reply(told)
 
 
 @pytest.mark.parametrize(("answer", "words"), [
-    ("Restarting = raft.steps.Restarted", "has no Raft"), ("class Restarting(", "stops with SyntaxError"),
+    ("Restarting = raft.steps.Restarted", "does not define a Raft"), ("class Restarting(", "raises SyntaxError"),
     ("class Restarting(raft.steps.Committed):\n    def run(self, entry):\n        raise NotImplementedError",
      "`run` is not answered yet")])
 def test_an_unfinished_raft_is_replaced_and_the_reason_is_told(tmp_path, capsys, answer, words):
@@ -134,6 +134,6 @@ def test_an_unfinished_raft_is_replaced_and_the_reason_is_told(tmp_path, capsys,
 @pytest.mark.notebook("build-raft")
 def test_a_missing_notebook_and_the_untouched_one_give_the_ready_raft(tmp_path, capsys):
     assert own_raft.read(tmp_path / "none.ipynb") is raft.steps.Restarted
-    assert "can't be read" in capsys.readouterr().out
+    assert "cannot be read" in capsys.readouterr().out
     assert own_raft.read(NOTEBOOKS / "workshops" / "build-raft.ipynb") is raft.steps.Restarted
     assert "not answered yet" in capsys.readouterr().out

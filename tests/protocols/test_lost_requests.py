@@ -66,8 +66,8 @@ def test_a_restarted_client_and_an_unknown_command_do_no_harm():
 def test_the_lab_tells_what_happens():
     told = list(narrate(read(run(cases.NO_REPLY))).values())
     assert [headline for headline, _ in told[1:]] == [
-        "c1 sends `add 5` to n1", "n1 receives request 1 of c1", "The reply to c1 is lost", "c1 sends `add 5` again",
-        "n1 receives request 1 of c1 again", "c1 receives the reply `20`", "c1 has its reply: `20`"]
+        "c1 sends `add 5` to n1", "n1 receives request 1 from c1", "The reply to c1 is lost", "c1 sends `add 5` again",
+        "n1 receives request 1 from c1 again", "c1 receives the reply `20`", "c1's request returns `20`"]
     paused = str(narrate(read(run(PAUSE, REMEMBERS))))
     assert paused.count("The counter stays at `15`") == paused.count("c1 ignores the reply") == 3
 
@@ -85,15 +85,15 @@ WRONG = [
     ("key = m.number\n" + RUN + SEND, "tell them apart"),
     ("key = m\n" + RUN + SEND, "tell them apart"),
     ("if key in table: return\n" + RUN + SEND + SEND, "still waiting"),
-    ("if key in table: table[key] = 'ok'\n" + RUN + SEND, "What did that reply say"),
+    ("if key in table: table[key] = 'ok'\n" + RUN + SEND, "What did that reply contain"),
     (RUN + "\nself.send(sender, Reply(m.number, self.counter))", "the first reply to c1"),
     (LAST.format("!="), "slow message"),
-    ("old = key in table\n" + RUN + SEND + "\nif old: del table[key]", "the third and the fourth copy"),
+    ("old = key in table\n" + RUN + SEND + "\nif old: del table[key]", "the third and fourth copies"),
     (RUN + "\nreturn table[key]", "Which line of your server sends"),
     (RUN + "; return" + SEND, "Which line of your server sends"),
     (RUN + "\nself.send(sender, Reply(table[key], m.number))", "Which number"),
-    ("table[key] = 15" + SEND, "How often"),
-    ("self.run(m.command); table[key] = None" + SEND, "c1 gets None"),
+    ("table[key] = 15" + SEND, "How many times"),
+    ("self.run(m.command); table[key] = None" + SEND, "c1 receives None"),
     (RUN + "; table[key] = Reply(1, 15)" + SEND, "a Reply inside a Reply"),
     (RUN.replace("m.command", "m") + SEND, "needs the command"),
     (RUN + "\nself.send(sender, table[key])", "Reply(m.number, result)"),

@@ -216,9 +216,9 @@ class TellsTheWorker(InTurn):
 
 @pytest.mark.parametrize(("answer", "told"), [
     (TellsTheWorker, "sends Finished to the worker w1"), (OneWorker, "15 of 15 went first to w1"),
-    (TimerWithoutHandler, "one timer, serve for all tasks"),
-    (Silent, "every reduce task was reported as done"), (OneWorker, "How long do idle workers wait"),
-    (SourcesAsList, "Is each key a map task"), (AllMapsAtOnce, "Is that one name"), (Removes, "late or twice"),
+    (TimerWithoutHandler, "a single timer, for all tasks"),
+    (Silent, "every reduce task was reported as done"), (OneWorker, "How long do workers stay idle"),
+    (SourcesAsList, "Is each key a map task"), (AllMapsAtOnce, "Is that a single name"), (Removes, "late or twice"),
     (KeepsFirstSource, "Which source does your coordinator keep"), (WritesItself, "only workers write to the store"),
 ])
 def test_wrong_designs_are_told_why(answer, told):

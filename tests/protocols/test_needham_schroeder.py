@@ -188,11 +188,11 @@ REFUSED = {
                                    [*s.decrypt(c)[:2], s.partner]), "Here the attacker is Alice"),
     "looks into a ciphertext": (lowe(reply=lambda s: Encrypted(s.id, [s.theirs, s.nonce, s.id]),
                                      read=lambda s, _, c: c.parts), "AttributeError"),
-    "guesses": (lowe(on_call=lambda s, to: s.accept(to, Nonce("Nb"))), "nobody can guess"),
+    "guesses": (lowe(on_call=lambda s, to: s.accept(to, Nonce("Nb"))), "cannot be guessed"),
     "wrong key": (lowe(reply=lambda s: encrypt(s.id, s.nonce)), "Alice can decrypt only"),
     "too few parts": (lowe(reply=unnamed), "When: Alice receives Reply({for Alice: Na, Nb})"),
     "claims success": (lowe(accepted=True), "call `self.accept`"),
-    "timer": (lowe(confirm=lambda s, _: s.set_timer("later", after=1)), "no timers"),
+    "timer": (lowe(confirm=lambda s, _: s.set_timer("later", after=1)), "cannot use timers"),
     "endless": (lowe(confirm=lambda s, _: s.on_call(s.partner)), "at most 6 messages"),
     "no class": (None, "needs a class"),
 }

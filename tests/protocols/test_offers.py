@@ -134,7 +134,7 @@ def told(trace: Trace) -> str:
 
 def test_the_bully_algorithm_is_told_without_heartbeats() -> None:
     text = told(play("bully", 0, at(300, "partition", groups=[["n1"]]), press("bully", 400)))
-    assert "n1 stands for election / n3 leads, but" in text and "heartbeat" not in text
+    assert "n1 starts an election / n3 is leader, but" in text and "heartbeat" not in text
 
 
 def test_a_promise_is_told_with_the_slots_that_it_reports() -> None:

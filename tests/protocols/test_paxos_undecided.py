@@ -70,4 +70,4 @@ def test_other_right_answers_pass(answer):
 
 def test_a_value_is_chosen_even_if_no_proposer_hears_of_it():
     found = undecided.attempt(lambda wait: [at(25, "link", source=a, target=p, latency=wait) for p, a in PAIRS], 100)
-    assert found.broken and "before the proposer hears" in found.text
+    assert found.broken and "before the proposer learns" in found.text

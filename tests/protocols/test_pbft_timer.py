@@ -203,5 +203,5 @@ def test_a_traitor_cannot_change_the_message_that_it_passes_on():
     lie = at(702, "turn_traitor", node="n3", behaviour="corrupt", fields={"view": 9, "proposals": [], "proofs": []})
     passed_on = [m for m in with_straggler(pbft.Replica, lie).messages if (m.type, m.source) == ("ViewBegun", "n3")]
     assert {m.fields["new_view"]["view"] for m in passed_on} == {1}
-    with pytest.raises(ScheduleError, match="only its maker can sign"):
+    with pytest.raises(ScheduleError, match="only its author can sign"):
         with_straggler(pbft.Replica, lie | {"fields": {"new_view": {"view": 9}}})

@@ -46,8 +46,9 @@ def test_right_answers(right):
 
 @pytest.mark.parametrize(("wrong", "told"), [
     (answer(pvariance), "variance"), (answer(kept=slice(100)), "oldest gaps"),
-    (answer(kept=slice(-50, None)), "three values differs"), (answer(chance=lambda t: exp(-t)), "Which chance"),
-    (answer(then=str), "a number of ms"), (answer(then=print), "`return`"), (answer(then=bool), "three values differs"),
+    (answer(kept=slice(-50, None)), "three values differs"), (answer(chance=lambda t: exp(-t)), "What probability"),
+    (answer(then=str), "a number of milliseconds"), (answer(then=print), "`return`"),
+    (answer(then=bool), "three values differs"),
 ])
 def test_wrong_answers(wrong, told):
     with pytest.raises(CheckFailed) as failed:

@@ -118,14 +118,14 @@ def test_right_answers(answer):
     (lambda tries: random.seed(4) or careful(tries), "come back together"),
     (lambda tries: uniform(0, 2**tries) if tries < 5 else None, "seconds or in milliseconds"),
     (lambda tries: 2_000 + uniform(0, 50) if tries < 4 else None, "spread their retries"),
-    (lambda tries: tries < 3, "which one gives up"),
+    (lambda tries: tries < 3, "which one means giving up"),
     (lambda tries: -1, "0 or more"),
     (lambda tries: float("nan"), "0 or more"),
     (lambda tries: (100, 200), "single number"),
     (lambda tries: [100, 200][tries], "raises IndexError"),
     (lambda tries: time.sleep(tries), "calls `sleep`"),  # a student's mistake, which the check must name
-    (lambda tries: random.Random().uniform(0, 9_000), "can't be repeated"),
-    (lambda tries, calls=itertools.count(): next(calls), "can't be repeated"),  # noqa: B008
+    (lambda tries: random.Random().uniform(0, 9_000), "cannot be reproduced"),
+    (lambda tries, calls=itertools.count(): next(calls), "cannot be reproduced"),  # noqa: B008
     (1_000, "must be a function"),
 ])
 def test_wrong_answers(answer, said):

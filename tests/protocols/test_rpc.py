@@ -152,11 +152,11 @@ def counts_in_the_module(self, sender, m):
 
 
 @pytest.mark.parametrize(("change", "said"), [
-    ({"durable": {}, "last": 0, "on_call": counts_in_the_class}, "Your stub: uses other ids"),
-    ({"durable": {}, "on_call": counts_in_the_module}, "Your stub: uses other ids"),
-    ({"on_call": lambda self, sender, m: uuid.uuid4()}, "How can your stub do without this"),
+    ({"durable": {}, "last": 0, "on_call": counts_in_the_class}, "Your stub: uses different ids"),
+    ({"durable": {}, "on_call": counts_in_the_module}, "Your stub: uses different ids"),
+    ({"on_call": lambda self, sender, m: uuid.uuid4()}, "How can your stub avoid this"),
     ({"on_start": lambda self: self.missing}, "What did your stub expect"),
-    ({"on_call": lambda self, sender, m: self.set_timer("retry", 300)}, "Name the length"),
+    ({"on_call": lambda self, sender, m: self.set_timer("retry", 300)}, "Pass the duration by keyword"),
     ({"on_call": lambda self, sender, m: None}, "Which line of `on_call`"),
     ({"on_call": lambda self, sender, m: self.send("n1", m)}, "sends a Call to n1"),
     ({"on_call": lambda self, sender, m: self.send("n1", Request(m.command, 1))}, "takes the id first"),

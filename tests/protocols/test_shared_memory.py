@@ -57,14 +57,14 @@ def end_of(system, *order, seed=1):
     (lambda: shared_memory.two_threads(add_with_lock), "", 0),
     (lambda: lock_users(function(WANT, YIELD, WAIT), leave, (2, 2)), "", 0),
     (lambda: lock_users(function(WANT, 'while memory["wants", 1 - me]: pass'), leave),
-     "t0 and t1 wait forever: t0 keeps reading wants 1 in line 3; t1 keeps reading wants 0 in line 3. No cell", 2),
+     "t0 and t1 wait forever: t0 keeps reading wants 1 on line 3; t1 keeps reading wants 0 on line 3. No cell", 2),
     (lambda: lock_users(function(YIELD, WAIT), leave), "t0 and t1 are in `critical` at once", 4),
     (lambda: lock_users(function(YIELD, WANT, WAIT), leave), "at once", 7),
     (lambda: spin(2, 'while memory["taken"]: pass', 'memory["taken"] = True'), "at once", 4),
     (lambda: spin(2, 'while memory.test_and_set("taken"): pass'), "", 0),
     (lambda: spin(3, 'while memory.test_and_set("taken"): pass'), "", 0),
     (lambda: spin(3, 'while not memory.compare_and_set("taken", False, 7): pass'), "", 0),
-    (lambda: table(left_fork_first), "p2 waits for the lock fork 0, which p0 holds", 3),
+    (lambda: table(left_fork_first), "p2 is waiting for the lock fork 0, which p0 holds", 3),
     (lambda: table(lower_first), "", 0),
     (lambda: Threads({"a": 1, "b": 1}, t1=(transfer, "a", "b"), t2=(transfer, "b", "a")), "nobody can go on", 2),
 ])
@@ -160,8 +160,8 @@ def test_cycles_agree_with_networkx():
     (['memory["x"] = 10 // memory["x"]'], "", "ZeroDivisionError"),
     (['memory["X"] = 1'], "", "there is no cell 'X'; the cells are x, queue, wants 0"),
     (['memory["wants"][0] = 1'], "", 'write memory["wants", 0]'),
-    (["try: pass", "finally: pass"], "", "f, line 2, `try: pass`: leave `try` out"),
-    (["seen.append(1)"], "seen = []", "f uses seen, which is outside of it"),
+    (["try: pass", "finally: pass"], "", "f, line 2, `try: pass`: remove `try`"),
+    (["seen.append(1)"], "seen = []", "f uses seen, which is defined outside it"),
     (["g()"], "def g(seen=[]): pass", "g has a default value that all threads would share"),
     (["g(1)"], "def g(): pass", "line 2, `g(1)`: TypeError"),
     (["box = Box()", "pass"], "class Box: pass", "line 2, `box = Box()`: `box` holds a Box; a thread's variables"),
@@ -193,8 +193,9 @@ def test_a_slip_is_explained(lines, below, said, capsys):
 def test_wrong_arguments_are_explained():
     names = {}
     exec(compile("def add(memory): pass", "<no text>", "exec"), names)
-    for given, said in [({"t1": names["add"]}, "write `add` in a cell or a file"), ({"t1": None}, "written with `def`"),
-                        ({}, "name cells and threads"), ({"t1": add, "ends": {"y": 1}}, "the cells are x"),
+    for given, said in [({"t1": names["add"]}, "define `add` in a cell or a file"),
+                        ({"t1": None}, "defined with `def`"),
+                        ({}, "specify the cells and threads"), ({"t1": add, "ends": {"y": 1}}, "the cells are x"),
                         ({"t1": add, "alone": "critical"}, "a thread calls: 'add'")]:
         with pytest.raises(DslabError, match=said):
             Threads({"x": 0}, **given)

@@ -42,11 +42,11 @@ RIGHT = [right, but("waited and seat", "'refuse'"), but("waited and not seat", "
          but("not seat and not free(owners)", "()"), but("waited and not seat", "free(owners)[::-1]")]
 WRONG_ANSWERS = [
     ("True", "'refuse'", "refused without asking"),
-    ("True", "'ask'", "can't ask again"),
+    ("True", "'ask'", "cannot ask again"),
     ("True", "None", "reach a `return`"),
     ("True", "True", "expected results"),
     ("True", "owners[seat]", "KeyError"),
-    ("True", "'refuse' if waited else 'ask'", "answered 9 of 10 requests. But it was not available to c3"),
+    ("True", "'refuse' if waited else 'ask'", "answered 9 of 10 requests, but it was not available to c3"),
     ("action == 'buy' and not owners[seat]", "'yours'", "sold twice"),
     ("action == 'buy' and waited", "'yours'", "sold twice"),
     ("action == 'buy' and waited", "'taken'", "still free"),
@@ -89,7 +89,7 @@ def test_servers_share_no_memory():
             return "yours"
         return right(client, action, seat, owners, waited)
 
-    assert "share no memory" in reply_to(decide)
+    assert "do not share memory" in reply_to(decide)
 
 
 @pytest.mark.slow
@@ -143,8 +143,8 @@ def test_the_shop_keeps_the_properties_of_raft():
 def test_the_lab_tells_how_each_reply_was_found():
     trace = simulate(shop.cluster(decide=right), seed=1, schedule=cases.CUT, until=2_500)
     assert [one["result"] for one in trace.history] == ["yours", "yours", "taken", ["A2", "A3", "A4"], "refuse"]
-    assert {("n3 replies `taken` to c3", "It has asked no other server."),
-            ("n3 refuses the request of c3", "No majority has answered in time.")} <= {*narrate(read(trace)).values()}
+    assert {("n3 replies `taken` to c3", "It did not ask any other server."),
+            ("n3 rejects the request from c3", "No majority replied in time.")} <= {*narrate(read(trace)).values()}
 
 
 if __name__ == "__main__":

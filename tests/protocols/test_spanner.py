@@ -198,10 +198,11 @@ class Deaf(Heap):
 
 
 @pytest.mark.parametrize(("server", "said"), [
-    (TooHigh, "lowest one that keeps"), (NoResult, "must return a number"), (Spins, "equal to the timestamp"),
-    (NeverForgets, "forget those that it has finished"), (PollsAtOnce, "stays at 20, and the timestamp is 101"),
+    (TooHigh, "lowest one that satisfies"), (NoResult, "must return a number"), (Spins, "equal to the timestamp"),
+    (NeverForgets, "forget the transactions that it has finished"),
+    (PollsAtOnce, "stays at 20, and the timestamp is 101"),
     (NeedsAVote, "`prepared` is empty"),
-    (WaitsAgain, "restarted 20 ms later"), (NeverLate, "already past"), (Deaf, "never answers c1"),
+    (WaitsAgain, "restarted 20 ms later"), (NeverLate, "already passed"), (Deaf, "never answers c1"),
 ])
 def test_a_wrong_coordinator_is_told_its_mistake(server, said, monkeypatch):
     monkeypatch.setattr("dslab.widgets.report.add_hint", lambda _: None)  # it takes longer than the check

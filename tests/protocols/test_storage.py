@@ -215,7 +215,8 @@ def test_a_counter_that_begins_anew_does_no_harm():
     (type("NoForget", (quorum.steps.Restarted,), {"on_start": lambda self: None}), "self.forget\\(\\) sets reads"),
     (type("ValueOnly", (quorum.steps.Repaired,),
           {"keep": lambda self, key, version, value: self.versions.update({key: value})}), "must be .version, value."),
-    (type("Exactly", (quorum.steps.Repaired,), {"is_stored": lambda self, acks: len(acks) == self.W}), "are not")])
+    (type("Exactly", (quorum.steps.Repaired,), {"is_stored": lambda self, acks: len(acks) == self.W}),
+     r"is enough, but the larger set .* is\s+not")])
 def test_what_is_no_store_is_told(answer, says):
     """Instead of an error of the code around it."""
     with pytest.raises(CheckFailed, match=says):

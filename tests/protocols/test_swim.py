@@ -112,7 +112,7 @@ def test_right_answers(server):
     ("on_ping_timeout", lambda s: setattr(s, "waits_for", None), "to nobody"),
     ("on_ping_timeout", lambda s: s.send(s.id, Ack(s.waits_for)), "had not asked"),
     ("on_ping_request", lambda s, sender, m: None, "did not ping n2"),
-    ("on_ping_request", lambda s, sender, m: s.send(m.server, Ping()), "did not pass it on"),
+    ("on_ping_request", lambda s, sender, m: s.send(m.server, Ping()), "did not forward it"),
     ("on_ping_request", lambda s, sender, m: s.send(m.server, m), "did not ping n2"),
     ("on_ack", lambda s, sender, m: s.broadcast(m), "ack"),
     ("on_ack", lambda s, sender, m: [s.send(s.owed.pop()[0], m) for _ in s.owed], "got an ack but suspects"),

@@ -100,5 +100,5 @@ def test_raft_with_faults_is_the_same(both_ways, seed):
 
 
 def test_a_change_that_was_not_seen_is_an_error():
-    with pytest.raises(NodeError, match=r"n1\.items was changed by a function such as those of heapq"):
+    with pytest.raises(NodeError, match=r"n1\.items was modified by a function \(from heapq, for example\)"):
         Simulation(changer("HIDDEN[0](items, x)", HIDDEN=(heapq.heapreplace,)), 2).run(1_000)

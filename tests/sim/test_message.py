@@ -46,7 +46,7 @@ def test_contents_are_frozen_when_the_message_is_made():
 
 @pytest.mark.parametrize(("value", "says"), [
     (object(), "of class object"), (lambda: 0, "of class function"), ({object(): 3}, "of class object"),
-    ([[object()]], "Outer.number holds an object of class object"), ({object()}, "of class object"),
+    ([[object()]], "Outer.number contains an object of class object"), ({object()}, "of class object"),
 ])
 def test_unserialisable_contents_are_refused_with_the_field_named(value, says):
     with pytest.raises(MessageError, match=says):

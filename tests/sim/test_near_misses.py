@@ -45,7 +45,7 @@ SLIPS = {
     "nodes=4, N=5": lambda: dynamo.cluster(3, N=5, W=4),
     "nodes=13": lambda: pbft.cluster(4, faults=4),
     "add proposers": lambda: paxos.cluster(acceptors=5),
-    "beside proposers": lambda: paxos.cluster(7, proposers=2),
+    "when proposers is set": lambda: paxos.cluster(7, proposers=2),
     "Network(latency=9, fifo=True)": lambda: chandy_lamport.cluster().replace(latency=9),
     "Network(latency=9, loss=0.2)": lambda: raft.cluster().replace(network=Network(loss=0.2), latency=9),
 }
@@ -87,11 +87,11 @@ def test_an_option_of_the_users_class_may_take_any_value():
 
 
 def test_a_value_that_cannot_run_is_blamed_on_its_option():
-    with collected(), pytest.raises(NodeError, match=r"^election_timeout takes .*\(150, 300\), not 150"):
+    with collected(), pytest.raises(NodeError, match=r"^election_timeout expects .*\(150, 300\), not 150"):
         digest(raft.cluster(3, election_timeout=150))
-    with pytest.raises(NodeError, match=r"^heartbeat takes .* not None"):
+    with pytest.raises(NodeError, match=r"^heartbeat expects .* not None"):
         digest(raft.cluster(3, heartbeat=None))
-    with pytest.raises(ScheduleError, match=r"^clients takes .* not 2\.0"):
+    with pytest.raises(ScheduleError, match=r"^clients expects .* not 2\.0"):
         raft.cluster(3, clients=2.0)
 
 

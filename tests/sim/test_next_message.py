@@ -77,7 +77,7 @@ def test_such_a_run_is_told_stored_and_the_same_without_a_trace():
     schedule = [at(0, "delay_next", **LINK, latency=40), at(5, "crash_after", node="n1", messages=1)]
     trace = run(*schedule)
     told = dict(narrate(read(Trace.from_json(trace.to_json()))).values())
-    assert told["n1 crashes while it sends"] == "Its messages to n3 and n4 are never sent."
+    assert told["n1 crashes while sending"] == "Its messages to n3 and n4 are never sent."
     assert "n3's message to n2 takes 40 ms" in told
     unrecorded = Simulation(System(Counter, 4), 1, schedule, record=False).run(99)
     assert unrecorded.nodes["n2"].got == trace.state_at(len(trace) - 1)["n2"]["got"]

@@ -67,7 +67,7 @@ def test_canonical_form_is_sorted_and_drops_defaults():
     ([{"at": 1, "do": "crsh", "node": "n1"}], "did you mean 'crash'"),
     ([{"do": "heal"}], "'at' must be"), ([{"at": -1, "do": "heal"}], "'at' must be"),
     ([{"at": True, "do": "heal"}], "'at'"),
-    ([{"at": 1, "do": "crash"}], "lacks 'node'"), ([{"at": 1, "do": "crash", "node": "n9"}], "one of n1, n2, n3"),
+    ([{"at": 1, "do": "crash"}], "is missing 'node'"), ([{"at": 1, "do": "crash", "node": "n9"}], "one of n1, n2, n3"),
     ([{"at": 1, "do": "crash", "nod": "n1"}], "no argument 'nod'"),
     ([{"at": 1, "do": "partition", "groups": [["n1"], ["n1"]]}], "at most once"),
     ([{"at": 1, "do": "partition", "groups": [["n1", "zz"]]}], "there is no 'zz'"),
@@ -76,7 +76,7 @@ def test_canonical_form_is_sorted_and_drops_defaults():
     ([{"at": 1, "do": "cut", "source": "n1", "target": "n1"}], "link to itself"),
     ([{"at": 1, "do": "join", "node": "n1", "to": "n1"}], "cannot join through itself"),
     ([{"at": 1, "do": "join", "node": "c1"}], "node must be one of n1, n2, n3"),
-    ([{"at": 1, "do": "leave"}], "lacks 'node'"),
+    ([{"at": 1, "do": "leave"}], "is missing 'node'"),
     ([{"at": 1, "do": "request", "command": {1, 2}, "to": "c1"}], "to must be"),
     ([{"at": 1, "do": "request", "command": object()}], "command must be plain data"),
 ])

@@ -103,13 +103,13 @@ def test_other_text_has_no_arguments(text):
     [
         (("retry", "n2"), r"write `def on_retry_timeout\(self, argument\):`"),
         (("silenc", "n2"), "did you mean 'silence'"),
-        (("beat", 1, 2), r"does not fit .* `def on_beat_timeout\(self, argument1, argument2\):`"),
+        (("beat", 1, 2), r"does not match .* `def on_beat_timeout\(self, argument1, argument2\):`"),
         ("silence", r"set_timer\(\(name, argument\)"),
         (("silence", (1, [2])), "cannot carry"),
         (("silence", float("inf")), "cannot carry"),
         (("silence", namedtuple("Ballot", "round")(1)), "cannot carry"),
         (("silence", "x" * 300), "short key"),
-        ((1, "silence"), "begins with its name"),
+        ((1, "silence"), "must begin with its name"),
     ],
 )
 def test_a_wrong_timer_names_the_remedy(timer, words):
@@ -134,8 +134,8 @@ def test_a_caption_leaves_out_arguments_that_it_cannot_show(value, name):
             self.set_timer(("silence", value), between=(5, 10))
 
     start, end = narrate(read(simulate(System(Server, 1), seed=1))).values()
-    assert "the shortest silence timer" in start[1]
-    assert end[0] == f"n1's {name} timer runs out"
+    assert "the shortest silence timeout" in start[1]
+    assert end[0] == f"n1's {name} timer expires"
 
 
 def test_a_lab_makes_the_timer_run_out():

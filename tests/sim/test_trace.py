@@ -86,7 +86,7 @@ def test_a_truncated_trace_is_refused():
 
 def test_positions_out_of_range_say_how_many_there_are():
     trace = simulate(raft.cluster(3), seed=1, until=300)
-    with pytest.raises(IndexError, match=f"there are {len(trace)}"):
+    with pytest.raises(IndexError, match=f"out of range for {len(trace)}"):
         trace.events[len(trace)]
     with pytest.raises(IndexError):
         trace.state_at(-1)

@@ -126,12 +126,13 @@ def test_quotes_can_be_left_out_but_not_made_up():
     """A message in a message is signed by who made it."""
     trace = run(traitor("corrupt", fields={"quotes": []}))
     assert {h[4] for h in heard(trace, "n2") if len(h) == 5 and h[2] > 25} == {0}
-    with pytest.raises(ScheduleError, match=r"quotes=.*a list, each item a Inner, which only its maker can sign"):
+    with pytest.raises(ScheduleError,
+                       match=r"quotes=.*each item is a message of type Inner, which only its author can sign"):
         run(traitor("corrupt", fields={"quotes": [{"@": "Inner", "word": "made up"}]}))
 
 
 @pytest.mark.parametrize(("field", "lie", "says"), [
-    ("word", 7, "text"), ("number", "x", "a whole number"), ("number", 1.5, "a whole number"),
+    ("word", 7, "a string"), ("number", "x", "a whole number"), ("number", 1.5, "a whole number"),
     ("number", True, "a whole number"), ("flag", 1, "True or False"),
     ("table", [], "a dict"), ("number", None, "a whole number"),
 ])
@@ -153,18 +154,18 @@ SYSTEM = System(Talker, 3)
 
 @pytest.mark.parametrize(("arguments", "says"), [
     ({"behaviour": "kind"}, "'silent' or 'equivocate' or 'corrupt' or 'delay'"),
-    ({}, "lacks 'behaviour'"),
-    ({"behaviour": "corrupt"}, "corrupt needs fields, and 'fields' is missing"),
-    ({"behaviour": "equivocate", "fields": {"word": "x"}}, "equivocate needs fields and to, and 'to' is missing"),
+    ({}, "is missing 'behaviour'"),
+    ({"behaviour": "corrupt"}, "corrupt needs fields, but 'fields' is missing"),
+    ({"behaviour": "equivocate", "fields": {"word": "x"}}, "equivocate needs fields and to, but 'to' is missing"),
     ({"behaviour": "delay"}, "delay needs by"),
-    ({"behaviour": "silent", "fields": {"word": "x"}}, "silent takes no 'fields'"),
-    ({"behaviour": "silent", "by": 5}, "silent takes no 'by'"),
-    ({"behaviour": "corrupt", "fields": {"word": "x"}, "to": ["n2"]}, "'equivocate' lies to the nodes in 'to'"),
-    ({"behaviour": "silent", "to": []}, "to must be None or a list of node names among n1, n2, n3"),
+    ({"behaviour": "silent", "fields": {"word": "x"}}, "silent does not accept 'fields'"),
+    ({"behaviour": "silent", "by": 5}, "silent does not accept 'by'"),
+    ({"behaviour": "corrupt", "fields": {"word": "x"}, "to": ["n2"]}, "'equivocate' to lie only to the nodes in 'to'"),
+    ({"behaviour": "silent", "to": []}, "to must be None or a list of node names from n1, n2, n3"),
     ({"behaviour": "silent", "to": "n2"}, "to must be None or a list"),
     ({"behaviour": "silent", "to": ["n2", "n2"]}, "each at most once"),
     ({"behaviour": "silent", "to": ["n9"]}, "to must be None or a list"),
-    ({"behaviour": "silent", "to": ["n1"]}, "n1 cannot be faulty towards itself"),
+    ({"behaviour": "silent", "to": ["n1"]}, "n1 cannot target itself"),
     ({"behaviour": "corrupt", "fields": {}}, "fields must be None or a dict"),
     ({"behaviour": "corrupt", "fields": ["word"]}, "fields must be None or a dict"),
     ({"behaviour": "corrupt", "fields": {"wrod": "x"}}, "did you mean 'word'"),
