@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from dslab.sim.plans import PLANS, message_phrase
 from dslab.sim.schedule import Action
 from dslab.sim.verbs import VERB_TABLE
@@ -50,5 +52,7 @@ def announce(
     for event in {*own[:1], *elected[:1]}:
         headline = says[event][0]
         lowered = headline if headline[1:2].isdigit() else headline[0].lower() + headline[1:]
-        told[event] = say((f"In branch {branch}, {lowered}", headline), reason)
+        named = f"In branch {branch}, {lowered}"
+        without_term = re.sub(r", the leader in [^,]+,", ", the leader,", named)
+        told[event] = say((named, without_term, headline), reason)
     return told
