@@ -78,23 +78,23 @@ def holds(truth, count):
 
 
 CLAIMS = {
-    rf"b1 marks {NAMES} (up|down)": marks,
+    rf"b1 marks {NAMES} as (up|down)": marks,
     rf"{NAMES} (failed|passed) (\d+) checks in a row": in_a_row,
     rf"{NAMES} (failed|passed) a health check": in_a_row,
     r"b1 sends health checks": lambda t: account(t).out.type == "HealthCheck",
-    r"b1 (still )?passes request (\d+) to (\w+)": lambda t, still, number, server: (
+    r"b1 (still )?forwards request (\d+) to (\w+)": lambda t, still, number, server: (
         carries(account(t).out, "Request", number)
         and account(t).out.target == server in used(t)
         and bool(still) != t.delivers("b1", server)
     ),
-    r"b1 passes on the reply from (\w+)": lambda t, server: account(t).got.source == server,
-    r"b1 refuses request (\d+)": lambda t, number: carries(account(t).out, "Reply", number) and not used(t),
+    r"b1 forwards the reply from (\w+)": lambda t, server: account(t).got.source == server,
+    r"b1 rejects request (\d+)": lambda t, number: carries(account(t).out, "Reply", number) and not used(t),
     r"users send request (\d+)": lambda t, number: carries(account(t).out, "Request", number),
     r"users get the (reply|error)": lambda t, what: account(t).got.fields["ok"] == (what == "reply"),
-    r"gets request (\d+)": lambda t, number: carries(account(t).got, "Request", number),
+    r"accepts request (\d+)": lambda t, number: carries(account(t).got, "Request", number),
     r"finishes request (\d+)": lambda t, number: carries(account(t).out, "Reply", number),
-    r"belongs to request (\d+)": lambda t, number: carries(account(t).got, "Reply", number),
-    r"(?:It holds|queue grows to|loses its queue of) (\w+)": holds,
+    r"is the response to request (\d+)": lambda t, number: carries(account(t).got, "Reply", number),
+    r"(?:It now has|queue grows to|It loses(?= \d+ queued)) (\w+)": holds,
 }
 
 

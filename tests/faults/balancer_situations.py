@@ -9,10 +9,10 @@ def uses(truth, names=""):
 
 
 CLAIMS = {
-    r"b1 has marked every server down, so it refuses all requests\.": uses,
-    r"b1 passes all requests to (\w+)\.": uses,
-    rf"b1 passes requests to {NAMES} in turn\.": uses,
-    r"b1 still uses (\w+), from which no new answer can come\.": lambda t, server: (
+    r"b1 has marked every server as down, so it rejects all requests\.": uses,
+    r"b1 forwards all requests to (\w+)\.": uses,
+    rf"b1 forwards requests to {NAMES} in turn\.": uses,
+    r"b1 is still using (\w+), although it can no longer get replies from it\.": lambda t, server: (
         t.up("b1") and server in used(t) and server not in t.reach("b1")
     ),
 }

@@ -7,8 +7,8 @@ from .general_situations import link_does
 from .network_claims import NAMES, is_newest, leads, majority, named
 from .truth import Truth
 
-AWAY = r"((?:\d+ of \d+|\w+(?: and \w+)?) (?:is|are) (?:down|paused|absent|unreachable))"
-OBSTACLE = r"(\w+ is (?:down|paused|absent)|\w+ cannot reach \w+)"
+AWAY = r"((?:\d+ of \d+ servers|\w+(?: and \w+)?) (?:is|are) (?:down|paused|offline|unreachable))"
+OBSTACLE = r"(\w+ is (?:down|paused|offline)|\w+ cannot reach \w+)"
 
 
 class Past:
@@ -62,14 +62,18 @@ def members(t, name):
 
 
 def away(t, clause, asker=None):
-    """Whether a clause such as "3 of 5 are down" is true of the servers that count."""
+    """Whether a clause such as "3 of 5 servers are down" is true of the servers that count."""
     who, how = re.split(" is | are ", clause)
-    words = {name: t.nodes[name].status.replace("crashed", "down") for name in t.servers if not t.up(name)}
+    words = {
+        name: t.nodes[name].status.replace("crashed", "down").replace("absent", "offline")
+        for name in t.servers
+        if not t.up(name)
+    }
     words |= {name: "cut off" for name in t.running() if asker and name not in t.reach(asker)}
     fitting = {name for name in words if how in (words[name], "unreachable")}
     groups = [having(t, "role"), having(t, "promised"), *(members(t, name) for name in t.servers)]
     if " of " in who:
-        return any(who == f"{len(fitting & set(group))} of {len(group)}" for group in groups)
+        return any(who == f"{len(fitting & set(group))} of {len(group)} servers" for group in groups)
     return set(who.split(" and ")) <= fitting
 
 
@@ -153,72 +157,81 @@ def participants(t):
 
 
 CLAIMS = {
-    r"Nobody leads\.": nobody_leads,
-    r"(?!Nobody)(\w+) leads\.": lambda t, name: leads(t, name) and is_newest(t, name),
-    r"(\w+) leads, and reaches all the others\.": lambda t, name: (
+    r"There is no leader\.": nobody_leads,
+    r"(\w+) is leader\.": lambda t, name: leads(t, name) and is_newest(t, name),
+    r"(\w+) is leader and can reach all the other servers\.": lambda t, name: (
         leads(t, name)
         and members(t, name) <= set(t.reach(name))
         and loses_nothing(t, name)
         and not any(t.cut(name, client) for client in t.trace.clients)
     ),
-    r"(\w+) leads, and all running servers know it\.": lambda t, name: (
+    r"(\w+) is leader, and all running servers know it\.": lambda t, name: (
         leads(t, name) and {t.get(n, "leader") for n in having(t, "role") if t.up(n)} == {name}
     ),
-    r"The leader (\w+) is paused\.": lambda t, name: leads(t, name) and not t.up(name),
-    rf"{AWAY}, so (\w+) has no majority\.": lambda t, why, name: away(t, why, name) and not has_majority(t, name),
-    rf"{AWAY}, but (\w+) leads with a majority\.": lambda t, why, name: (
+    r"The leader, (\w+), is paused\.": lambda t, name: leads(t, name) and not t.up(name),
+    rf"{AWAY}, so (\w+) cannot reach a majority\.": lambda t, why, name: (
+        away(t, why, name) and not has_majority(t, name)
+    ),
+    rf"{AWAY}, but (\w+) is leader and can reach a majority\.": lambda t, why, name: (
         away(t, why, name) and leads(t, name) and has_majority(t, name)
     ),
-    rf"{AWAY}, so no server has a majority\.": lambda t, why: away(t, why) and no_majority(t),
-    rf"{AWAY}, and nobody leads\.": lambda t, why: away(t, why) and nobody_leads(t),
-    rf"{AWAY}, and (?!nobody)(\w+) leads\.": lambda t, why, name: away(t, why, name) and leads(t, name),
-    r"Nobody leads, and no server reaches a majority\.": lambda t: nobody_leads(t) and no_majority(t),
-    r"Nobody leads, because candidates keep timing out before they win\.": lambda t: (
+    rf"{AWAY}, so no server can reach a majority\.": lambda t, why: away(t, why) and no_majority(t),
+    rf"{AWAY}, and there is no leader\.": lambda t, why: away(t, why) and nobody_leads(t),
+    rf"{AWAY}, and (\w+) is leader\.": lambda t, why, name: away(t, why, name) and leads(t, name),
+    r"There is no leader, and no server can reach a majority\.": lambda t: nobody_leads(t) and no_majority(t),
+    r"There is no leader, because candidates keep timing out before they win\.": lambda t: (
         nobody_leads(t) and past(t).timeouts > 1
     ),
-    r"(\w+) and (\w+) both believe that they lead\.": lambda t, a, b: leads(t, a) and leads(t, b),
-    r"(\w+) and (\w+) both lead, and count majorities of different members\.": lambda t, a, b: (
+    r"(\w+) and (\w+) both believe they are leader\.": lambda t, a, b: leads(t, a) and leads(t, b),
+    r"(\w+) and (\w+) are both leaders, each counting a majority of a different configuration\.": lambda t, a, b: (
         leads(t, a) and leads(t, b) and members(t, a) != members(t, b) and has_majority(t, a)
     ),
-    r"(\w+)'s change of members has no majority of the old members\.": lacks_old_majority,
-    r"(\w+) believes that it still leads(?:, but (has no majority|is paused))?\.": is_replaced,
-    rf"{OBSTACLE}, so no message gets round the ring\.": lambda t, why: (
+    r"(\w+)'s membership change lacks a majority of the old members\.": lacks_old_majority,
+    r"(\w+) believes it is still leader, but (has no majority|is paused)\.": is_replaced,
+    r"(\w+) is the new leader, but (\w+) believes it is still leader\.": lambda t, new, old: (
+        leads(t, new) and is_newest(t, new) and is_replaced(t, old, None)
+    ),
+    rf"{OBSTACLE}, so no message can get round the ring\.": lambda t, why: (
         obstacle(t, why) and not all(t.delivers(n, t.get(n, "successor")) for n in t.servers)
     ),
-    r"(\w+) leads a joint configuration of the old and the new members\.": lambda t, name: (
+    r"(\w+) is leader in a joint configuration of the old and new members\.": lambda t, name: (
         leads(t, name) and bool(t.get(name, "configuration").outgoing)
     ),
-    r"(\w+) leads, and (.*) of an older term is not committed yet\.": lambda t, name, what: (
+    r"(\w+) is leader, and (.*) from an earlier term is not committed yet\.": lambda t, name, what: (
         inherited(t, name, what) > 0
     ),
-    r"A majority holds (.*) of an older term, but (\w+) has not committed it yet\.": lambda t, what, name: (
+    r"A majority holds (.*) from an earlier term, but (\w+) has not committed it yet\.": lambda t, what, name: (
         inherited(t, name, what) > len(members(t, name)) / 2
     ),
-    r"(\w+) leads, but has a gap at slot (\d+), for which later chosen slots must wait\.": has_gap,
+    r"(\w+) is leader, but has a gap at slot (\d+) that holds up the chosen slots after it\.": has_gap,
     r"No ballot has been accepted by a majority yet\.": lambda t: not chosen(t),
-    r"A majority has accepted (.*)\.": is_chosen,
-    r"Only (.*) is chosen: a majority has accepted it\.": lambda t, value: is_chosen(t, value) and len(chosen(t)) == 1,
-    r"One majority has accepted (.*), and another (.*)\.": lambda t, v, w: is_chosen(t, v) and is_chosen(t, w),
-    r"(\w+) takes (.*) as chosen, without a majority in any ballot\.": lambda t, name, value: (
+    r"A majority has accepted (.*)(?<!, the only value chosen)\.": is_chosen,
+    r"A majority has accepted (.*), the only value chosen\.": lambda t, value: (
+        is_chosen(t, value) and len(chosen(t)) == 1
+    ),
+    r"One majority has accepted (.*), and another has accepted (.*)\.": lambda t, v, w: (
+        is_chosen(t, v) and is_chosen(t, w)
+    ),
+    r"(\w+) treats (.*) as chosen, although no majority has accepted it in any ballot\.": lambda t, name, value: (
         same(value, t.get(name, "chosen")) and not is_chosen(t, value)
     ),
     r"(\w+) and (\w+) keep outbidding each other, so nothing is chosen\.": lambda t, a, b: (
         {(a, b), (b, a)} <= past(t).too_late and t.up(a) and t.up(b) and not chosen(t)
     ),
-    rf"{AWAY}, so (\w+) has no majority of the acceptors\.": lambda t, why, name: (
+    rf"{AWAY}, so (\w+) cannot reach a majority of the acceptors\.": lambda t, why, name: (
         away(t, why, name)
         and sum(other in t.reach(name) for other in having(t, "promised")) <= len(having(t, "promised")) / 2
     ),
     r"(\w+) is Byzantine\.": lambda t, name: past(t).byzantine == {name},
-    r"(\d+ of \d+) are Byzantine\.": lambda t, count: count == f"{len(past(t).byzantine)} of {len(t.servers)}",
+    r"(\d+ of \d+) servers are Byzantine\.": lambda t, count: count == f"{len(past(t).byzantine)} of {len(t.servers)}",
     rf"{NAMES} ha(?:s|ve) executed different requests as number (\d+)\.": lambda t, names, number: (
         len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1
     ),
-    rf"{AWAY}, so at most two thirds of the replicas run\.": lambda t, why: (
+    rf"{AWAY}, so at most two thirds of the replicas are running\.": lambda t, why: (
         away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3
     ),
-    r"(\w+) has fallen behind, but is alone in asking for a new view\.": is_left_behind,
-    r"Replicas wait for a quorum to begin a new view\.": lambda t: any(
+    r"(\w+) has fallen behind, but is the only one asking for a new view\.": is_left_behind,
+    r"Replicas are waiting for a quorum to start a new view\.": lambda t: any(
         t.get(name, "role") == "changing view" for name in t.running()
     ),
     r"Correct replicas agree on what they have executed\.": lambda t: all(
@@ -227,12 +240,14 @@ CLAIMS = {
     r"No correct replica has executed a request\.": lambda t: (
         not any(t.get(name, "last_executed") for name in set(t.servers) - past(t).byzantine)
     ),
-    r"(\w+) has decided (.*), but (\w+) (.*)\.": lambda t, a, v, b, w: has_decided(t, a, v) and has_decided(t, b, w),
-    r"All correct servers that run have decided (.*)\.": lambda t, value: all(
+    r"(\w+) has decided (.*), but (\w+) has decided (.*)\.": lambda t, a, v, b, w: (
+        has_decided(t, a, v) and has_decided(t, b, w)
+    ),
+    r"All correct running servers have decided (.*)\.": lambda t, value: all(
         has_decided(t, name, value) for name in set(t.running()) - past(t).byzantine
     ),
-    r"The two generals have decided (alike|differently)\.": lambda t, how: (
-        len({t.get(n, "decision") for n in t.servers}) == 1 + (how != "alike")
+    r"The two generals have reached (the same decision|different decisions)\.": lambda t, how: (
+        len({t.get(n, "decision") for n in t.servers}) == 1 + (how != "the same decision")
         and all(t.get(n, "decision") for n in t.servers)
     ),
     r"(.*) ha(?:s|ve) not applied the latest command\.": lambda t, who: (
@@ -252,7 +267,7 @@ CLAIMS = {
         and obstacle(t, why)
         and named(t, why)[0] not in participants(t)
     ),
-    r"Those that voted yes are in doubt until they learn the decision\.": lambda t: any(
+    r"Participants that voted yes are in doubt until they learn the decision\.": lambda t: any(
         t.get(name, "state") == "prepared" for name in participants(t)
     ),
 }

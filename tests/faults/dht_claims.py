@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from .truth import Truth
 
-OWNERS = (r"Key (?P<key>\d+) is found: (?P<name>\w+) owns it", r"^(?P<name>\w+) owns key (?P<key>\d+) itself",
-          r"points .* at (?P<name>\w+) / It is the first .* at or after (?P<key>\d+)",
+OWNERS = (r"Lookup done: (?P<name>\w+) owns key (?P<key>\d+)", r"^(?P<name>\w+) owns key (?P<key>\d+) itself",
+          r"points .* at (?P<name>\w+) / That is the first .* at or after position (?P<key>\d+)",
           r"But (?P<name>\w+) is the (first|nearest) running server (at or after|to) (?P<key>\d+)",
           r"But (?P<key>\d+) belongs to (?P<name>\w+)")
 WEAK = {"The rules of 2001": "they lose the ring", "n3 crashes": "it runs the rules of 2001"}

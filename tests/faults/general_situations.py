@@ -65,7 +65,8 @@ def is_silent_since_loss(truth, source, name, target):
 DOES = r"((?:is|are) (?:cut|slow)|loses? messages|duplicates? messages)\."
 CLAIMS = {
     rf"(?:The link|Links) from {NAMES} to {NAMES} {DOES}": links_do,
-    rf"Links (?:between|of) (\w+) (?:and|with) {NAMES} {DOES}": both_ways,
+    rf"Links between (\w+) and {NAMES} {DOES}": both_ways,
+    rf"(\w+)'s links with {NAMES} {DOES}": both_ways,
     rf"(\w+) links {DOES}": so_many_links,
     rf"{NAMES} (?:is|are) faulty\.": lambda t, names: set(named(t, names)) == t.traitors,
     r"(\w+)'s clock is wrong\.": lambda t, name: t.clocks.get(name, (0, 1)) != (0, 1),
@@ -75,11 +76,11 @@ CLAIMS = {
     r"Nothing has been sent yet\.": lambda t: not sent(t),
     r"Nothing more is being sent\.": is_silent,
     r"Nothing has been sent since (\w+)'s (\w+) to (\w+) was lost\.": is_silent_since_loss,
-    r"(\w+) is (down|paused|absent)\.": lambda t, name, word: t.nodes[name].status == STATUS[word],
-    rf"{NAMES} are (down|stopped)\.": have_stopped,
-    r"(\w+) servers are (down|stopped)\.": so_many_have_stopped,
-    r"The network is split\.": lambda t: len(t.sides()) > 1,
-    r"(\w+) still waits for its result\.": lambda t, client: client in t.waiting,
-    rf"{NAMES} still wait for results\.": lambda t, names: set(re.split(", | and ", names)) <= t.waiting,
-    r"Many clients still wait for results\.": lambda t: len(t.waiting) > 3,
+    r"(\w+) is (down|paused|offline)\.": lambda t, name, word: t.nodes[name].status == STATUS[word],
+    rf"{NAMES} are (down|not running)\.": have_stopped,
+    r"(\w+) servers are (down|not running)\.": so_many_have_stopped,
+    r"The network is partitioned\.": lambda t: len(t.sides()) > 1,
+    r"(\w+) still has no result\.": lambda t, client: client in t.waiting,
+    rf"{NAMES} still have no result\.": lambda t, names: set(re.split(", | and ", names)) <= t.waiting,
+    r"Many clients still have no result\.": lambda t: len(t.waiting) > 3,
 }

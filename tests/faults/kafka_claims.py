@@ -63,12 +63,12 @@ CLAIMS = {
     r"(b\d) is chosen to lead partition (\d)": lambda t, name, partition: me(t).leaders[int(partition)] == name,
     r"(b\d) is chosen to lead partition (\d) / (?!The election is unclean)": has_all_readable,
     r"The election is unclean": lambda t: t.trace.source.options["unclean"],
-    r"Partition (\d) has no leader now": lambda t, partition: not me(t).leaders[int(partition)],
-    r"(b\d) (.*) / The controller lists (.*) for partition (\d)": lambda t, name, verb, listed, partition: (
+    r"Partition (\d) now has no leader": lambda t, partition: not me(t).leaders[int(partition)],
+    r"(b\d) (.*) / The controller lists (.*) as in sync for partition (\d)": lambda t, name, verb, listed, partition: (
         me(t).in_sync[int(partition)] == names(listed) and (name in listed) == ("again" in verb)
     ),
-    r"(c\d) is expelled": lambda t, name: name in before(t)["members"] and name not in me(t).members,
-    r"committed offset is now (\d+) / A new reader of partition (\d)": lambda t, offset, partition: (
+    r"(c\d) is removed from the group": lambda t, name: name in before(t)["members"] and name not in me(t).members,
+    r"committed offset is now (\d+) / A new consumer of partition (\d)": lambda t, offset, partition: (
         me(t).committed[int(partition)] == int(offset)
     ),
     r"(b\d) (becomes|is no longer) the active": lambda t, name, verb: (
@@ -84,8 +84,8 @@ CLAIMS = {
     r"high-water mark to (\d+) / Consumers may read partition (\d)": lambda t, mark, partition: (
         me(t).high_water[int(partition)] == int(mark)
     ),
-    rf"is stored on {BROKERS}": stored_on,
-    r"Fewer replicas were in sync than the minimum": was_below_minimum,
+    rf"is stored (?:only )?on {BROKERS}": stored_on,
+    r"The number of in-sync replicas was below the minimum": was_below_minimum,
     r"(c\d) ships (?:\S+ )?order (\w+)( again)?": ships,
     rf"(c\d) is assigned {PARTITIONS}": lambda t, name, listed: received(t).fields["assigned"] == numbers(listed),
     rf"(c\d) gives up {PARTITIONS}": lambda t, name, listed: (

@@ -46,23 +46,24 @@ def counts_in_vain(t, leader, silent):
 
 
 CLAIMS = {
-    r"The controllers lack a majority, which they need to change a leader or who is in sync\.": no_majority,
-    rf"The leader (b\d) of partition (\d) counts {BROKERS} as in sync\.": lambda t, name, partition, listed: (
+    r"The controllers lack the majority they need to change a leader or the in-sync set\.": no_majority,
+    rf"(b\d), the leader of partition (\d), considers {BROKERS} to be in sync\.": lambda t, name, partition, listed: (
         t.up(name) and leader_of(t, partition) == name and in_sync(t, partition) == names(listed)
     ),
     r"Only the leader (b\d) counts as in sync for partition 0\.": lambda t, name: in_sync(t, 0) == [name],
     r"(b\d) still acts as the leader of partition (\d), although (b\d) was chosen\.": is_deposed,
     r"Partition (\d) is waiting for a leader\.": lambda t, partition: leader_of(t, partition) is None,
-    r"Partition (\d) has no other leader yet, and (b\d) is (\w+)\.": lambda t, partition, name, how: (
-        leader_of(t, partition) == name and t.nodes[name].status == how.replace("down", "crashed")
+    r"(b\d) is (\w+), and partition (\d) has no new leader yet\.": lambda t, name, how, partition: (
+        leader_of(t, partition) == name
+        and t.nodes[name].status == {"down": "crashed", "offline": "absent"}.get(how, how)
     ),
-    rf"(b\d) still counts {BROKERS} as in sync, but no copy gets there\.": counts_in_vain,
-    r"Partition (\d) has too few replicas in sync, so its high-water mark stands still\.": lambda t, partition: (
+    rf"(b\d) still counts {BROKERS} as in sync, but cannot replicate to (?:it|them)\.": counts_in_vain,
+    r"Partition (\d) has too few replicas in sync, so its high-water mark cannot advance\.": lambda t, partition: (
         len(in_sync(t, partition)) < brokers(t)[0].min_in_sync
     ),
     r"(c\d) is not reading\.": lambda t, name: not t.up(name),
     r"(c\d) is joining the group\.": lambda t, name: t.up(name) and not t.get(name, "assigned"),
-    rf"(c\d) works on {PARTITIONS}\.": lambda t, name, listed: (
+    rf"(c\d) is reading {PARTITIONS}\.": lambda t, name, listed: (
         t.up(name) and t.get(name, "assigned") == numbers(listed)
     ),
 }

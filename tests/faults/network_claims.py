@@ -31,8 +31,9 @@ WEAK = {        # labs that open green, and whose text asks the student to find 
     "service-break": "the leader reads alone",
 }
 NUMBERS = ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"]
-STATUS = {"down": "crashed", "running": "up", "alive": "up", "paused": "paused", "absent": "absent"}
+STATUS = {"down": "crashed", "running": "up", "alive": "up", "paused": "paused", "offline": "absent"}
 NAMES = r"(\w+(?:, \w+)*(?: and \w+)?)"
+ANY_OF = r"(\w+(?:, \w+)*(?: (?:and|or) \w+)?)"     # names after a negation
 
 
 def named(truth: Truth, text: str) -> list[str]:
@@ -90,71 +91,76 @@ def request_arrives(truth: Truth) -> bool:
 
 # A pattern, and what must be true of its groups.
 CLAIMS = {
-    r"(?<!whether )(?<!No )\b(\w+) is (down|paused|absent|running|alive)\b":
+    r"(?<!whether )(?<!No )\b(\w+) is (down|paused|offline|running|alive)\b":
         lambda t, name, word: name not in t.nodes or t.nodes[name].status == STATUS[word],
-    rf"{NAMES} are (?:down|stopped)": lambda t, names: not any(map(t.up, named(t, names))),
-    rf"(\w+) cannot reach {NAMES}":
+    rf"{NAMES} are (?:down|not running)": lambda t, names: not any(map(t.up, named(t, names))),
+    rf"(\w+) cannot reach {ANY_OF}":
         lambda t, a, names: a not in t.nodes or not any(t.delivers(a, b) and t.delivers(b, a) for b in named(t, names)),
-    r"(\w+) still reaches (\w+)": Truth.delivers,
-    r"^(\w+) reaches (\w+) again": Truth.delivers,
+    r"(\w+) can still reach (?!a majority)(\w+)": Truth.delivers,
+    r"^(\w+) can reach (\w+) again": Truth.delivers,
     r"(\w+)'s heartbeats cannot reach (\w+)": lambda t, a, b: t.cut(a, b) and leads(t, a),
-    r"No link is cut any more\.": lambda t: all(t.nodes[n].status in ("up", "absent") for n in t.servers),
+    r"All cut links are restored\.": lambda t: all(t.nodes[n].status in ("up", "absent") for n in t.servers),
     r"No server is running": lambda t: not t.running(),
     r"No other server is running": lambda t: t.running() == [t.event.node],
     r"^(?!The)(\w+) servers start":
         lambda t, count: (int(count) if count.isdigit() else NUMBERS.index(count.lower()))
         == sum(event.kind == "start" and event.node in t.members and "consumer" not in t.trace.shown_as[event.node]
                for event in t.trace.events),
-    r"(\d+) of (\d+) (?:servers still run|running)":
+    r"(\d+) of (\d+) servers (?:are still )?running":
         lambda t, up, total: int(total) < len(t.servers) or int(up) == len(t.running()),
-    r"and they are a majority": lambda t: any(True in majority(t, name) for name in t.members),
-    r"No side has a majority|(?:No server|none of them) reaches a majority":
+    r"still running, which is a majority": lambda t: any(True in majority(t, name) for name in t.members),
+    r"No side has a majority|(?:No server|none) can reach a majority":
         lambda t: all(False in majority(t, name) for name in t.members),
-    rf"Only the side of {NAMES} has": lambda t, names: any(True in majority(t, name) for name in named(t, names)),
-    r"(\w+) leads, and it can still reach a majority": lambda t, name: leads(t, name) and True in majority(t, name),
-    r"(\w+) (?:still|believes that it) leads, but it can(?:not| no longer) reach a majority":
+    rf"Only the side with {NAMES} has": lambda t, names: any(True in majority(t, name) for name in named(t, names)),
+    r"(\w+) is leader and can still reach a majority": lambda t, name: leads(t, name) and True in majority(t, name),
+    r"(\w+) (?:is still|believes it is) leader, but it can(?:not| no longer) reach a majority":
         lambda t, name: leads(t, name) and False in majority(t, name),
-    r"(?:hold it, and \w+|votes, but it) cannot reach a majority|so it cannot get a majority":
+    r"holds it, and \w+ cannot reach one|votes, but it cannot reach a majority|so it cannot get a majority":
         lambda t: False in majority(t, t.event.node),
-    r"(\w+) still leads.*, but it reaches (.*)": lambda t, a, others: {a, *named(t, others)} == set(t.reach(a)),
-    r"/ It reaches (.*), so it cannot get":
+    r"(\w+) is still leader.*, but it (?:can reach only|cannot reach any) (.*)":
+        lambda t, a, others: {a, *named(t, others)} == set(t.reach(a)),
+    r"/ It (?:can reach only|cannot reach any) (.*), so it cannot get":
         lambda t, others: {t.event.node, *named(t, others)} == set(t.reach(t.event.node)),
-    r"/ It gets (no answers|answers only from .*), so it":
+    r"/ It gets (no replies|replies only from .*), so it":
         lambda t, others: {t.event.node, *named(t, others)} == set(t.reach(t.event.node)),
-    r"/ It reaches no other server":
+    r"/ It cannot reach any other server":
         lambda t: not any(t.delivers(t.event.node, name) for name in t.servers if name != t.event.node),
-    rf"(?:know|yet) that it cannot reach {NAMES}":
+    rf"(?:know|yet) that it cannot reach {ANY_OF}":
         lambda t, names: not any(t.delivers(t.event.node, name) for name in named(t, names)),
     r"(\w+) is a candidate.* so the votes may be split":
         lambda t, rival: True in majority(t, rival) & majority(t, t.event.node),
     r"The network splits: (.*) /": are_the_sides,
     r"The network splits into (\w+) parts": lambda t, count: NUMBERS.index(count) == len(t.sides()),
-    r"All that are present are in one group": lambda t: len(t.sides()) < 2,
-    r"The partition separates no servers": lambda t: sum(not side.isdisjoint(t.servers) for side in t.sides()) < 2,
+    r"All current servers are in the same group": lambda t: len(t.sides()) < 2,
+    r"The partition (?:does not separate the servers|has no effect)":
+        lambda t: sum(not side.isdisjoint(t.servers) for side in t.sides()) < 2,
     rf"^{NAMES} (?:is|are) cut off from the servers": lambda t, names: set(named(t, names)) == without_servers(t),
     r"^(\w+) clients are cut off": lambda t, count: int(count) == len(without_servers(t)),
-    r"Now c\d+ waits for the reply\.|so it passes the request on to": request_arrives,
-    r"sends (\w+) on to (\w+) / .*(?:is the leader|such requests)\.": Truth.delivers,
-    r"^\w+ and \w+ both [^/]*/ Its? ": lambda t: False,     # either could be meant
-    r"Nobody sends heartbeats now|Nobody leads,": lambda t: not any(leads(t, name) for name in t.running()),
-    r"(\w+) leads, so it": lambda t, name: leads(t, name) and is_newest(t, name) and t.delivers(t.event.node, name),
-    r"gives up: (\w+) leads": leads,
-    r"(\w+) ha[sd] replaced it": leads,
-    r"^(\w+) and (\w+) both (?:lead|believe that they lead)": lambda t, a, b: leads(t, a) and leads(t, b),
-    r"(\w+) steps down once it hears of term": Truth.up,
-    r"^(\w+) leads.*restarts each follower's": lambda t, name: all(t.delivers(name, other) for other in t.running()),
+    r"Now c\d+ waits for the reply\.|so it forwards the request to": request_arrives,
+    r"redirects (\w+) to (\w+) / .*(?:is the leader|such requests)\.": Truth.delivers,
+    r"^\w+ and \w+ (?:are )?both [^/]*/ Its? ": lambda t: False,     # either could be meant
+    r"No server is sending heartbeats now|There is no leader,":
+        lambda t: not any(leads(t, name) for name in t.running()),
+    r"(\w+) is leader, so it": lambda t, name: leads(t, name) and is_newest(t, name) and t.delivers(t.event.node, name),
+    r"gives up: (\w+) is leader": leads,
+    r"(\w+) (?:has|had already) replaced it": leads,
+    r"^(\w+) and (\w+) (?:are both leaders|both believe they are leader)": lambda t, a, b: leads(t, a) and leads(t, b),
+    r"(\w+) will step down once it learns of term": Truth.up,
+    r"^(\w+) is leader.*resets each follower's":
+        lambda t, name: all(t.delivers(name, other) for other in t.running()),
     r"The others hear of it with": lambda t: all_get_it(t, t.running()),
-    r"The next heartbeat will carry it|The other replicas hear of the update|so that all see whether":
+    r"The next heartbeat will carry it|The other replicas learn of the update|so that they can check":
         lambda t: all_get_it(t, t.servers),
     rf"(?:The message goes to|It passes the update on to|^\w+ repairs) {NAMES}":
         lambda t, names: all_get_it(t, named(t, names)),
     r"The tail will reply": chain_is_whole,
     r"The links between (\w+) and (\w+) may still work": lambda t, a, b: b in t.reach(a),
     r"(?:appends|commits) entry (\d+).* / (\w+) of \w+ servers holds? it": holders,
-    r"The page is printed":
+    r"The page has been printed":
         lambda t: any(m.type == "Page" and m.fate == "delivered" and m.end_event < t.event.id
                       for m in t.trace.messages),
-    r"^(\w+) gets the lock": lambda t, name: t.get("lock", "holder") == name,
+    r"^(\w+) acquires the lock":      # ZooKeeper's lock has no such node, and its own claims
+        lambda t, name: "lock" not in t.nodes or t.get("lock", "holder") == name,
 }
 # Each pattern comes without its leading name too: a search that begins with plain words is many times faster.
 PATTERNS = [(re.compile(pattern.removeprefix(r"(\w+)").removeprefix(NAMES)), re.compile(pattern), holds)

@@ -5,7 +5,7 @@ from itertools import combinations
 
 import networkx as nx
 
-FAULT = r"(\w+ is (?:down|paused|absent|running)|\w+ cannot reach \w+)"
+FAULT = r"(\w+ is (?:down|paused|offline|running)|\w+ cannot reach \w+)"
 FEW = r"(\d+ servers|\w+(?:, \w+)*(?: and \w+)?)"
 TEXT = "“(.*?)”"
 
@@ -16,7 +16,7 @@ def is_so(t, fault):
     first, verb, *_, last = fault.split()
     if verb == "cannot":
         return t.cut(first, last)
-    return t.nodes[first].status == {"down": "crashed", "running": "up"}.get(last, last)
+    return t.nodes[first].status == {"down": "crashed", "running": "up", "offline": "absent"}.get(last, last)
 
 
 def are(few, names):
@@ -82,7 +82,7 @@ def sees_answer(t, peer, text, where, question, why):
         return answer["stamp"] < below["stamp"] if "later" in why else answer["stamp"] == below["stamp"]
     copies = [m for m in sent(t, "Line") if (m.target, m.fields["text"]) == (peer, answer["answers"])]
     arrived, lost = ([m for m in ended(t, "Line", fate) if m in copies] for fate in ("delivered", "dropped"))
-    return {None: True, "was lost on its way": lost, "is still on its way": len(copies) > len(arrived + lost)}[why]
+    return {None: True, "was lost in transit": lost, "is still in transit": len(copies) > len(arrived + lost)}[why]
 
 
 def orders_differ(t, peer, other, first, second):
@@ -253,45 +253,45 @@ def only_some(t, unsent, lost):
     return 0 < len(lacking) < len(t.running())
 
 
-def no_way(t, root, few):
+def no_way(t, few, root):
     graph = nx.DiGraph({a: [b for b in peers if not t.cut(a, b)] for a, peers in t.trace.topology.items()})
     graph.remove_nodes_from([name for name in t.servers if t.nodes[name].status in ("crashed", "absent")])
     return are(few, without(t, "parent") - nx.descendants(graph, root))
 
 
 CLAIMS = {
-    rf"(\w+) sees {TEXT} (without|above) its question {TEXT}(?:, which (.*))?\.": sees_answer,
-    rf"(\w+) does not see {TEXT}, which was lost on its way\.": lambda t, peer, text: any(
+    rf"(\w+) sees {TEXT} (without|above) (?:its question|the earlier message) {TEXT}(?:, which (.*))?\.": sees_answer,
+    rf"(\w+) does not see {TEXT}, which was lost in transit\.": lambda t, peer, text: any(
         m.target == peer and reads(text, m.fields["text"]) and m.fields["text"] not in texts(t, peer)
         for m in ended(t, "Line", "dropped")
     ),
-    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer above its question\.": orders_differ,
-    r"All windows show the (?:same order|order of the (stamps|positions)), and no "
+    rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer is above its question\.": orders_differ,
+    r"All windows show the (?:same order|messages in (timestamp|position) order), and no "
     r"answer is above its question\.": windows_agree,
-    rf"(\w+) did not hold back {TEXT}, whose stamp counts a message that \1 lacked\.": showed_early,
-    rf"(\w+) holds back {TEXT}(?:: it lacks {TEXT}, which (\w+) had seen|, although "
-    rf"it has all that (\w+) had seen)?\.": holds_back,
-    rf"By their stamps, {TEXT} and {TEXT} are concurrent: each has a higher count\.": lambda t, a, b: (
+    rf"(\w+) did not hold back {TEXT}, whose timestamp covers a message that \1 lacked\.": showed_early,
+    rf"(\w+) holds back {TEXT}(?: while waiting for {TEXT}, which (\w+) had seen|, despite "
+    rf"having everything that (\w+) had seen)?\.": holds_back,
+    rf"{TEXT} and {TEXT} are concurrent: each timestamp is higher in some entry\.": lambda t, a, b: (
         (True, True) in higher_entries(t, a, b)
     ),
-    rf"By their stamps, {TEXT} happened before {TEXT}: only the second has higher counts\.": lambda t, a, b: (
+    rf"{TEXT} happened before {TEXT}: the second timestamp dominates the first\.": lambda t, a, b: (
         (False, True) in higher_entries(t, a, b)
     ),
     r"(\w+) and (\w+) have delivered different sequences of updates\.": lambda t, a, b: any(
         x != y for x, y in zip(t.get(a, "delivered"), t.get(b, "delivered"))
     ),
-    rf"(?:At (\w+), )?{TEXT} waits for a timestamp of at least (\d+) from (\w+)(?:, but {FAULT})?\.": update_waits,
-    r"Updates wait in the queues for timestamps from other servers\.": waiting_updates,
+    rf"(?:At (\w+), )?{TEXT} is waiting for a timestamp of at least (\d+) from (\w+)(?:, but {FAULT})?\.": update_waits,
+    r"Queued updates are waiting for timestamps from other servers\.": waiting_updates,
     r"All running servers have delivered the same updates in the same order\.": lambda t: (
         len({repr(t.get(name, "delivered")) for name in t.running()}) == 1
     ),
     r"(\w+) and (\w+) have held lock (\w+) at the same time\.": lambda t, a, b, lock: (lock, {a, b}) in overlaps(t),
-    rf"{FEW} wait for each other's deferred replies: a deadlock\.": is_deadlock,
-    rf"(\w+) lacks the permission of (\w+), and {FAULT}\.": lambda t, name, other, fault: (
+    rf"{FEW} are deadlocked, waiting for each other's deferred replies\.": is_deadlock,
+    rf"(\w+) needs (\w+)'s permission, but {FAULT}\.": lambda t, name, other, fault: (
         other in t.get(name, "awaited") and is_so(t, fault)
     ),
     r"Only (\w+) holds lock (\w+)\.": lambda t, name, lock: holders(state_at(t, t.event.id)) == [(lock, name)],
-    rf"{FEW} waits? for permission to take a lock\.": lambda t, few: are(
+    rf"{FEW} (?:is|are) waiting for permission to acquire a lock\.": lambda t, few: are(
         few,
         [
             name
@@ -301,42 +301,43 @@ CLAIMS = {
             and "wanted" in t.get(name, "state").values()
         ],
     ),
-    r"All locks are free, and none has had two holders at once\.": lambda t: (
+    r"All locks are free, and none has ever had two holders at once\.": lambda t: (
         not holders(state_at(t, t.event.id)) and not overlaps(t)
     ),
-    r"The banks began with (\d+)\.": lambda t, total: int(total) == 100 * len(t.servers),
-    r"No snapshot is recorded\.": lambda t: set(records(t)) == {None},
+    r"The banks started with a total of (\d+)\.": lambda t, total: int(total) == 100 * len(t.servers),
+    r"No snapshot has been recorded\.": lambda t: set(records(t)) == {None},
     r"Only some banks have recorded their balances\.": lambda t: set(records(t)) > {None},
     r"The recorded balances add up to (\d+)\.": lambda t, total: sum(records(t)) == int(total),
-    r"The snapshot has (\d+) in balances and (\d+) on its way: (?:the right "
+    r"The snapshot shows (\d+) in balances and (\d+) in transit, which is (?:the correct "
     r"total|(\d+) too (much|little))\.": snapshot_has,
-    rf"(\w+) lacks (\w+)'s marker, and {FAULT}\.": lambda t, name, other, fault: (
+    rf"(\w+) is waiting for (\w+)'s marker, but {FAULT}\.": lambda t, name, other, fault: (
         other in t.get(name, "waiting") and is_so(t, fault)
     ),
-    r"(\w+)'s checkpoint has an orphan message: (\w+) has saved nothing since it paid\.": has_orphan,
+    r"(\w+)'s checkpoint contains an orphan message: (\w+) has not taken a checkpoint since paying\.": has_orphan,
     r"The query took (\d+) ms and the reply (\d+) ms, which "
     r"(?:adds no error|makes NTP's estimate ([\d.]+) ms too (low|high))\.": sample_took,
-    r"The (\w+) were slower overall, which makes even the average too (\w+)\.": average_is_off,
-    r"The client has paired a reply with a query that it does not answer\.": lambda t: any(
+    r"The (\w+) were slower overall, so even the average estimate is too (\w+)\.": average_is_off,
+    r"The client has matched a reply to the wrong query\.": lambda t: any(
         state_at(t, m.end_event)[m.target]["sample"][0] in {q.fields["t1"] for q in sent(t, "Query")} - {m.fields["t1"]}
         for m in ended(t, "Reply")
     ),
     r"The (server is \w+)\.": is_so,
     r"The client's last interval (contained|missed) the true time\.": interval_did,
-    r"At the last check, the wall clock had counted (.*) the monotonic clock\.": wall_counted,
+    r"At the last check, the wall clock had advanced (.*) the monotonic clock\.": wall_counted,
     r"No running server has delivered the message\.": lambda t: without(t, "news") == set(t.running()),
     r"Every running server has delivered the message\.": lambda t: not without(t, "news"),
     r"The running servers have delivered different messages\.": lambda t: (
         len({t.get(name, "news") for name in t.running()} - {None}) > 1
     ),
-    rf"Only some have the message(?:: nobody has sent it to {FEW}|: a message to {FEW} was lost)?\.": only_some,
-    r"Waves have been passed on by servers that were already in the tree\.": lambda t: any(
+    rf"Only some servers have the message(?:: it has not been sent to {FEW}"
+    rf"|: a copy sent to {FEW} was lost)?\.": only_some,
+    r"Waves have been forwarded by servers that were already in the tree\.": lambda t: any(
         m.sent_event > changes(t, "parent", m.source)[0].id and state_at(t, m.sent_event - 1)[m.source].get("parent")
         for m in sent(t, "Wave")
     ),
     r"The wave has reached every running server, and each has a parent\.": lambda t: not without(t, "parent"),
-    rf"No way leads from (\w+) to {FEW}, which (?:is|are) not in the tree\.": no_way,
-    r"Some running servers have not joined the tree of (\w+)\.": lambda t, root: (
+    rf"{FEW} (?:is|are) unreachable from (\w+), and therefore not in the tree\.": no_way,
+    r"Some running servers have not joined the tree rooted at (\w+)\.": lambda t, root: (
         t.get(root, "parent") == root and without(t, "parent")
     ),
 }

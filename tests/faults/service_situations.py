@@ -34,7 +34,7 @@ def suspects_of(t, name):
 
 def suspects(t, name, how, other, fault):
     is_gone = t.nodes[other].status in ("crashed", "absent")
-    return other in suspects_of(t, name) and is_gone == (how == "rightly") and is_so(t, fault)
+    return other in suspects_of(t, name) and is_gone == (how == "correctly") and is_so(t, fault)
 
 
 def serves(t, name):
@@ -79,25 +79,29 @@ def unreported(t, worker, task, by=None):
 def is_finished(t, tasks):
     runs = Counter(m.fields["task"] for m in sent(t, "Run") if m.copy_of is None)
     again = [task for task in runs if runs[task] > 1]
-    fits = {"no task": not again, "several tasks": len(again) > 2}.get(tasks, are(tasks, again))
+    fits = {"no tasks": not again, "several tasks": len(again) > 2}.get(tasks, are(tasks, again))
     return ended(t, "Finished") and fits
 
 
 CLAIMS = {
-    rf"Request (\d+) of (\w+) has arrived {OFTEN}, and (?:changed the counter "
-    rf"{OFTEN}|left the counter as it was)\.": request_arrived,
-    rf"Request (\d+) of (\w+) has not arrived(?:, and {FAULT})?\.": lambda t, number, client, fault: (
+    rf"Request (\d+) from (\w+) has arrived {OFTEN} and (?:changed the counter "
+    rf"{OFTEN}|left the counter unchanged)\.": request_arrived,
+    rf"Request (\d+) from (\w+) has not arrived(?:, and {FAULT})?\.": lambda t, number, client, fault: (
         request_arrived(t, number, client) and is_so(t, fault)
     ),
-    rf"Page (\S+) is (?:not printed|printed {OFTEN})(?:, and the call has ended with (.*))?\.": is_printed,
-    rf"(\w+) (rightly|wrongly) suspects (\w+): {FAULT}\.": suspects,
-    rf"Nobody is suspected(?:, although {FAULT})?\.": lambda t, fault: (
+    rf"Page (\S+) has (?:not been printed|been printed {OFTEN})(?:, and the call has ended with (.*))?\.": is_printed,
+    rf"(\w+) (correctly|wrongly) suspects (\w+): {FAULT}\.": suspects,
+    r"(\w+) (correctly|wrongly) suspects (\w+), which is (\w+)\.": lambda t, name, how, other, status: suspects(
+        t, name, how, other, f"{other} is {status}"
+    ),
+    rf"No server is suspected(?:, although {FAULT})?\.": lambda t, fault: (
         is_so(t, fault) and not any(suspects_of(t, name) for name in t.running())
     ),
-    rf"n1 waits for an acknowledgement, but (?:was replaced|{FAULT})\.": lambda t, fault: (
+    rf"n1 is waiting for an acknowledgement, but (?:it has been replaced|{FAULT})\.": lambda t, fault: (
         serves(t, "n1") and bool(t.get("n1", "waiting")) and (is_so(t, fault) if fault else serves(t, "n2"))
     ),
-    rf"(\w+) is still the backup, and {FAULT}\.": lambda t, name, fault: (
+    rf"The backup {FAULT}\.": lambda t, fault: t.get(fault.split()[0], "role") == "backup" and is_so(t, fault),
+    rf"{FAULT}, but (\w+) is still the backup\.": lambda t, fault, name: (
         t.get(name, "role") == "backup" and is_so(t, fault)
     ),
     r"(\w+) is the primary, and its heartbeats can reach the backup (\w+)\.": lambda t, a, b: (
@@ -107,21 +111,21 @@ CLAIMS = {
     r"This is a split brain(: n1 and n2 have different orders)?\.": lambda t, differ: (
         serves(t, "n1") and serves(t, "n2") and bool(differ) == (t.get("n1", "orders") != t.get("n2", "orders"))
     ),
-    r"The storage (accepted|refused) (\w+)'s token (\d+) after "
-    r"(?:it had got token (\d+)|the lease, before any higher token)\.": late_write,
-    r"(\w+) still believes that it has the lock, but its lease has ended\.": lambda t, name: (
+    r"The storage (accepted|rejected) (\w+)'s token (\d+) after "
+    r"(?:it had seen token (\d+)|the lease expired, but before seeing a higher token)\.": late_write,
+    r"(\w+) still believes it holds the lock, but its lease has expired\.": lambda t, name: (
         t.get(name, "ticket") and t.get("lock", "holder") != name
     ),
-    rf"The lock is lent to (\w+)(?:, but {FAULT})?\.": lambda t, name, fault: (
+    rf"The lock is leased to (\w+)(?:, but {FAULT})?\.": lambda t, name, fault: (
         t.get("lock", "holder") == name and is_so(t, fault)
     ),
-    r"(\w+) got requests faster than it finished them: its queue reached (\d+)\.": lambda t, name, load: any(
+    r"(\w+) received requests faster than it finished them: its queue reached (\d+)\.": lambda t, name, load: any(
         ("load", int(load)) in map(tuple, event.patch) for event in changes(t, "load", name)
     ),
-    r"No server has held (\d+) requests at once\.": lambda t, load: all(
+    r"No server has had (\d+) requests at once\.": lambda t, load: all(
         change[1] < int(load) for event in changes(t, "load") for change in event.patch if change[0] == "load"
     ),
-    r"(\w+) has refused requests\.": lambda t, name: any(
+    r"(\w+) has rejected requests\.": lambda t, name: any(
         m.source == name and not m.fields["ok"] for m in sent(t, "Reply")
     ),
     r"(\w+) has skipped (\w+) for a server with a shorter queue\.": has_skipped,
@@ -133,17 +137,17 @@ CLAIMS = {
     r"(\w+) has the record (.*) more than once\.": lambda t, name, record: (
         sum(reads(record, item) for item in chunks(t)[name]) > 1
     ),
-    r"The replicas of the chunk (are equal|differ)\.": lambda t, how: (
+    r"The replicas of the chunk (are identical|differ)\.": lambda t, how: (
         (len(set(map(repr, chunks(t).values()))) > 1) == (how == "differ")
     ),
-    r"Reduce task (\w+) was handed out before map task (\w+) was reported\.": lambda t, early, task: any(
+    r"Reduce task (\w+) was assigned before map task (\w+) was reported as done\.": lambda t, early, task: any(
         m.fields["task"] == early and unreported(t, None, task, m.sent_event) for m in sent(t, "Run")
     ),
-    r"The job counts as finished, but (\w+) has not reported (\w+)\.": lambda t, worker, task: (
+    r"The job counts as finished, but (\w+) has not reported (\w+) as done\.": lambda t, worker, task: (
         ended(t, "Finished") and unreported(t, worker, task)
     ),
-    r"The job is finished, with (.*) handed out again\.": is_finished,
-    rf"No report of (\w+) has come from (\w+), and {FAULT}\.": lambda t, task, worker, fault: (
+    r"The job is finished, with (.*) reassigned\.": is_finished,
+    r"((\w+) is (?:down|paused|offline)) and has not reported (\w+) as done\.": lambda t, fault, worker, task: (
         unreported(t, worker, task) and is_so(t, fault)
     ),
 }

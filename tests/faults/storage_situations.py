@@ -5,7 +5,7 @@ from itertools import combinations, pairwise
 
 from .network_claims import NUMBERS, STATUS
 
-WHY = r"(\w+ is (?:down|paused|absent)|\w+ cannot reach \w+)"
+WHY = r"(\w+ is (?:down|paused|offline)|\w+ cannot reach \w+)"
 SERVERS = r"n\d+(?:(?:, | and )n\d+)*"
 VALUES = rf"(.* at (?:all running replicas|{SERVERS}))"
 CHAIN = r"The chain is (\w+(?: → \w+)*)"
@@ -324,15 +324,15 @@ def group_is_stopped(truth, group):
 
 CLAIMS = {
     r"(\w+ cannot reach \w+)\.": is_so,
-    r"(\w+) needs (\w+) replicas? of (.*) for a quorum, but reaches (?:only )?(\w+)\.": lacks_quorum,
-    r"Several writes are under way at the same time\.": lambda t: len(going(t, "writes", t.running())) > 1,
+    r"(\w+) needs (\w+) replicas? of (.*) for a quorum, but can reach (?:only )?(\w+)\.": lacks_quorum,
+    r"Several writes are in progress at the same time\.": lambda t: len(going(t, "writes", t.running())) > 1,
     r"The write of (.*) is not complete\.": lambda t, text: any(
         spells(text, [call["key"], call["value"]]) for call in going(t, "writes", t.running())
     ),
     r"The write of (.*) is not complete: only (\w+) has it\.": has_write_alone,
     rf"(\S+) is {VALUES}\.": key_is,
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
-    r"A read quorum of (\d+) (?:(can miss a)|meets every) write quorum of (\d+)\.": quorums_overlap,
+    r"A read quorum of (\d+) (?:(can miss a)|overlaps every) write quorum of (\d+)\.": quorums_overlap,
     r"(\w+) is writing (.*) back before it answers a read\.": writes_back,
     r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server "
     r"(?:to|at or after) key (\d+)\.": lambda t, xor, name, at, key: (
@@ -340,23 +340,22 @@ CLAIMS = {
         and nearest(t, int(key)) == name
         and t.get(name, "position") == int(at)
     ),
-    r"(?:Each running server has the right successor|All successors are right)\.": lambda t: not misled(t),
-    r"Some fingers are wrong, which can cost hops\.": fingers_are_wrong,
+    r"(?:Every running server has the correct successor|All successors are correct)\.": lambda t: not misled(t),
+    r"Some fingers are wrong, which can cost extra hops\.": fingers_are_wrong,
     r"No ring is used\.": lambda t: not any(shown(t, "tokens").values()),
     rf"The ring is broken: (\w+)'s successor is (\w+), but {WHY}\.": lambda t, name, after, why: (
         t.up(name) and successor(t, name) == after not in t.reach(name) and is_so(t, why)
     ),
-    rf"(\w+) knows no successor, and still has (\w+) as its predecessor, but {WHY}\.": lambda t, name, before, why: (
+    rf"(\w+) has no successor and still lists (\w+) as its predecessor, but {WHY}\.": lambda t, name, before, why: (
         successor(t, name) == name and shown(t, "predecessor").get(name) == before and is_so(t, why)
     ),
-    rf"The ring is not mended: (\w+) still has (\w+) as its predecessor, but {WHY}\.": lambda t, name, before, why: (
-        shown(t, "predecessor").get(name) == before and is_so(t, why)
-    ),
-    r"(\w+) knows no successor, so it is in no ring with the others\.": lambda t, name: (
+    rf"The ring is not yet repaired: (\w+) still has (\w+) as its predecessor, "
+    rf"but {WHY}\.": lambda t, name, before, why: shown(t, "predecessor").get(name) == before and is_so(t, why),
+    r"(\w+) has no successor, so it is not in a ring with the others\.": lambda t, name: (
         name in misled(t) and successor(t, name) == name
     ),
-    r"The successors form (\d+) separate rings(, although the network is whole)?\.": form_rings,
-    r"Several servers have a wrong successor, so lookups can go wrong\.": lambda t: len(misled(t)) > 1,
+    r"The successors form (\d+) separate rings(, although the network is connected)?\.": form_rings,
+    r"Several servers have the wrong successor, so lookups can go wrong\.": lambda t: len(misled(t)) > 1,
     r"(\w+)'s successor is (\w+), so the ring skips (\w+)\.": lambda t, name, after, skipped: (
         successor(t, name) == after and t.up(skipped) and all(successor(t, other) != skipped for other in t.running())
     ),
@@ -365,25 +364,26 @@ CLAIMS = {
         named(who) == {n for n, has in available(t).items() if int(key) in has}
     ),
     rf"({SERVERS}) (?:(share) a host|are on different hosts)\.": are_on_hosts,
-    r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, (?:(all) to \1|also to other servers)\.": have_moved,
+    r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, "
+    r"(?:(all) to \1|some to servers that were already there)\.": have_moved,
     r"The running servers hold between (\d+) and (\d+) keys\.": loads_are,
     r"Each has (\w+) points? on the ring\.": lambda t, n: {*map(len, shown(t, "tokens").values())} == {number(n)},
-    r"The table has (\w+) buckets?, and (some|no) keys share one\.": table_is,
+    r"The table has (\w+) buckets?, and (some|no) keys share a bucket\.": table_is,
     r"Not every replica has all updates\.": lambda t: not alike(shown(t, "seen")),
     r"Not every replica has (n\d+'s .*)\.": are_missing,
-    r"All running replicas have the same updates, and show (.*)\.": lambda t, text: (
+    r"All running replicas have the same updates and show (.*)\.": lambda t, text: (
         alike(shown(t, "seen")) and all(spells(text, value) for value in shown(t, "value").values())
     ),
-    rf"Despite the same updates, the value is {VALUES}\.": lambda t, text: (
+    rf"Despite identical updates, the value is {VALUES}\.": lambda t, text: (
         alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value"))
     ),
-    rf"The value of (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
+    rf"Key (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
     r"The running replicas differ in several keys\.": lambda t: len(disputed(t)) > 1,
     r"The running replicas agree on every key\.": lambda t: not disputed(t),
     r"The rumour has reached every running peer\.": lambda t: not unaware(t),
     r"The rumour has reached most running peers, but not all\.": lambda t: 0 < unaware(t) < len(t.running()) / 2,
     r"The rumour has reached at most half of the running peers\.": lambda t: unaware(t) >= len(t.running()) / 2,
-    r"No running peer tells the rumour any more, and it has missed (\w+) peers?\.": lambda t, count: (
+    r"No running peer is spreading the rumour any more, and (\w+) peers? never heard it\.": lambda t, count: (
         not any(tells_rumour(t, name) for name in t.running()) and unaware(t) == number(count)
     ),
     rf"{CHAIN}\.": chain_is,
@@ -399,8 +399,8 @@ CLAIMS = {
     ),
     r"This view is not confirmed\.": lambda t: at_master(t, "at_work") < at_master(t, "view")[0],
     r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
-    r"(\w+) is in the commit wait for timestamp (\S+), and keeps its locks\.": is_in_commit_wait,
+    r"(\w+) is in the commit wait for timestamp (\S+) and still holds its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),
-    r"The timestamps of the last two commits (do not )?rise: (\S+), then (\S+)\.": commits_rise,
+    r"The timestamps of the last two commits (do not )?increase: (\S+), then (\S+)\.": commits_rise,
     r"The commit timestamp (\S+) is below the prepare timestamp (\S+)\.": commits_too_low,
 }

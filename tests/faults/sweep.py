@@ -38,7 +38,7 @@ OWN_DESIGNS = ("your_own_protocol/", "08_design_project/", "whole_quorum/", "deb
 RAW = re.compile(r"\((?:request|operation|exchange) \S+\)|"
                  r"changes nothing that is shown|\bNow informed\b|['\"]@['\"]| object at 0x")
 EXPLAINED = re.compile("The code may assume|The job is lost")     # errors after a fault that the exercise rules out
-FIELD = re.compile(r"\bNone\b(?! of)|=\[\[|/ Now [\w \[\]]+ (is `|has \d+ items|includes `|no longer has `)")
+FIELD = re.compile(r"\bNone\b(?! of)|=\[\[|/ Now `?[\w \[\]]+`? (is `|has \d+ items|(no longer )?includes `)")
 
 
 class Fault(NamedTuple):
@@ -119,6 +119,12 @@ def _judge_end(truth: Truth, system: System, description: dict[str, Any]) -> Ite
         yield "unexplained end", "the run is over, with a request or a goal open"
 
 
+def _acts_too_late(truth: Truth, why: str) -> bool:
+    """Whether a project's lab withholds its verdict for an action that is really too late; see docs/project.md."""
+    found = re.match(r"nothing lost cannot be judged, because a fault may last beyond (\d+) ms", why)
+    return found is not None and any(action["at"] > int(found[1]) for action in truth.trace.schedule)
+
+
 def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterator[tuple[str, str]]:
     """Yields the kind and the text of all that is wrong with a branch. A `weak` system may break its properties."""
     run = lab._runs.of(branch)
@@ -147,7 +153,7 @@ def judge(cell: str, lab: Lab, branch: Any, weak: bool | None = None) -> Iterato
     if weak is None:
         weak = "violated" in calm.values() or bool(WEAK & {cell.split("/")[1], lab.spec["title"]})
     for verdict in description["verdicts"]:
-        if verdict["status"] == "not evaluable" != calm[verdict["name"]]:
+        if verdict["status"] == "not evaluable" != calm[verdict["name"]] and not _acts_too_late(truth, verdict["text"]):
             yield "Python error", verdict["text"]
         if verdict["status"] == "violated" and not weak and "holds" not in (verdict.get("assumption") or ""):
             yield "unexplained red", f"{verdict['name']}: {verdict['text']}"

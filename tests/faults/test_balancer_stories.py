@@ -28,7 +28,7 @@ def test_servers_are_marked_down_and_up_in_true_sentences():
     lab = Lab(website.cluster(), schedule=ALL_FAIL_AND_RETURN, until=4_200)
     assert list(judge("test/balancer", lab, lab._tree[lab.branch])) == []
     marks = [headline for headline, _ in lab._run(None).says.values() if "marks" in headline]
-    assert marks == ["b1 marks s1 and s2 down", "b1 marks s3 down", "b1 marks s1, s2 and s3 up"]
+    assert marks == ["b1 marks s1 and s2 as down", "b1 marks s3 as down", "b1 marks s1, s2 and s3 as up"]
 
 
 @pytest.mark.parametrize("setting", ["FALL", "RISE"])

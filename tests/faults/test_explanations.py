@@ -53,26 +53,29 @@ class Greeter(Node):
 def test_a_right_protocol_names_the_assumption_and_only_the_fault_that_matters():
     faults = at(2, "lose_disk", node="n2"), at(12, "partition", groups=[["n1"]])
     [reason] = reasons(highest_id.cluster(3, latency=10, clients=0), *faults)
-    assert reason.startswith("This property assumes that no message is lost. But the network split at 0.012 s. Without")
+    assert reason.startswith(
+        "This property assumes that no message is lost. However, the network split at 0.012 s. Without"
+    )
 
 
 @pytest.mark.slow
 def test_a_chosen_loss_is_blamed_alone_or_with_a_fault():
     system = offer("chord").system(3, loss=1)
-    assert "But the network loses 100% of the messages. Without" in reasons(system, until=3_500)[0]
+    assert "However, the network loses 100% of the messages. Without" in reasons(system, until=3_500)[0]
     assert "of the messages, and the network split at 0.001 s. Without" in reasons(system, SPLIT, until=3_500)[0]
 
 
 @pytest.mark.slow
 def test_a_slow_network_excuses_a_right_protocol_but_no_broken_one():
-    assert "But the network takes up to 300 ms. Without" in reasons(offer("chord").system(3, delay=200), until=3_500)[0]
+    slow = offer("chord").system(3, delay=200)
+    assert "However, the network delays messages by up to 300 ms. Without" in reasons(slow, until=3_500)[0]
     broken = offer("chord").system(3, "dead-predecessor", loss=0.01, delay=20)
     assert reasons(broken, at(1, "crash", node="n2"), until=3_500) == [None]
 
 
 def test_a_later_fault_in_the_same_instant_does_not_hide_the_cause():
     [reason] = reasons(failover.cluster(), at(1, "timeout", node="n2"), SPLIT)
-    assert "But n2's timer ran out early" in reason
+    assert "However, n2's timer expired early" in reason
 
 
 def test_a_mistake_is_not_blamed_on_a_fault():
@@ -149,7 +152,7 @@ def test_a_first_join_is_no_return():
     system, join = System(Greeter, 2, absent=["n2"], always=[n2_stays_away]), at(200, "join", node="n2")
     assert reasons(system, join) == [None]
     [reason] = reasons(system, at(1, "join", node="n2"), at(2, "leave", node="n2"), join)
-    assert "But n2 joined with an empty disk at 0.200 s. Without that, it holds" in reason
+    assert "However, n2 joined with an empty disk at 0.200 s. Without that, the property holds" in reason
 
 
 @pytest.mark.slow
@@ -184,7 +187,7 @@ def test_swim_is_excused_only_if_no_path_works():
 
     for server in (Unhelpful, swim.DirectServer):
         assert reasons(swim.cluster(server=server, watches={"n1": "n2"}), *swim.cases.cut([("n2", "n1")])) == [None]
-    assert "Without that, it holds" in reasons(swim.cluster(watches={"n1": "n2"}), SPLIT)[0]
+    assert "Without that, the property holds" in reasons(swim.cluster(watches={"n1": "n2"}), SPLIT)[0]
 
 
 @pytest.mark.slow

@@ -55,57 +55,57 @@ STORIES = [
             at(161, "partition", groups=[["Ben"], ["Ada", "Cem"]]),
         ],
         500,
-        "Ben sees “Lunch?” without its question “Hello”, which was lost on its way.",
+        "Ben sees “Lunch?” without the earlier message “Hello”, which was lost in transit.",
         ("was lost", "is still"),
     ),
     (
         chat.cluster(),
         [lose("Ada", "Cem")],
         500,
-        "Cem sees “Yes!” without its question “Lunch?”, which was lost on its way.",
+        "Cem sees “Yes!” without its question “Lunch?”, which was lost in transit.",
         ("was lost", "is still"),
     ),
     (
         chat.cluster(),
         [],
         500,
-        "Ada and Cem see “Lunch?” and “Hello” in different orders, but no answer above its question.",
+        "Ada and Cem see “Lunch?” and “Hello” in different orders, but no answer is above its question.",
         ("Cem", "Ben"),
     ),
     (
         causal_delivery.cluster(),
         [lose("Ada", "Cem")],
         500,
-        "Cem holds back “Yes!”: it lacks “Lunch?”, which Ben had seen.",
+        "Cem holds back “Yes!” while waiting for “Lunch?”, which Ben had seen.",
         ("Lunch?", "Where?"),
     ),
     (
         vector_clocks.cluster(),
         [lose("Ben", "Cem")],
         500,
-        "By their stamps, “Yes!” and “Hello” are concurrent: each has a higher count.",
+        "“Yes!” and “Hello” are concurrent: each timestamp is higher in some entry.",
         ("Yes!", "Lunch?"),
     ),
     (
         total_order.cluster(),
         [crash("n3")],
         100,
-        "“+50” waits for a timestamp of at least 1 from n3, but n3 is down.",
+        "“+50” is waiting for a timestamp of at least 1 from n3, but n3 is down.",
         ("from n3", "from n2"),
     ),
     (
         mutual_exclusion.cluster(starts=(10, 10, None), orders=("AB", "BA")),
         [],
         100,
-        "n1 and n2 wait for each other's deferred replies: a deadlock.",
+        "n1 and n2 are deadlocked, waiting for each other's deferred replies.",
         ("n2", "n3"),
     ),
     (
         chandy_lamport.cluster(),
         [],
         400,
-        "The snapshot has 280 in balances and 20 on its way: the right total.",
-        ("the right total", "20 too much"),
+        "The snapshot shows 280 in balances and 20 in transit, which is the correct total.",
+        ("the correct total", "20 too much"),
     ),
     (
         ntp.estimating(),
@@ -118,36 +118,36 @@ STORIES = [
         lost_requests.cluster(),
         [lose("n1", "c1"), ask("add 5")],
         600,
-        "Request 1 of c1 has arrived twice, and changed the counter twice.",
+        "Request 1 from c1 has arrived twice and changed the counter twice.",
         ("twice.", "once."),
     ),
     (
         rpc.cluster(),
         [ask("print A"), crash("n1", 200)],
         1_200,
-        "Page A is printed once, and the call has ended with DEADLINE_EXCEEDED.",
-        ("printed once", "not printed"),
+        "Page A has been printed once, and the call has ended with DEADLINE_EXCEEDED.",
+        ("been printed once", "not been printed"),
     ),
     (
         broadcast.cluster(),
         [lose("n1", "n4")],
         100,
-        "Only some have the message: a message to n4 was lost.",
+        "Only some servers have the message: a copy sent to n4 was lost.",
         ("n4", "n5"),
     ),
     (
         flooding.cluster({"n0": ["n1"], "n1": ["n0", "n2"], "n2": ["n1"]}),
         [crash("n1")],
         100,
-        "No way leads from n0 to n2, which is not in the tree.",
+        "n2 is unreachable from n0, and therefore not in the tree.",
         ("n2", "n0"),
     ),
     (
         swim.cluster(watches={"n1": "n2"}),
         [at(5, "pause", node="n2")],
         500,
-        "n1 wrongly suspects n2: n2 is paused.",
-        ("wrongly", "rightly"),
+        "n1 wrongly suspects n2, which is paused.",
+        ("wrongly", "correctly"),
     ),
     (
         failover.cluster(),
@@ -160,10 +160,16 @@ STORIES = [
         leases.cluster(),
         [ask("a"), at(900, "pause", node="c1"), ask("b", 1_000, client="c2"), at(13_000, "resume", node="c1")],
         15_000,
-        "The storage accepted c1's token 33 after it had got token 34.",
-        ("accepted", "refused"),
+        "The storage accepted c1's token 33 after it had seen token 34.",
+        ("accepted", "rejected"),
     ),
-    (queues._system(None), [], 400, "s3 got requests faster than it finished them: its queue reached 4.", ("s3", "s1")),
+    (
+        queues._system(None),
+        [],
+        400,
+        "s3 received requests faster than it finished them: its queue reached 4.",
+        ("s3", "s1"),
+    ),
     (
         queues._system(None, policy=queues.least_loaded),
         [],
@@ -175,11 +181,11 @@ STORIES = [
         ntp.estimating(queries=3),
         ntp.cases.SLOW_QUERIES,
         900,
-        "The queries were slower overall, which makes even the average too high.",
+        "The queries were slower overall, so even the average estimate is too high.",
         ("high", "low"),
     ),
     (gfs.one_chunk(), gfs.ONE_LOSS, 1_100, "s3 has a gap where it missed a record.", ("s3", "s2")),
-    (mapreduce.word_count(), [crash("w1", 500)], 7_000, "The job is finished, with m1 handed out again.", ("m1", "m2")),
+    (mapreduce.word_count(), [crash("w1", 500)], 7_000, "The job is finished, with m1 reassigned.", ("m1", "m2")),
 ]
 
 
@@ -211,14 +217,18 @@ def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until
     [
         (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
         (total_order.cluster(), [lose("n1", "n2")], "The wait ends, but n1's “+50” has not arrived"),
-        (mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames), [], "It ignores that n1 has priority"),
-        (chat.cluster(), [], "In the order of arrival, it goes below Cem's own “Hello”"),
+        (
+            mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames),
+            [],
+            "It ignores the fact that n1 has priority",
+        ),
+        (chat.cluster(), [], "Messages appear in arrival order, so it goes below Cem's own “Hello”"),
         (
             lost_requests.cluster(server=Deduplicating),
             [lose("n1", "c1"), ask("add 5")],
             "replies without running `add 5`",
         ),
-        (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure that all have it"),
+        (broadcast.cluster(server=Waiting), [], "After a timeout, n1 is sure everyone has it"),
     ],
 )
 def test_turning_point_names_the_deciding_cause(system, schedule, cause):
@@ -229,7 +239,7 @@ def test_turning_point_names_the_deciding_cause(system, schedule, cause):
 def test_storage_that_replies_later_is_told():
     without = FENCING.without["R7"]
     run, _ = told(FENCING.system(without.case, **without.change), without.case.schedule, 5_000)
-    assert ("The storage gets `c` with token 33", "It does not reply yet.") in (
+    assert ("The storage receives `c` with token 33", "It does not reply yet.") in (
         narrate_with_story(run.reading)[1].turns.values()
     )
 
@@ -250,7 +260,7 @@ def test_step_without_a_topic_says_what_it_does_not_send():
     lab = Lab(System(Mute, 2, clients=1), schedule=[ask("a", to="n1")], until=100)
     *_, request, note = (line for line in story_lines(lab, lab._tree[lab.branch]) if "receives" in line)
     lab.close()
-    assert request.endswith("n1 receives c1's request / It sends Note to n2, but no reply yet.")
+    assert request.endswith("n1 receives c1's request / It sends Note to n2, but does not reply yet.")
     assert note.endswith("It sends nothing.")
 
 

@@ -14,41 +14,41 @@ from .sweep import judge, without_markup
 from .truth import Truth
 
 LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
-    ("sessions-predict", "still on its way to n3", "x is 5 at n1, but 3 at n2 and n3.", ("3 at", "4 at")),
+    ("sessions-predict", "still in transit to n3", "x is 5 at n1, but 3 at n2 and n3.", ("3 at", "4 at")),
     ("sessions-play", "has seen a newer version", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
     (
         "quorum-sizes",
         "the newer version wins",
-        "A read quorum of 2 meets every write quorum of 2.",
-        ("meets every", "can miss a"),
+        "A read quorum of 2 overlaps every write quorum of 2.",
+        ("overlaps every", "can miss a"),
     ),
     ("quorum-play-abd", "That is allowed", "n1 is writing 1 back before it answers a read.", ("n1", "n3")),
     ("merging-predict-or-set", "the add wins", "Not every replica has n2's add milk.", ("n2", "n1")),
-    ("stand-in-strict", "gives up", "n3 needs two replicas of b for a quorum, but reaches only one.", ("n3", "n1")),
+    ("stand-in-strict", "gives up", "n3 needs two replicas of b for a quorum, but can reach only one.", ("n3", "n1")),
     ("churn-predict", "n5's successor is now n6", "n5's successor is n2, so the ring skips n6.", ("n6", "n4")),
     (
         "kademlia-predict",
-        "n4 owns it",
+        "n4 owns key 8",
         "By XOR distance, n4 at 10 is the nearest running server to key 8.",
         ("n4", "n3"),
     ),
     ("ring-copies-play", "n1 and n2 are down", "n1 and n2 share a host.", ("n2", "n3")),
-    ("merging-predict-operation", "twice", "Despite the same updates, the value is 3 at n1, but 6 at n2.", ("6", "3")),
-    ("repair-predict-deleted", "back from", "The value of tea is missing at n1, but 1 at n2 and n3.", ("missing", "2")),
+    ("merging-predict-operation", "twice", "Despite identical updates, the value is 3 at n1, but 6 at n2.", ("6", "3")),
+    ("repair-predict-deleted", "back from", "Key tea is missing at n1, but 1 at n2 and n3.", ("missing", "2")),
     ("primary-predict", "n3 was not the backup", "The primary is n3, with no backup.", ("no backup", "backup n2")),
     ("write-back-own", "writes it back", "The write of x=1 is not complete: only n1 has it.", ("n1", "n2")),
-    ("killed-predict", "again for a retry", "x is 2 at n1, but 1 at n2 and n3.", ("1 at", "3 at")),
+    ("killed-predict", "A retry makes", "x is 2 at n1, but 1 at n2 and n3.", ("1 at", "3 at")),
     (
         "kademlia-own",
         "stops waiting for n16",
         "By XOR distance, n15 at 230 is the nearest running server to key 200.",
         ("n15", "n16"),
     ),
-    ("spanner-play", "Its clock shows 301", "A transaction has committed with timestamp 200.", ("200", "1")),
+    ("spanner-play", "Its clock reads 301", "A transaction has committed with timestamp 200.", ("200", "1")),
     (
         "spanner-predict",
         "no commit wait",
-        "The timestamps of the last two commits do not rise: 210, then 70.",
+        "The timestamps of the last two commits do not increase: 210, then 70.",
         ("do not ", ""),
     ),
 ]
@@ -81,7 +81,7 @@ def test_a_ring_that_adopts_a_dead_server_again_and_again_has_a_steady_situation
     situations = [line.partition(" = ")[2] for line in story_lines(lab, lab._tree[lab.branch]) if " = " in line]
     assert situations == [
         "The ring is broken: n1's successor is n2, but n2 is down.",
-        "The ring is not mended: n4 still has n2 as its predecessor, but n2 is down.",
+        "The ring is not yet repaired: n4 still has n2 as its predecessor, but n2 is down.",
     ]
     lab.close()
 
@@ -99,14 +99,14 @@ def test_no_read_is_allowed_to_miss_a_write_that_a_waiting_read_has_returned():
     lab = Lab(local_reads.cluster(server=Session, client=Traveller, clients=3, latency=1), schedule=schedule, until=300)
     story = "\n".join(story_lines(lab, lab._tree[lab.branch]))
     lab.close()
-    assert "n2 lets the read wait" in story
-    assert "It misses a write that a client knew of" in story, story
+    assert "n2 delays the read" in story
+    assert "It misses a write that a client knew about" in story, story
 
 
 def test_a_group_that_has_lost_its_log_decides_again():
     schedule = [at(20, "request", command="photo=party"), at(40, "leave", node="us1"), at(45, "join", node="us1")]
     lab = Lab(spanner.database(), schedule=schedule, until=2_000)
-    assert "last two commits rise: 130, then 730" in lab.branches[0]["story"]["situations"][-1][1]
+    assert "last two commits increase: 130, then 730" in lab.branches[0]["story"]["situations"][-1][1]
 
 
 def test_a_number_that_a_new_view_uses_again_is_a_disagreement_at_once():

@@ -134,7 +134,7 @@ def test_of_a_load_the_first_and_the_isolated_requests_are_told_with_their_repli
     lab = Lab(ECHO, schedule=[at(ms, "request", command=f"m{ms}") for ms in times])
     of_client, chosen = [text for text in told(lab) if text.startswith("c1")], [*times[:5], 3_000]
     assert of_client[::2] == [f"c1 sends n1 the request m{ms}" for ms in chosen]
-    assert of_client[1::2] == [f"c1 gets the reply m{ms} after 20 ms" for ms in chosen]
+    assert of_client[1::2] == [f"c1 receives the result m{ms} after 20 ms" for ms in chosen]
 
 
 @pytest.mark.parametrize(("command", "words"), [("x", "to read x"), ("x=a rather long value", "x=a rather long value")])
@@ -142,7 +142,7 @@ def test_a_request_and_its_retry_are_told_whole(command, words):
     schedule = [at(5, "crash", node="n1"), at(10, "request", command=command, to="n1")]
     request, retry, *_ = (text for text in told(Lab(raft.cluster(3), schedule=schedule, until=400)) if "c1" in text)
     assert request.endswith(words)
-    assert retry == f"c1 asks n2 instead / Its request {words} got no result, and n1 is down."
+    assert retry == f"c1 tries n2 instead / Its request {words} got no result, and n1 is down."
 
 
 @pytest.mark.parametrize("latency", [10, 80])
@@ -156,7 +156,7 @@ def test_an_overtaken_message_is_told(latency):
 
     links = [at(ms, "link", source="n2", target="n3", latency=takes) for ms, takes in ((5, latency), (15, 10))]
     lab = Lab(ring(Sender), schedule=links, until=100)
-    assert any("n2's later Token has overtaken it." in text for text in told(lab)) == (latency == 80)
+    assert any("A later Token from n2 overtook this message." in text for text in told(lab)) == (latency == 80)
 
 
 def test_a_lab_that_opens_late_shows_an_open_request_and_a_slow_link():
@@ -173,7 +173,7 @@ def test_a_lab_that_opens_late_shows_an_open_request_and_a_slow_link():
 def test_a_caption_that_raises_is_told_plainly_and_the_sweep_reports_it(monkeypatch):
     monkeypatch.setattr(Clients, "tell_event", lambda teller, event: {}["missing"])
     lab = Lab(ECHO, schedule=[at(10, "request", command="a")])
-    assert told(lab)[-1] == "c1 gets the reply a after 20 ms"
+    assert told(lab)[-1] == "c1 receives the result a after 20 ms"
     assert "KeyError('missing')" in dict(judge("a/b", lab, lab._tree["A"]))["Python error"]
 
 
@@ -256,8 +256,8 @@ def test_an_open_prediction_gets_no_future_no_reason_and_no_situation():
 def test_a_client_that_was_told_of_a_failure_waits_no_longer():
     crashes = [at(5, "crash", node="n2"), at(5, "crash", node="n3")]
     lab = Lab(quorum.cluster(), schedule=[*crashes, at(10, "request", command="x=1", to="n1")], until=3_000)
-    assert "c1 still waits" in json.dumps(story(lab))
-    assert "waits" not in outcome(lab) and "failed" in outcome(lab)
+    assert "c1 still has no result" in json.dumps(story(lab))
+    assert "no result" not in outcome(lab) and "failed" in outcome(lab)
 
 
 def test_an_open_prediction_gets_no_headline_that_names_a_cause():
@@ -320,14 +320,14 @@ def test_a_topic_that_raises_costs_only_its_sentence_and_the_sweep_reports_it(mo
         "n1 is down.",
         "n3 is paused.",
         "n1 and n3 are down.",
-        "Four servers are stopped.",
-        "The network is split.",
+        "Four servers are not running.",
+        "The network is partitioned.",
         "The link from n1 to n2 is cut.",
         "Links between n1 and n2 are slow.",
         "Several links lose messages.",
         "n1 is faulty.",
         "n1's clock is wrong.",
-        "c1 still waits for its result.",
+        "c1 still has no result.",
         "Nothing has been sent yet.",
         "Nothing more is being sent.",
         "Nothing has been sent since n2's token to n3 was lost.",

@@ -68,7 +68,7 @@ def test_a_partition_is_told_with_its_clients(groups, headline):
 
 
 @pytest.mark.parametrize(("groups", "claim"), [
-    ([["c1"]], "All that are present"),
+    ([["c1"]], "All current servers"),
     ([["n1"], ["c1"]], "The network splits"),
     ([["n2", "c1"]], "Now c1 waits"),
 ])

@@ -15,10 +15,21 @@ from .sweep import judge, with_gestures
 
 pytestmark = pytest.mark.slow
 STORIES = {
-    scenes.crashed_holder: ["c1 crashes", "still belongs to c1", "ends the session of c1", "c2 takes the lock"],
-    scenes.herd: ["woke four clients", "woke three clients", "woke two clients", "woke one client", "The lock is free"],
-    scenes.cut_off_follower: ["ends the session of c1", "c1 has not heard", "c2 takes the lock", "c1 is SUSPENDED"],
-    scenes.cut_off_leader: ["c1 is SUSPENDED", "z2 leads epoch 2", "ends the session of c1", "c2 takes the lock"],
+    scenes.crashed_holder: ["c1 crashes", "c1 still holds the lock", "ends c1's session", "c2 acquires the lock"],
+    scenes.herd: [
+        "Four clients were woken",
+        "Three clients were woken",
+        "Two clients were woken",
+        "One client was woken",
+        "The lock is free",
+    ],
+    scenes.cut_off_follower: ["ends c1's session", "c1 does not know", "c2 acquires the lock", "c1 is SUSPENDED"],
+    scenes.cut_off_leader: [
+        "c1 is SUSPENDED",
+        "z2 becomes leader in epoch 2",
+        "ends c1's session",
+        "c2 acquires the lock",
+    ],
 }
 
 
@@ -30,7 +41,7 @@ def test_a_scene_tells_its_story_and_stays_true(scene):
             assert not list(judge("zookeeper/scene", lab, with_gestures(lab, Random(seed))[0]))
 
 
-@pytest.mark.parametrize("lie", ["The lock belongs to c2.", "c1 has not heard that its session has ended."])
+@pytest.mark.parametrize("lie", ["c2 holds the lock.", "c1 does not know that its session has ended."])
 def test_the_oracle_notices_a_false_situation(lie, monkeypatch):
     monkeypatch.setattr(
         LockHolders, "tell_situation", lambda self: lie if self.scene.nodes["c1"].state["holding"] else ""

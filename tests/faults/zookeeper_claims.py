@@ -39,24 +39,24 @@ def file_answers(t, does, number, client):
 
 
 CLAIMS = {
-    r"^(\w+) leads epoch": lambda t, z: at_work(t, z) and most_have_answered(t, "AckNewLeader"),
+    r"^(\w+) becomes leader in epoch": lambda t, z: at_work(t, z) and most_have_answered(t, "AckNewLeader"),
     r"A majority has accepted": lambda t: most_have_answered(t, "AckEpoch"),
     r"^(\w+) commits": lambda t, z: most_have_answered(t, "Ack", "Pong", "AckNewLeader", zxid=t.get(z, "zxid")),
-    r"gets its whole timeout again": timeouts_restart,
+    r"timeout starts afresh": timeouts_restart,
     r"^\w+ follows (\w+)": lambda t, z: (received(t).type, received(t).source) == ("UpToDate", z),
     r"But (\w+) cannot reach a majority": lambda t, z: majority(t, z) == {False},
-    r"No ping has come": lambda t: t.event.detail == "silence",
+    r"No ping arrived": lambda t: t.event.detail == "silence",
     r"Too few followers": lambda t: t.event.detail.startswith("follower"),
-    r"ends the session of (\w+)": lambda t, c: any((txn.op, txn.session[0]) == ("close", c) for txn in committed(t)),
+    r"ends (\w+)'s session": lambda t, c: any((txn.op, txn.session[0]) == ("close", c) for txn in committed(t)),
     r"ephemeral node (/line\S+) is deleted": lambda t, path: path not in dict(line(t)),
     r"^(\w+) is (SUSPENDED|CONNECTED)": lambda t, c, state: t.get(c, "state") == state,
     r"^(\w+) .*stops writing": lambda t, c: not t.get(c, "holding"),
     r"connection to (\w+) has closed": lambda t, z: (received(t).type, received(t).source) == ("Closed", z),
     r"its session is LOST": lambda t: received(t).fields["result"] == "expired",
-    r"^(\w+) takes the lock": lambda t, c: t.get(c, "holding"),
-    r"^(\w+) .*its node first in line": lambda t, c: received(t).fields["result"][0] == t.get(c, "node"),
-    rf"Watches woke .*: {NAMES}": lambda t, names: set(named(t, names)) <= t.memory["woken"],
-    r"The file (stores|refuses) line (\d+) of (\w+)": file_answers,
+    r"^(\w+) acquires the lock": lambda t, c: t.get(c, "holding"),
+    r"^(\w+) .*its node is first in line": lambda t, c: received(t).fields["result"][0] == t.get(c, "node"),
+    rf"woken by a watch: {NAMES}": lambda t, names: set(named(t, names)) <= t.memory["woken"],
+    r"The file (stores|rejects) line (\d+) from (\w+)": file_answers,
     r"Its token is (\d+), and the file has seen (\d+)": lambda t, own, seen: int(own) < int(seen),
 }
 

@@ -47,12 +47,14 @@ def has_lost_touch(t, name, other):
 
 
 CLAIMS = {
-    r"(\w+) has not heard that its session has ended\.": lambda t, c: t.get(c, "holding") and has_expired(t, c),
-    r"No leader is at work, so no session can end\.": lambda t: not any(at_work(t, name) for name in t.servers),
+    r"(\w+) does not know that its session has ended\.": lambda t, c: t.get(c, "holding") and has_expired(t, c),
+    r"There is no active leader, so no session can expire\.": lambda t: not any(at_work(t, name) for name in t.servers),
     r"(\w+) still acts as leader, but without a majority\.": lambda t, z: at_work(t, z) and majority(t, z) == {False},
     r"The lock is free\.": lambda t: not line(t),
-    r"The lock (?:still )?belongs to (\w+)\.": lambda t, c: [session[0] for _, session in line(t)[:1]] == [c],
-    rf"{NAMES} waits? for it\.": lambda t, names: all(t.get(c, "job") == "waiting" for c in named(t, names)),
+    r"(\w+) (?:still )?holds the lock\.": lambda t, c: [session[0] for _, session in line(t)[:1]] == [c],
+    rf"{NAMES} (?:is|are) waiting for it\.": lambda t, names: all(
+        t.get(c, "job") == "waiting" for c in named(t, names)
+    ),
     r"(\w+) has no connection\.": lambda t, c: t.get(c, "state") != "CONNECTED",
-    r"(?:Its server )?(\w+) has lost touch with (\w+)\.": has_lost_touch,
+    r"(?:Its server )?(\w+) has lost contact with (\w+)\.": has_lost_touch,
 }

@@ -35,7 +35,7 @@ def branch_of(caption=Holder.caption, until=1000, **options):
 def test_a_changed_caption_is_the_headline_and_is_not_repeated():
     turns = branch_of()["story"]["turns"][1:]
     assert [turn["headline"] for turn in turns] == ["n2: inside", "n2: outside", "n1: inside", "n1: outside"]
-    assert turns[1]["reason"] == "n2's work timer runs out. It sends `Token` to n1."
+    assert turns[1]["reason"] == "n2's work timer expires. It sends `Token` to n1."
 
 
 def test_an_unchanged_caption_is_no_headline():

@@ -64,7 +64,7 @@ def test_the_docstring_of_a_message_becomes_a_sentence() -> None:
 
 def test_without_a_usable_docstring_the_fields_are_listed() -> None:
     """No docstring, or one whose braces mean something else, is no obstacle."""
-    listed = "n1 sends n3 Hint: at index 4, ok yes."
+    listed = "n1 sends Hint to n3: at index 4, ok yes."
     assert gloss(record("Hint", at_index=4, ok=True)) == listed
     for template in ("a set {1, 2}", "{nobody}", "{", "{source.nothing}"):
         assert gloss(record("Hint", at_index=4, ok=True), template) == listed
@@ -86,7 +86,7 @@ def test_a_docstring_is_filled_in_and_nothing_more():
     record = MessageRecord(0, "n1", "n2", "Ping", {"number": 3}, None, 0, 1, None, None, "in flight", None)
     assert gloss(record, "{source} pings {target} ({number})") == "n1 pings n2 (3)."
     for template in ("{source:>900000000}", "{source.__class__}", "{number!r:<99999999}", "{0}", "{", "}}", "{other}"):
-        assert gloss(record, template) == "n1 sends n2 Ping: number 3."
+        assert gloss(record, template) == "n1 sends Ping to n2: number 3."
 
 
 @pytest.mark.parametrize(("protocol", "shapes"), [

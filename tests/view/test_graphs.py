@@ -35,11 +35,11 @@ def test_servers_stand_apart_and_each_link_is_drawn_once(graph):
 
 @pytest.mark.parametrize(("graph", "action", "words"), [
     (LINE, at(99, "crash", node="n2"), "n3 and n4 are cut off"),
-    (RING, at(99, "crash", node="n2"), "There is a way"),
+    (RING, at(99, "crash", node="n2"), "There is a path"),
     (LINE, at(99, "partition", groups=[["n2"], ["n0", "n1", "n3", "n4"]]), "split into three groups"),
-    (LINE, CUT, "No way leads from n0 to n2"),
-    (RING, CUT, "There is a way"),
-    (nx.path_graph(3, nx.DiGraph), at(99, "heal"), "No way leads from n1 to n0"),
+    (LINE, CUT, "There is no path from n0 to n2"),
+    (RING, CUT, "There is a path"),
+    (nx.path_graph(3, nx.DiGraph), at(99, "heal"), "There is no path from n1 to n0"),
 ])
 def test_a_fault_is_told_by_what_it_does_to_the_graph(graph, action, words):
     reading = read(simulate(flooding.cluster(graph), seed=1, schedule=[action]))

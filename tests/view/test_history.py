@@ -83,13 +83,13 @@ def test_every_order_that_real_time_allows_gets_moments_inside_the_intervals_and
     [
         (HISTORY[0], "x=1", "writes 1 to x"),
         (HISTORY[3], "x is 2", "reads 2 from x"),
-        (HISTORY[4], "x=5", "writes 5 to x; no answer, so it may take effect at any time, or never"),
+        (HISTORY[4], "x=5", "writes 5 to x; no reply, so it may take effect at any time, or never"),
         (HISTORY[5], "x=9", "writes 9 to x; it failed and has no effect"),
         (op("c", "read", None, None, 0, 1), "x is None", "reads None from x"),
         (
             op("c", "read", None, None, 0, None, "unknown"),
             "x?",
-            "reads x; no answer, so it may take effect at any time, or never",
+            "reads x; no reply, so it may take effect at any time, or never",
         ),
         (op("c", "cas", ("1", "2"), True, 0, 1), "x 1→2 ✓", "changes x from 1 to 2, if it is 1: it was"),
         (op("c", "cas", ("1", "2"), False, 0, 1), "x 1→2 ✗", "changes x from 1 to 2, if it is 1: it was not"),
@@ -100,7 +100,7 @@ def test_every_order_that_real_time_allows_gets_moments_inside_the_intervals_and
             "x is 1; y=2",
         ),
         (op("c", "acquire", None, None, 0, 1, key="m"), "acquire m", "acquire m"),
-        (op("c", "dequeue", None, "7", 0, 1, key="q"), "dequeue q: 7", "dequeue q, answered 7"),
+        (op("c", "dequeue", None, "7", 0, 1, key="q"), "dequeue q: 7", "dequeue q, returning 7"),
     ],
 )
 def test_an_operation_in_a_bar_and_in_a_sentence(item, short, says):

@@ -248,13 +248,22 @@ FAULTS = [
     ("duplicate: hi", [at(1, "duplicate_next", **LINK)]),
     ("early: hi", [at(12, "deliver", message=0)]),
 ]
+IN_SENTENCES = {  # the labels that the text equivalent words differently
+    "clock -30 ms ×2": "clock is skewed (-30 ms ×2)",
+    "early timer: retry": "retry timer expires early",
+    "lie: reply ho": "“reply ho” (lie)",
+    "partition: n1 | n2 | n3": "the network splits into n1 | n2 | n3",
+    "mended c1 → n1": "the link c1 → n1 is restored",
+    "lost: hi": "“hi” from c1 to n1 is lost",
+    **{f"{fault}: hi": f"“hi” ({fault})" for fault in ("delayed", "slow", "duplicate", "early")},
+}
 
 
 @pytest.mark.parametrize(("words", "schedule"), FAULTS)
 def test_a_fault_is_named(words, schedule):
     trace = asked(*schedule)
     assert words in texts_of(packed(trace))
-    assert words in still(trace, wording(trace)).text
+    assert IN_SENTENCES.get(words, words) in still(trace, wording(trace)).text
 
 
 def test_every_verb_that_is_a_fault_has_a_case():
@@ -436,7 +445,7 @@ def test_a_run_that_is_too_long_says_so_and_is_saved_in_key_frames(count, monkey
     trace = flood(count)
     lanes = with_present(trace)
     assert lanes["stop"] == len(lanes["now"]) < len(trace) and len(lanes["flights"]) <= 50
-    assert "too long for lanes" in still(trace, wording(trace)).body
+    assert "too long, so the lanes end" in still(trace, wording(trace)).body
     assert storyboard(read(trace), picture="Lanes") == storyboard(read(trace))
 
 

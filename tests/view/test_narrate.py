@@ -122,8 +122,8 @@ def test_a_protocol_without_shared_fields_is_told_by_messages_and_timers() -> No
     reading = read(simulate(System(Caller, nodes=2), seed=1, until=100))
     said = list(narrate(reading).values())
     assert ("n2 receives `Ping` from n1", "n1 calls n2 for the 1th time.") in said
-    assert ("n1 receives `Pong` from n2", "Now heard is `1`.") in said
-    assert any(headline == "n1's call timer runs out" for headline, _ in said)
+    assert ("n1 receives `Pong` from n2", "Now `heard` is `1`.") in said
+    assert any(headline == "n1's call timer expires" for headline, _ in said)
     assert not any(word in text for pair in said for text in pair for word in ("vote", "lead", "term"))
 
 
@@ -175,7 +175,7 @@ def test_of_a_table_or_list_the_sentence_says_what_has_come_or_gone() -> None:
     reasons = [plain_text(reason) for _, reason in said.values()][1:]
     assert reasons == [
         "Now table includes b=2.",
-        "Now table no longer has a.",
+        "Now table no longer includes a.",
         "Now items includes 9.",
         "Now items is nothing.",
     ]
@@ -190,8 +190,8 @@ def test_a_branch_says_what_made_it() -> None:
     won = next(event for event, (headline, _) in says.items() if event > crash and "wins" in headline)
     told = announce(says, reading, "B", "A", crash, schedule[0], [won])
     assert told[crash] == (
-        "In branch B, n1 crashes while it leads term {term:1}",
-        "You crashed n1. Branch A keeps the other future.",
+        "In branch B, n1, the leader, crashes",
+        "You crashed n1. Branch A keeps the original run.",
     )
     assert told[won][0].startswith("In branch B, ") and told[won][1] == told[crash][1]
     assert {event: pair for event, pair in told.items() if event not in (crash, won)} == {
@@ -204,7 +204,7 @@ def test_two_leaders_are_both_explained() -> None:
     schedule = [{"at": 1000, "do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5"]]}]
     told = lines(schedule, 2000)
     assert any(
-        "and n1 both believe that they lead | n1 still leads term {term:1}, but it reaches only n2." in line
+        "and n1 both believe they are leader | n1 is still leader in term {term:1}, but it can reach only n2." in line
         for line in told
     )
 
@@ -227,7 +227,7 @@ def told_of_liars(case_name: str) -> list[str]:
     told = narrate(reading)
     for headline, reason in told.values():
         assert len(plain_text(headline)) <= HEADLINE and len(plain_text(reason)) <= REASON, (headline, reason)
-        assert "slots is" not in reason and "{" not in plain_text(headline + reason)
+        assert "slots is" not in plain_text(reason) and "{" not in plain_text(headline + reason)
     return [headline for headline, _ in told.values()]
 
 
@@ -235,11 +235,11 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
     """Who gives which number to what, who contradicts whom, and who executes what."""
     told = told_of_liars("TWO_LIARS")
     wanted = [
-        "n1 lies to n4 only",
-        "n1 gives number 1 to `c1.1 x=1`",
+        "n1 lies only to n4",
+        "n1 assigns sequence number 1 to `c1.1 x=1`",
         "n4 accepts `c2.1 y=2` as number 1",
         "n4 contradicts n3 about number 1",
-        "n3 is prepared for number 1",
+        "n3 is prepared for sequence number 1",
         "n3 executes `c1.1 x=1` as number 1",
         "n4 executes `c2.1 y=2` as number 1",
     ]
@@ -250,7 +250,7 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
 def test_a_view_change_is_told_by_who_asks_who_begins_and_who_enters() -> None:
     """Once each, in this order."""
     told = [plain_text(headline) for headline in told_of_liars("PRIMARY_CRASHES")]
-    places = [told.index(f"n2 {what} view 1") for what in ("asks for", "begins")] + [told.index("n3 enters view 1")]
+    places = [told.index(f"n2 {what} view 1") for what in ("asks for", "starts")] + [told.index("n3 enters view 1")]
     assert places == sorted(places) and not any("term" in headline for headline in told)
 
 
@@ -262,18 +262,18 @@ def test_a_queued_request_for_another_server_is_no_redirect() -> None:
     """n1 leads and answers the first request. Only the second one is redirected, by n2."""
     said = told([{"at": 500, "do": "request", "command": "x=1", "to": "n1"},
                  {"at": 501, "do": "request", "command": "x=2", "to": "n2"}])
-    assert [headline for headline, _ in said if " on to " in headline] == ["n2 sends c1 on to n1"]
+    assert [headline for headline, _ in said if " redirects " in headline] == ["n2 redirects c1 to n1"]
     assert "c1 asks n2 to run `x=2`" in dict(said)
 
 
 @pytest.mark.parametrize(("how", "words", "reason"), [
-    ({"latency": 80}, "now takes 80 ms", "This applies to what n1 sends to n2 from now on."),
+    ({"latency": 80}, "now takes 80 ms", "This applies to messages that n1 sends to n2 from now on."),
     ({"loss": 1}, "now loses everything", "This applies to"),
     ({"loss": 0}, "now loses nothing", "This applies to"),
     ({"duplicate": 1}, "duplicates everything", "This applies to"),
     ({"latency": [5, 60], "loss": 0.2}, "now loses 20%", "From now on it loses 20% and takes 5 to 60 ms."),
-    ({"latency": [5, 60], "loss": 0, "duplicate": 0, "fifo": True}, "now takes 5 to 60 ms", "and keeps the order."),
-    ({}, "stays the same", "Nothing about it is different."),
+    ({"latency": [5, 60], "loss": 0, "duplicate": 0, "fifo": True}, "now takes 5 to 60 ms", "and preserves order."),
+    ({}, "stays the same", "None of its settings has changed."),
 ])
 def test_the_headline_says_how_a_link_changes(how: dict, words: str, reason: str) -> None:
     said = dict(told([{"at": 500, "do": "link", "source": "n1", "target": "n2", **how}]))

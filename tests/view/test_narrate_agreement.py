@@ -44,12 +44,12 @@ def test_every_sentence_fits_and_names_no_term_that_is_not_there(name: str) -> N
     ("name", "sentences"),
     [
         ("paxos", ["n1 starts ballot {term:1}.n1", "n3 promises ballot {term:1}.n1", "n2 marks `y=2` as chosen"]),
-        ("multi-paxos", ["n3 marks slot 1 as chosen", "proposes `x=1` for slot 1", "leads with ballot"]),
-        ("ben-or", ["starts: it prefers", "proposes ", "decides: "]),
-        ("bully", ["stands for election", "n4 becomes leader", "gives up: n4 leads"]),
+        ("multi-paxos", ["n3 marks slot 1 as chosen", "proposes `x=1` for slot 1", "leader with ballot"]),
+        ("ben-or", ["starts out preferring", "proposes ", "decides on "]),
+        ("bully", ["starts an election", "n4 becomes leader", "gives up: n4 is leader"]),
         ("ring", ["n5 becomes leader"]),
-        ("highest id", ["hears from n3: `3`", "n4 becomes leader"]),
-        ("generals", ["tells n4: n1 said `attack`", "n2 decides: `attack`"]),
+        ("highest id", ["hears `3` from n3", "n4 becomes leader"]),
+        ("generals", ["tells n4 that n1 said `attack`", "n2 decides on `attack`"]),
     ],
 )
 def test_what_happens_is_said_in_the_words_of_its_paper(name: str, sentences: list[str]) -> None:
@@ -68,4 +68,6 @@ def test_a_proposer_says_whose_value_it_takes_over() -> None:
     ]
     trace = simulate(paxos.cluster(3, clients=2, latency=10, disk=0), seed=1, schedule=schedule, until=300)
     told = dict(narrate(read(trace)).values())
-    assert told["n2 proposes `v` under ballot {term:2}.n2"] == "An acceptor reported `v`, so it may be chosen already."
+    assert told["n2 proposes `v` under ballot {term:2}.n2"] == (
+        "An acceptor reported `v`, which may already have been chosen."
+    )

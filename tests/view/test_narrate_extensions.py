@@ -19,9 +19,9 @@ def told(module, case):
 def test_a_snapshot_is_told_as_one():
     """Not as entries thrown away; and what follows it keeps its index."""
     lines = told(raft.snapshots, raft.snapshots_cases.LEFT_BEHIND)
-    assert not any("throws away" in line for line in lines)
-    assert any(line.startswith("n1 puts entries 1 to 4 into a snapshot") for line in lines)
-    assert "n3 takes n1's snapshot up to 4 | Its log has no entries after that." in lines
+    assert not any("discards" in line for line in lines)
+    assert any(line.startswith("n1 compacts entries 1 to 4 into a snapshot") for line in lines)
+    assert "n3 installs n1's snapshot up to entry 4 | Its log has no entries after the snapshot." in lines
     assert "n1 appends y=1 at index 6 | It is safe only once a majority of the three servers hold it." in lines
 
 
@@ -40,7 +40,7 @@ def test_the_majority_is_that_of_the_configuration():
     assert any(line.startswith("n1 wins term 1 with 2 of 3 votes") for line in lines)
     assert any("majorities of the old and the new servers" in line for line in lines)
     assert "n1 steps down | It is not a member of the new configuration." in lines
-    assert "n2 learns that entry 1 is committed | n1 has sent its commit index. Now it applies no-op." in lines
+    assert "n2 learns that entry 1 is committed | n1 has sent its commit index. n2 now applies no-op." in lines
 
 
 def test_a_pre_vote_is_told_before_the_election():

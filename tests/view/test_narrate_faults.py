@@ -34,18 +34,19 @@ def split(time, *sides):
 
 
 @pytest.mark.parametrize(("name", "faults", "right", "wrong"), [
-    ("raft-predict-restart", split(41, "n3", "n1 n2"), "It gets no answers", "n3 stands.*may be split"),
-    ("real-predict", hit(143, "crash", "n3"), "answers an older request", "did not give|without a vote"),
+    ("raft-predict-restart", split(41, "n3", "n1 n2"), "It gets no replies", "n3 starts an election.*may be split"),
+    ("real-predict", hit(143, "crash", "n3"), "reply to an earlier request", "did not give|without voting"),
     ("kademlia-break", split(111, "n4 n5") + hit(141, "crash", "n6"), "n4 and n6, which are down", "stops waiting"),
-    ("kademlia-break", split(101, "n1 n6") + hit(101, "pause", "n5"), "ends its search", "found: n6"),
+    ("kademlia-break", split(101, "n1 n6") + hit(101, "pause", "n5"), "ends its search", "Lookup done: n6"),
     ("ring-copies-play", [], "n1 and n2 are down", "replicas of"),
-    ("rack-break", split(1, "n1 n4"), "know that it cannot reach n2 and n3", "that n4 cannot"),
+    ("rack-break", split(1, "n1 n4"), "know that it cannot reach n2 or n3", "that n4 cannot"),
     ("churn-break", [], "splits: n1 n2 | n4 n5 | Messages", "points .*whole again"),
-    ("chord-never-mends-play", hit(451, "restart", "n2"), "n2 is told that n3 comes after", "n3 owns key 30"),
-    ("cache-search", hit(61, "crash", "cache"), "arrives now | But cache is down", "fill to cache.*next message"),
-    ("placement-own", [], "put of key1=value1 is acknowledged", "gets the reply"),
-    ("chain-own", hit(681, "crash", "n1"), "n3 is now alone", "n3 is now the head"),
-    ("lease-without", hit(1, "leave", "store"), "earlier, but store is absent", "last messages"),
+    ("chord-never-mends-play", hit(451, "restart", "n2"), "n2 is told that n3 is its successor", "n3 owns key 30"),
+    ("cache-search", hit(61, "crash", "cache"), "arrives now | But cache is down",
+     "[Ff]ill to cache.*next message"),
+    ("placement-own", [], "write key1=value1 is acknowledged", "receives the result"),
+    ("chain-own", hit(681, "crash", "n1"), "n3 is now the only server", "n3 is now the head"),
+    ("lease-without", hit(1, "leave", "store"), "earlier, but store is offline", "last messages"),
     ("shards-predict", split(222, "a2 b1"), "2 groups are split", "four groups"),
     ("quorum-predict-half-written", [at(671, "request", command="x=0", to="n1", client="c3")],
      "n2 stores x=0", "repairs n2: x=0"),
@@ -72,7 +73,7 @@ def test_the_server_is_not_blamed_for_a_status_that_the_stub_invents(status, rea
 
     calls = [at(0, "request", command="print A"), at(900, "request", command="print B")]
     text = told(rpc.cluster(stub=Invents), calls)
-    assert text.count("The page is printed") == 1 and f"ends with {status} | {reason}" in text
+    assert text.count("The page has been printed") == 1 and f"ends with {status} | {reason}" in text
 
 
 def test_a_students_values_are_told_as_written():

@@ -24,7 +24,7 @@ def test_an_epoch_is_not_called_a_term():
 def test_a_store_without_a_leader_does_not_miss_one():
     case = quorum.cases.UNKNOWN_WRITE
     text = told(quorum.cluster(3, clients=3, tries=1), case.schedule, case.seed)
-    assert "n1 cannot help c1 | Too few replicas" in text and "lead" not in text
+    assert "n1 cannot serve c1's request | Too few replicas" in text and "lead" not in text
 
 
 def test_a_winner_has_the_votes_that_it_counted():

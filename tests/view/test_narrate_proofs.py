@@ -10,11 +10,11 @@ from dslab.view import narrate, read
 @pytest.mark.parametrize(("topic", "without", "expected"), [
     (quorum, "R9", "It counts n4 in place of a replica."),
     (quorum, "R5", "n3 acknowledges `x=2` to n2"),
-    (dynamo, "R4", "The vector of one covers that of another."),
+    (dynamo, "R4", "One sibling's vector dominates another's."),
     (failover, "A3", "It still suspects n1."),
-    (failover, "A4", "A heartbeat has come. The timeout is 250 ms."),
-    (balancing, "A3", "s3 refuses request"),
-    (balancing, "A4", "The users send nothing now"),
+    (failover, "A4", "A heartbeat has arrived. The timeout is 250 ms."),
+    (balancing, "A3", "s3 rejects request"),
+    (balancing, "A4", "The users hold off sending"),
 ])
 def test_a_caption_tells_what_the_dropped_assumption_changes(topic, without, expected):
     proof = topic.theory.PROOF
@@ -22,4 +22,4 @@ def test_a_caption_tells_what_the_dropped_assumption_changes(topic, without, exp
     trace = simulate(proof.watched(case, **change), seed=case.seed, schedule=case.schedule, until=case.until)
     told = str(narrate(read(trace)))
     assert expected in told
-    assert topic not in (balancing, failover) or "timer runs out" not in told
+    assert topic not in (balancing, failover) or "timer expires" not in told

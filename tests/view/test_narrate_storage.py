@@ -47,9 +47,9 @@ def test_a_write_a_read_and_a_repair_in_words():
     places = [headlines.index(line) for line in story]
     assert places == sorted(places)
     reasons = dict(said)
-    assert reasons["n2 reads 2 for x"] == "After two answers, it takes version [2, 'n1'] and sends it to n3."
+    assert reasons["n2 reads 2 for x"] == "After two replies, it picks version [2, 'n1'] and sends it to n3."
     assert reasons["n2's read repairs n3: x=2"] == "Its version is [2, 'n1']. The old value was 1."
-    assert reasons["n2 asks three replicas for x"] == "It waits for two answers and takes the newest."
+    assert reasons["n2 asks three replicas for x"] == "It waits for two replies and picks the newest version."
 
 
 def test_updates_and_merges_in_words():
@@ -121,7 +121,7 @@ def test_siblings_appear_and_go_and_hints_are_kept_and_no_longer_needed():
     assert said["n2 stores a for x"] == "Its version is {n1=1}."
     assert said["n2 keeps two siblings of x"] == "The writes of a and b were concurrent."
     assert "n2's siblings of x become c" in said
-    assert said["n2 keeps x for n3"] == "n3 has not answered. It will get this hint when it can be reached."
+    assert said["n2 stores x as a hint for n3"] == "n3 has not replied. It will be sent the hint once it is reachable."
     assert said["n2 deletes its hint for n3"] == "n3 has now stored the value itself."
 
 
@@ -145,8 +145,8 @@ def test_a_request_that_fails_says_how_many_were_missing():
             {"reads": {"r": {**call, "acks": [], "state": "failed"}}},
         )
     )
-    assert said["n2 gives up writing x=1"] == "One of two has stored it, and it needs two. The write is not undone."
-    assert said["n2 gives up reading x"] == "None of two have answered, and it needs two."
+    assert said["n2 gives up writing x=1"] == "One of two has stored it; the quorum is two. The write is not undone."
+    assert said["n2 gives up reading x"] == "None of two have replied; the quorum is two."
 
 
 @pytest.mark.parametrize(
@@ -209,7 +209,7 @@ def test_a_primary_its_backup_and_the_view_service_in_words():
         "n2 is the primary in view 3",
         "n3 now has n2's data",
         "n3 runs operation 1 as backup",
-        "n2 runs operation 1 and answers",
+        "n2 runs operation 1 and replies",
     ]
     places = [headlines.index(line) for line in story]
     assert places == sorted(places)
@@ -221,15 +221,15 @@ def test_a_chain_in_words():
     said = told(chain.cluster(3), schedule, 1, 1100)
     headlines = [headline for headline, _ in said]
     story = [
-        "m makes the chain n1 → n2 → n3",
-        "n1 takes x=1 as head",
-        "n2 takes x=1 as middle",
-        "n3 takes x=1 as tail",
-        "n2 hears that update 1 is at the tail",
-        "m makes the chain n1 → n3",
-        "n3 stays tail of a new chain",
+        "m forms the chain n1 → n2 → n3",
+        "n1, the head server, applies x=1",
+        "n2, the middle server, applies x=1",
+        "n3, the tail server, applies x=1",
+        "n2 learns that update 1 reached the tail",
+        "m forms the chain n1 → n3",
+        "n3 remains the tail of the new chain",
     ]
     places = [headlines.index(line) for line in story]
     assert places == sorted(places)
-    assert ("n2 takes x=1 as middle", "It passes the update on to n3.") in said
+    assert ("n2, the middle server, applies x=1", "It passes the update on to n3.") in said
     assert all(len(headline) <= HEADLINE and len(reason) <= REASON for headline, reason in said)

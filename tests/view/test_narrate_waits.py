@@ -15,11 +15,11 @@ def said(system, schedule=()):
 
 
 def test_a_delivery_says_whether_all_were_heard_from():
-    assert ("n3 delivers “+50” and “×2”", "It has a timestamp of at least 1 from every other server.") in said(
+    assert ("n3 delivers “+50” and “×2”", "It has seen a timestamp of at least 1 from every other server.") in said(
         total_order.cluster())
     hasty = total_order.cluster(server=total_order.variants.MajorityIsEnough)
     reasons = {reason for headline, reason in said(hasty, N3_DOWN) if "delivers" in headline}
-    assert reasons == {"It has no timestamp of at least 1 from n3."}
+    assert reasons == {"It has not seen a timestamp of at least 1 from n3."}
 
 
 def test_a_lock_is_told_with_the_requests_that_were_compared_and_the_replies_that_are_missing():
@@ -27,7 +27,7 @@ def test_a_lock_is_told_with_the_requests_that_were_compared_and_the_replies_tha
     assert ("n1 defers its reply to n2", "Its own request is (1, n1), and the other is (1, n2).") in told
     assert ("n1 releases lock A", "It sends `Reply` to n2.") in told
     hasty = mutual_exclusion.cluster(server=mutual_exclusion.variants.MajorityIsEnough)
-    assert ("n1 takes lock A", "It has no reply from n3.") in said(hasty, N3_DOWN)
+    assert ("n1 acquires lock A", "It has not received a reply from n3.") in said(hasty, N3_DOWN)
 
 
 def test_a_still_picture_has_the_queue():

@@ -38,7 +38,7 @@ def test_each_hop_is_told_with_what_is_left(reading, says):
     told = 0
     for event, (headline, reason) in says.items():
         asks = re.fullmatch(r"(n\d+) asks (n\d+) for key (\d+)", headline)
-        left = re.search(r"(?:(n\d+) named it|own table|hashes to \d+)\. "
+        left = re.search(r"(?:(n\d+) suggested it|own table|hashes to \d+)\. "
                          r"The distance to the key falls from (\d+) to (\d+)\.", reason)
         if not asks or not left:
             continue
@@ -51,10 +51,10 @@ def test_each_hop_is_told_with_what_is_left(reading, says):
 
 
 def test_who_is_found_is_the_owner(reading, says):
-    found = [(event, *re.fullmatch(r"Key (\d+) is found: (n\d+) owns it", headline).groups())
-             for event, (headline, _) in says.items() if "is found" in headline]
+    found = [(event, *re.fullmatch(r"Lookup done: (n\d+) owns key (\d+)", headline).groups())
+             for event, (headline, _) in says.items() if "Lookup done" in headline]
     assert len(found) >= 5
-    for event, key, owner in found:
+    for event, owner, key in found:
         scene = scene_at(reading, event)
         up = {n: node.fields["position"] for n, node in scene.nodes.items()
               if n in scene.servers and node.status == "up" and node.fields["successors"]}
@@ -63,7 +63,7 @@ def test_who_is_found_is_the_owner(reading, says):
 
 def test_members_come_and_go_in_words(says):
     headlines = [headline for headline, _ in says.values()]
-    for words in ("n12 joins through n1", "n12 enters the ring", "n3 crashes", "n5 leaves"):
+    for words in ("n12 joins through n1", "n12 joins the ring", "n3 crashes", "n5 leaves"):
         assert any(words in headline for headline in headlines), words
     reasons = [reason for headline, reason in says.values() if "'s successor is now" in headline]
     assert any("n3 is down" in reason for reason in reasons)
@@ -82,13 +82,13 @@ def test_moved_keys_are_those_that_somebody_else_had(reading, says):
 
 
 def test_upkeep_that_changes_nothing_is_not_told(says):
-    assert not [headline for headline, _ in says.values() if "receives" in headline]
+    assert not [headline for headline, _ in says.values() if re.search("receives(?! the result)", headline)]
 
 
 @pytest.mark.parametrize(("fault", "sentence"), [
-    (at(0, "crash", node="n7"), "n2 asks n5 for key 54 / No answer came from n7: n7 is down."),
-    (at(0, "crash", node="n9"), "Key 54 is found: n10 owns it / With 9 running servers, it took 2 hops"),
-    (at(0, "crash", node="n10"), "c1 gets the reply n10 / But n10 is down"),
+    (at(0, "crash", node="n7"), "n2 asks n5 for key 54 / No reply came from n7: n7 is down."),
+    (at(0, "crash", node="n9"), "Lookup done: n10 owns key 54 / With 9 running servers, it took 2 hops"),
+    (at(0, "crash", node="n10"), "c1 receives the result n10 / But n10 is down"),
     (at(0, "partition", groups=[["n2"]]), "n2 believes that it owns key 54 / But 54 belongs to n10"),
 ])
 def test_a_lookup_under_a_fault_tells_belief_from_truth(fault, sentence):
@@ -103,7 +103,7 @@ def test_sentences_fit(says):
 def test_the_storyboard_draws_the_ring(reading):
     board = storyboard(reading)
     assert "key " in board.svg and " owns" in board.svg
-    assert "is found" in board.text
+    assert "Lookup done" in board.text
     assert storyboard(reading) == board
 
 

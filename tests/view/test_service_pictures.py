@@ -27,4 +27,4 @@ def test_the_text_says_what_a_hollow_cell_means():
     canvas, red = Canvas(Box(0, 0, 126, 176)), ("c1", 0, False)
     rows = [("file", [("c2", 2, True), red]), ("b1", [("1", 1, True), ("2", 1, False)]), ("lost", [("3", 0, False)])]
     draw_service(canvas, rows, canvas.box)
-    assert canvas.sentences == ["file: c2, c1 (refused)", "b1: 1, 2 (above the high-water mark)", "lost: 3"]
+    assert canvas.sentences == ["file: c2, c1 (rejected)", "b1: 1, 2 (above the high-water mark)", "lost: 3"]

@@ -15,6 +15,7 @@ from dslab.grading.student_process.session import Session
 from dslab.live import start
 from dslab.protocols import bully, paxos, raft
 from dslab.sim import Client, NodeError
+from dslab.sim.shown_as import attributes_of
 from dslab.view import narrate, pack, read, storyboard, survey
 
 OWN = runpy.run_path(str(Path(__file__).with_name("undeclared.py")))
@@ -35,8 +36,8 @@ def texts(reading):
 
 def test_a_list_called_log_is_just_a_list():
     told = said(System(Worker, 3))
-    assert ("n1's load timer runs out", "Now ready is `True` and log is `[loaded]`.") in told
-    assert ("n1 receives `Go` from n2", "Now log includes `go from n2`.") in told
+    assert ("n1's load timer expires", "Now `ready` is `True` and `log` is `[loaded]`.") in told
+    assert ("n1 receives `Go` from n2", "Now `log` includes `go from n2`.") in told
     drawn = texts(read(simulate(System(Worker, 3), seed=1, until=100)))
     assert {"ready: False", "ready: True", "log: []", "log: [loaded]"} <= set(drawn)
 
@@ -56,7 +57,8 @@ def test_other_names_change_nothing_but_the_names(kind):
 def test_a_declared_attribute_of_another_type_does_not_stop_the_story(word):
     system = OWN["system"]("Everything")
     system.classes["n1"].shown_as = (word,)
-    assert "n1 crashes" in storyboard(read(simulate(system, seed=1, schedule=OWN["FAULTS"], until=150))).text
+    crash = "n1, the leader, crashes" if "role" in attributes_of((word,)) else "n1 crashes"
+    assert crash in storyboard(read(simulate(system, seed=1, schedule=OWN["FAULTS"], until=150))).text
 
 
 def test_a_refusal_is_not_put_down_to_a_missing_leader():
@@ -90,7 +92,7 @@ def test_a_subclass_inherits_the_words_and_its_own_attributes_mean_nothing():
             return [self.role]
 
     told = said(bully.cluster(3, server=Mine), 500)
-    assert told == said(bully.cluster(3), 500) and "n3 leads" in str(told)
+    assert told == said(bully.cluster(3), 500) and "n3 is leader" in str(told)
 
 
 def test_a_subclass_may_take_the_words_back():
@@ -103,8 +105,8 @@ def test_a_subclass_may_take_the_words_back():
 
 
 @pytest.mark.parametrize(("words", "sentence"), [
-    (("logs",), "has the unknown word 'logs'; leave it out or choose from election, log, "),
-    ((["log"],), "has the unknown word ['log']"),
+    (("logs",), "contains the unknown word 'logs'; remove it or choose from election, log, "),
+    ((["log"],), "contains the unknown word ['log']"),
     ("log", "must be a tuple of words, such as ('log',), not 'log'"),
     (None, "must be a tuple of words"),
 ])
@@ -143,7 +145,7 @@ def test_real_processes_keep_the_words():
 
     with start(System(Mine, 1), seed=1) as running:
         running.wait(lambda states: hasattr(states["n1"], "role"), 60)
-    assert "One server starts, n1 leads" in str(narrate(read(running.trace())))
+    assert "One server starts with n1 as leader" in str(narrate(read(running.trace())))
 
 
 def test_a_counterexample_keeps_the_words():

@@ -55,7 +55,7 @@ def test_in_all_twenty_orders_an_update_is_lost_exactly_where_bars_overlap():
 def test_the_lost_update_is_told_in_the_lab_and_in_the_saved_notebook():
     lab = Lab(ADDERS, schedule=IN_TURN)
     assert said(lab, 5).startswith("t2 is about to wipe out t1's addition. It read 0 from x before t1 wrote 1")
-    assert lab._storyboard().text.endswith("t2 writes 1 to x. x ends as 1, not 2. Broken property: “x ends as 2”.")
+    assert lab._storyboard().text.endswith("t2 writes 1 to x. x ends up as 1, not 2. Violated property: “x ends as 2”.")
     assert "should be 2" in lab._storyboard().svg
 
 
@@ -69,7 +69,7 @@ def test_an_open_prediction_gives_nothing_away():
 
 
 @pytest.mark.parametrize(("system", "order", "result", "words"), [
-    (TABLE, "p0 p1 p2 p3 p4", "deadlock", "No thread can go on"),
+    (TABLE, "p0 p1 p2 p3 p4", "deadlock", "No thread can continue"),
     (shared_memory.lock_users(raise_flag, raise_flag), "t0 t1", "together in `critical`", "t0 and t1 are in critical"),
     (LOCKED, "t2", "`x = 2`", "Now t1 waits for the lock x, which t2 holds"),
     (Threads({"x": 0}, t1=divide), "t1", "t1 failed", "ZeroDivisionError"),
@@ -85,9 +85,9 @@ def test_each_way_of_ending_has_its_words(system, order, result, words):
 
 @pytest.mark.parametrize(("system", "verbs", "order", "words"), [
     (LOCKED, None, "t1 t2", "t2 cannot take step 2: t2 waits for the lock x, which t1 holds"),
-    (ADDERS, None, "t1 t1 t1 t1", "step 4: t1 has ended"),
+    (ADDERS, None, "t1 t1 t1 t1", "step 4: t1 has finished"),
     (ADDERS, None, "t3", "the threads are t1 and t2"),
-    (ADDERS, None, "", "names the thread of each step"),
+    (ADDERS, None, "", "name the thread that takes each one"),
     (ADDERS, [], "t1", "one order only"),
     (raft.cluster(3), None, "n1", "has no threads"),
 ])

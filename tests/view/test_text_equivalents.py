@@ -122,8 +122,8 @@ def test_no_picture_in_a_shipped_output_lacks_a_text(path):
 def test_a_puzzle_can_be_rebuilt_from_its_text_which_says_nothing_else(arguments):
     given = puzzle(*arguments).operations
     *bars, question = text_of(HistoryChart(given, initial="0", puzzle=True)).splitlines()
-    assert question == "Is there an order that makes it linearizable?"
-    form = r"(\w), from (\d+) (?:to (\d+)|onwards): (\w+) (read|write)s (\d+)(?:; no answer, .*never)?\."
+    assert question == "Is there an order that makes this history linearizable?"
+    form = r"(\w), from (\d+) (?:to (\d+)|onwards): (\w+) (read|write)s (\d+)(?:; no reply, .*never)?\."
     for index, (bar, op) in enumerate(zip(bars, given, strict=True)):
         letter, start, end, client, do, value = re.fullmatch(form, bar).groups()
         assert (letter, value) == ("ABCDEFGH"[index], op.result if do == "read" else op.argument)
