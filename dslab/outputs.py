@@ -105,11 +105,10 @@ def check_file(path: Place, *, inputs: Iterable[Place | None] = (), others: Iter
             return
         for folder in target.parents[:3]:
             if (record := record_of(folder)) and target.relative_to(folder).as_posix() in record.files:
-                raise OutputError(f"{path}: it is part of the {record.kind} in {folder}; choose another name")
+                raise OutputError(f"{path} is part of the {record.kind} in {folder}; choose another name")
         if receipt and _receipt(target).is_file():
             if _digest(target).encode() not in _receipt(target).read_bytes().split():
-                raise OutputError(f"{path}: it was changed after dslab wrote it; move it elsewhere, or choose another "
-                                  "name")
+                raise OutputError(f"{path} was changed after dslab wrote it; move it elsewhere, or choose another name")
         elif not (ours and ours(target)):
             raise OutputError(f"{path}: this file already exists and was not written by this command; move it "
                               "elsewhere, or choose another name")

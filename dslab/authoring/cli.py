@@ -102,8 +102,8 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
     sources = course.sources
     if not sources:
         raise ValueError(
-            f"there are no sources in {folder / 'source'}: pass --notebooks with the folder that contains source/. The "
-            "sources are only in the course repository, not in a package or a release"
+            f"there are no sources in the folder {folder / 'source'}: pass --notebooks with the folder that contains "
+            "source/. The sources are only in the course repository, not in a package or a release"
         )
     by_name = {notebook_name(path): path for path in sources}
     chosen = []
@@ -127,7 +127,7 @@ def _executed(source: Source, folder: Path, labs: Labs | None = None) -> Noteboo
         cell = next(cell for cell in source.cells if cell.name == error.cell)
         place = error_place(source, cell.name, error.traceback)
         what = _QUESTION.sub("", str(error))
-        words = f'the cell "{cell.name}" {what}{place} in the handout, which must run to completion'
+        words = f'the handout cannot be built, because the cell "{cell.name}" {what}{place}'
         if cell.is_code("check") and (_JUDGE.search(cell.text) or what.startswith("raises CheckFailed")):
             words += ": the answer is still the stub, so look for the mistake in the check, its cases or the given code"
         elif cell.is_code("check") and "assert" not in cell.text:

@@ -80,7 +80,7 @@ def _check_addresses(notebook: NotebookNode) -> None:
             )
             if found:
                 raise ExecutionError(
-                    cell.id, f"shows a memory address ({found[0]}), which differs in every run,"
+                    cell.id, f"shows a memory address ({found[0]}), which differs in every run"
                 )
 
 

@@ -23,7 +23,10 @@ def fold_mistake(cell: SourceCell) -> str | None:
     if cell.keys.get("fold", False) is False:
         return None
     if cell.kind != "code" or not cell.tags or _NEVER_FOLDED & set(cell.tags):
-        return f'the cell "{cell.name}" cannot be folded: `fold` is for code with a tag such as "play", so remove it'
+        return (
+            f'the cell "{cell.name}" cannot be folded: remove `fold`, which applies only to code with a tag such as '
+            '"play"'
+        )
     if cell.text.lstrip().startswith("%%"):
         return f'the cell "{cell.name}" cannot be folded, because its %% line must come first: remove `fold`'
     if not fold_label(cell):

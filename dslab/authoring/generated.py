@@ -22,7 +22,7 @@ FILES: dict[Path, Callable[[Path], str | None]] = {
     OUTLINE: outline_of, GLOSSARY: glossary_of, COURSE_DATA: course_data_of, Path("README.md"): teaching_page_of,
     CELLS: originals_of, NOTES: notes_of}
 _MADE_FROM = {GLOSSARY: "the definition in its part's lesson.py",
-              Path("README.md"): "course.toml or a part.toml, from which the tables are generated,"}
+              Path("README.md"): "course.toml or a part.toml (which define the tables)"}
 _SHOWS_CONTENTS = re.compile(r"\bprogress\(\)|\bdslab\.exams\b|\bpractice\((?!.whole-)")
 
 
@@ -57,7 +57,7 @@ def renew_files(folder: Path, *, write: bool = True) -> list[Path]:
 
 def _replace(folder: Path, name: Path, data: bytes) -> None:
     if edit := find_edit(folder / name, data, last_built(folder, name)):
-        sources = f"{_MADE_FROM.get(name, 'course.toml or a lesson')} in {folder / 'source'}"
+        sources = f"{_MADE_FROM.get(name, 'course.toml or a lesson')} in the folder {folder / 'source'}"
         keep_copy(folder, folder / name, edit._replace(sources=sources))
     write_built(folder / name, data)
 

@@ -37,7 +37,7 @@ def write_new_part(folder: Path, place: str, template_file: Path | None = None) 
     if taken := next(folder.glob(f"source/*/{name}/{LESSON}"), None):
         raise ValueError(f"{taken} already exists: edit it, or choose another name")
     if template_file and not template_file.is_file():
-        raise ValueError(f"the template {template_file} is not a file")
+        raise ValueError(f'the template "{template_file}" is not a file')
     template = Template((template_file or Path(__file__).with_suffix(".txt")).read_text("utf-8"))
     if template.template.count(f"==== {LESSON} ====\n") != 1:
         raise ValueError(f'{template_file} needs exactly one line "==== {LESSON} ====", between the module and the '
@@ -67,8 +67,8 @@ def _section_folder(folder: Path, name: str) -> Path:
                          "section")
     is_new = re.fullmatch(r"\d\d(-[a-z0-9]+)+", name) and not any(other[:2] == name[:2] for other in sections)
     if name not in sections and not is_new:
-        raise ValueError(f'there is no section "{name}": {suggestion(name, sections)}, or begin a new one with a free '
-                         "number, as in 11-blockchains")
+        raise ValueError(f'there is no section "{name}": {suggestion(name, sections)}. To begin a new section, use a '
+                         "free number, as in 11-blockchains")
     return folder / "source" / name.replace("-", "_")
 
 

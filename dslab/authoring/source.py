@@ -104,7 +104,7 @@ def _parse_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
         found = split_cells(text.lstrip())
     except ValidationError as error:
         line = next((at for at, line in _headers(text) if _BAD_TAGS.search(line)), 1)
-        words = f'the tags are not a list: write tags=["check"] ({error.message})'
+        words = f'the tags are not a list ({error.message}): write tags=["check"]'
         raise BuildError(path, line, words) from None
     lines = _header_lines(text, found)
     cells, errors = [], []
@@ -151,8 +151,7 @@ def parse_source(path: Path, text: str) -> Source:
     """
     if is_workshop(path):
         if not _WORKSHOP.fullmatch(path.name):
-            raise BuildError(path, 1, "a workshop must be named slug.py, with no number, as in build_raft.py: rename "
-                                      "it")
+            raise BuildError(path, 1, "a workshop needs a file name like build_raft.py, with no number: rename it")
     elif not _SECTION.fullmatch(path.name):
         raise BuildError(path, 1, "a source must be named NN_slug.py, as in 02_consensus.py: rename it")
     return _checked(path, list(_parse_cells(path, text)))

@@ -195,7 +195,7 @@ class Environment:
         whole = record.get("state") == "ready" and version == record.get("python") and not moved
         refresh = owner == "user" or whole
         if owner == "user" and (version is None or tuple(map(int, version.split("."))) < (3, 11)):
-            what = f"uses Python {version}" if version else "does not start"
+            what = f"uses Python {version}" if version else "has a Python that does not start"
             raise SetupError(f"{self.venv} {what}: delete that folder and run the command again")
         if record.get("state") == "unfinished":
             self.tell("The last set-up did not finish: running it again")

@@ -43,7 +43,7 @@ def _fetch_system(name: str) -> str:
         found = provide(name)
     except NotInstalledError as error:
         return str(error)
-    print(f"{PRODUCTS[name].title} {found.version} is in {found.class_path[0].parent} and runs on Java "
+    print(f"{PRODUCTS[name].title} {found.version} is in the folder {found.class_path[0].parent} and runs on Java "
           f"{found.java.version}.")
     return ""
 

@@ -78,7 +78,7 @@ def summary(outcomes: Sequence[Outcome], strict: bool) -> int:
         print(f"  {outcome.name:11} {outcome.status:9} {outcome.seconds:6.1f} s  {outcome.note}".rstrip())
     for heading, lines in (
         ("Skipped because the public data is missing", [(one.name, line) for one in outcomes for line in one.excused]),
-        ("Skipped on this machine" + ", which --all counts as failed" * strict,
+        ("Skipped on this machine" + " (--all treats these as failures)" * strict,
          [(one.name, line) for one in outcomes for line in one.left_out]),
     ):
         if lines:

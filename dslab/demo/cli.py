@@ -79,7 +79,7 @@ def _grade(files: Mapping[str, bytes], folder: Path) -> int:
         return _grade_without_isolation(files, folder)
     arguments = [ASSIGNMENT, str(folder / HAND_INS), "--semester", str(folder / SEMESTER)]
     if why := confinement.why_reduced(layers):
-        print(f"\nHand-ins cannot be fully isolated here: {why}.")
+        print(f"\nHand-ins cannot be fully isolated here: this machine has {why}.")
         print("The sample contains only the course's code, so it is graded as with --allow-reduced.")
         print(f"Before you grade a real class, read {MANUAL}.")
         arguments.append("--allow-reduced")

@@ -198,7 +198,8 @@ def _write_quiz(options: argparse.Namespace) -> int:
     folder, listed, added, status = write_class(options, students, syllabus)
     if folder.entries:
         _tell_additions(options, folder, listed, added)
-        print(f"quizzes on {' and '.join(folder.builds)} in {options.out}: {len(folder.entries)}")
+        print(f"Wrote {len(folder.entries)} quiz{'zes' * (len(folder.entries) != 1)} on {' and '.join(folder.builds)} "
+              f"to {options.out}.")
         _tell_time(folder, sum(question["minutes"] for question in folder.usual()["questions"]))
         print(f"for tutors, with a link to each student's key: {options.out / 'keys' / 'examiner.html'}")
         _tell_files(options, folder)
@@ -258,8 +259,8 @@ def _remarks_on_course(folder: Folder, syllabus: Syllabus, drawn: bool) -> Itera
 
 def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, added: Sequence[str]) -> None:
     if listed and len(added) < len(folder.entries):
-        print(f"Students who already had an exam and keep its questions: {listed - len(added)}. New: "
-              f"{', '.join(added) or 'nobody'}.")
+        print(f"Existing exams whose questions are unchanged: {listed - len(added)}. New students: "
+              f"{', '.join(added) or 'none'}.")
         if added and options.minutes:
             print(f"The {options.minutes}-minute limit was applied to a new exam for {', '.join(added)}. If you meant "
                   "a student who already had one, correct the list and run this again.", file=sys.stderr)
@@ -311,10 +312,10 @@ def _tell(options: argparse.Namespace, folder: Folder, listed: int, added: Seque
 
 
 def _tell_files(options: argparse.Namespace, folder: Folder) -> None:
-    print(f"Give each student their file in {options.out / 'pages'} or {options.out / 'notebooks'}, or print "
-          f"{options.out / 'print.html'}." if folder.entries else
+    print(f"Give each student their file from the folder {options.out / 'pages'} or {options.out / 'notebooks'}, or "
+          f"print the file {options.out / 'print.html'}." if folder.entries else
           "Once you have the class list, run the command again with --students. The versions will not change.")
-    print(f"Keep {options.out / 'keys'} confidential, and do not lose it: grading needs it.")
+    print(f"Keep the folder {options.out / 'keys'} confidential, and do not lose it: you need it for grading.")
     if (options.out / "moodle-exams.zip").exists():
         print("Before you upload moodle-exams.zip, hide the activity or restrict access to it by date: Moodle shows "
               "students these files immediately.")

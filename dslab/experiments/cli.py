@@ -45,7 +45,8 @@ def build_parser() -> Parser:
         "--preset",
         choices=("figure-16", "wan"),
         default="figure-16",
-        help="scenario: a leader crash on a local network (default), or the dissertation's wide-area simulation",
+        help="scenario: a leader crash on a local network (figure-16, the default), or the wide-area simulation from "
+             "Ongaro's dissertation (wan)",
     )
     raft.add_argument(
         "--timeouts",

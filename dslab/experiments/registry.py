@@ -319,7 +319,8 @@ EXPERIMENTS = {
             "servers": Option(whole_number(1, MILLION), (100,), "number of servers"),
         },
         _two_choices,
-        (5_000, "number of requests, in thousands; 20 times as many with one choice, and fewer at loads below 0.5"),
+        (5_000, "number of requests, in thousands; it is multiplied by 20 when there is only one choice, and reduced "
+                "at loads below 0.5"),
         check=_check_two_choices,
     ),
     "balls-into-bins": Experiment(
@@ -344,7 +345,7 @@ EXPERIMENTS = {
     "rumours": Experiment(
         "Demers et al. 1987, tables 1 to 3: how many of 1000 sites a rumour misses",
         {
-            "k": Option(whole_number(1, 50), (1, 2, 3, 4, 5), "how soon sites lose interest"),
+            "k": Option(whole_number(1, 50), (1, 2, 3, 4, 5), "the larger k is, the longer a site spreads a rumour"),
             "direction": _choice("push", "pull", usual=("push",)),
             "interest": _choice("feedback-counter", "feedback-coin", "blind-counter", "blind-coin",
                                 usual=("feedback-counter", "blind-coin")),
@@ -381,7 +382,7 @@ EXPERIMENTS = {
         "Das et al. 2002: servers that miss piggybacked updates, and false alarms that are not refuted in time",
         {
             "nodes": Option(whole_number(2, 10_000), (50, 500), "group size"),
-            "factor": Option(number(0.5, 10), (0.75, 1.0, 1.25), "updates spread for factor times ln(nodes) periods"),
+            "factor": Option(number(0.5, 10), (0.75, 1.0, 1.25), "each update is spread for VALUE * ln(nodes) periods"),
             "pings": Option(_one_of("regular", "random"), ("regular",),
                             "ping pattern: regular, or random as in the paper's formula"),
             "loss": LOSS,

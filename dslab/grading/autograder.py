@@ -30,8 +30,9 @@ def for_container(assignment: Assignment) -> Assignment:
     unconfined = {cell.exercise for cell in assignment.answers
                   if is_needed(cell.service) or (cell.program and not cell.or_python)}
     if required := sorted(unconfined - assignment.electives):
-        raise HandInError(f"a container cannot isolate the programs that grade {', '.join(required)}. Make those parts "
-                          "elective, or export the submissions and use `python -m dslab grade`")
+        raise HandInError("a container cannot isolate the programs that grade some of the exercises "
+                          f"({', '.join(required)}). Make those parts elective, or export the submissions and use "
+                          "`python -m dslab grade`")
     return assignment.skipping(unconfined, "it cannot be checked on Gradescope")
 
 
@@ -40,7 +41,7 @@ def safe_layers() -> tuple[str, ...]:
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     # Running as nobody cannot replace Landlock: that user can read the grader's temporary copies of hidden files.
     if confinement.why_too_reduced(layers) or not {"seccomp", "no_new_privs", "rlimits"}.issubset(layers):
-        raise ClassroomError(f"this container cannot isolate answers ({confinement.isolation(layers)})")
+        raise ClassroomError(f"this container cannot isolate answers (isolation is {confinement.isolation(layers)})")
     if "mount" not in layers and landlock.abi_version() < 3:  # it lets a file's owner truncate it
         with TemporaryDirectory() as scratch:
             if not give_to_nobody(Path(scratch), confinement.system_paths()):

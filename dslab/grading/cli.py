@@ -153,8 +153,8 @@ def _layers(layers: Sequence[confinement.Layer], allow_reduced: bool, is_own_sam
         raise UsageError(f"hand-ins cannot be isolated here: {NO_ISOLATION}. To grade safely, {USE_LINUX}. If you "
                          "trust every hand-in, pass --allow-reduced")
     if (why := confinement.why_reduced(layers)) and not allow_reduced:
-        raise UsageError(f"hand-ins cannot be fully isolated: {why}. To grade Python answers with less isolation, pass "
-                         "--allow-reduced")  # fmt: skip
+        raise UsageError(f"hand-ins cannot be fully isolated: this machine has {why}. To grade Python answers with "
+                         "less isolation, pass --allow-reduced")  # fmt: skip
     if not working:
         print(f"hand-ins are not isolated here: {NO_ISOLATION}", file=sys.stderr)
     return working

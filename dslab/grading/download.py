@@ -123,6 +123,6 @@ def _refuse_other_work(assignment: Assignment, found: Sequence[Found], before: S
     if not right or (wrong > right and len(ungraded) < len(before)):
         count = f"only {right} of the {len(found)} hand-ins" if right else "no hand-in"
         raise OutputError(
-            f"{count} can be graded as {assignment.name}{'' if wrong else problem}, so nothing was changed: check the "
-            "assignment name and pass its download for the whole class"
+            f'{count} can be graded as "{assignment.name}"{"" if wrong else problem}, so nothing was changed: check '
+            "the assignment name and pass its download for the whole class"
         )

@@ -139,7 +139,7 @@ def _leak(
              for number, cell in enumerate(notebook["cells"], start=1)]  # fmt: skip
     found.append(("the notebook's metadata", "\n".join(_strings(notebook["metadata"]))))
     texts_beside = ((name, data.decode("utf-8", "replace")) for name, data in files if 0 not in data)
-    found += [(f'the file "{name}" beside it', text) for name, text in texts_beside]
+    found += [(f'the file "{name}" beside the notebook', text) for name, text in texts_beside]
     for place, text in found:
         if regions.has_mark(text):
             return f"{place} still contains a solution or hidden-test marker: remove the marked region"
@@ -149,7 +149,8 @@ def _leak(
             if _squeezed(line) in shown:
                 secret = "solution" if _is_answer(cells[index]) else "hidden check"
                 owner = f'the {secret} of "{_name(cells[index], index + 1)}"'
-                return f"{place} reveals a line of {owner}, {line.strip()!r}: remove it from there or from the {secret}"
+                return (f"{place} reveals a line of {owner}, {line.strip()!r}: remove that line from there or from the "
+                        f"{secret}")
     return ""
 
 

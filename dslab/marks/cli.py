@@ -183,14 +183,14 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
     parser.add_argument("--rows-for", metavar="NAME", help="this assignment's name in the \"assignment\" column of "
                                                            "your tables")
     parser.add_argument("--strike", action="append", default=[], metavar="QUESTION",
-                        help="strike out a question (3), a part (3b), a template, TEMPLATE:b from parts.csv, or a "
-                             "check; can be repeated")
+                        help="strike out a question (3), a part (3b), a template, one part of a template (TEMPLATE:b, "
+                             "as in parts.csv), or a check; can be repeated")
     parser.add_argument("--struck", choices=("full", "average"),
                         help="what a struck-out question earns: full points (default), or the student's percentage on "
                              "the rest")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
-                        help="remove a saved rule: name a table or a struck-out question, or use marks, extensions, "
-                             "strike, grace, due or all")
+                        help="remove a saved rule: name a table or a struck-out question, or use one of the keywords "
+                             "`marks`, `extensions`, `strike`, `grace`, `due` and `all`")
 
 
 def read_options(arguments: Sequence[str]) -> argparse.Namespace:

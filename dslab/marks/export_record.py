@@ -221,7 +221,7 @@ class Export:
                               f"with --drop {table['name']}.")
         else:
             self.notes.append(f"{table['name']} has changed since the last export, but the earlier version still "
-                              "counts; pass it again to use the changes.")
+                              "counts; pass the table again to use the changes.")
 
     def _proven(self) -> set[str]:
         """The names of the tables of marks that have all their rows of the last export."""
@@ -290,8 +290,8 @@ class Export:
             if found := [rows[0] for name in known if len(rows := settled.roster.find([name])) == 1]:
                 before[found[0]] = _shown(one)
             elif _shown(one) != _shown({}):
-                lines.append(f"{visible(''.join(known[-1:]), 120)}: {_shown(one)} before, but no unique matching row "
-                             "now")
+                lines.append(f"{visible(''.join(known[-1:]), 120)}: {_shown(one)} before, but the gradebook now has no "
+                             "unique matching row")
         return lines + [f"{visible(settled.roster.called(row), 120)}: {before[row]} before, {_shown(one)} now"
                         for row, one in now.items() if self.last and before[row] != _shown(one)]
 

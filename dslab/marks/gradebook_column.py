@@ -101,8 +101,8 @@ class Book:
         for row, given in sorted(points.items()):
             reason = self.roster.worksheet.refusal(row, given)
             if cell_of(self.rows[row], place) == "N/A" and "section" in self.roster.headings:
-                reason = ("Canvas will skip these rows, since the work is not assigned to these students; assign it "
-                          "there")
+                reason = ("Canvas will skip the row of any student to whom the work is not assigned; assign it in "
+                          "Canvas")
             elif limit and given > float(limit[1]):
                 reason = f'Brightspace will cap these points at {limit[1]}, unless you set the item to "Can Exceed"'
             if reason:

@@ -393,7 +393,8 @@ class Settled:
         if said.endswith(WAITS):
             note = f'{mark.where}: {said}; if it is the whole mark, name its column "points" or "new total".'
         elif before.get("total_by_hand") and mark.kind in ("add", "deduct"):
-            note = f"{mark.where}: this counts on top of the new total; remove it if the total includes it."
+            note = (f"{mark.where}: this adjustment counts on top of the new total; remove it if the total already "
+                    "includes it.")
         elif mark.kind == "total" and not (note or mark.question) and before.get("added"):
             note = f"{mark.where}: this total replaces other marks too, such as the team's; make sure it includes them."
         if note and note not in self.notes:
@@ -613,8 +614,9 @@ class Settled:
             if origin.platform == "moodle" and not origin.number:
                 members = ", ".join(visible(self.roster.called(row), 120) for row in match.rows)
                 self._note_on_rules(f"{shown}: Moodle's default group pools the students without a team, so this "
-                                    f'counts for {members}; set a "new total" for anyone who did not contribute. Send '
-                                    "its feedback page yourself, since the feedback zip does not reach that group.")
+                                    f'hand-in counts for {members}; set a "new total" for anyone who did not '
+                                    "contribute. Send them the feedback page yourself, since the feedback zip does not "
+                                    "reach that group.")
             if len(match.rows) == 1 and self.is_canvas_group(name):
                 self.notes.append(f"{shown}: this seems to be a group hand-in, but Canvas names only one member, "
                                   f'{self._called(name)}; give the others a "new total".')

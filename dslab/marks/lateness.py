@@ -161,7 +161,8 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
                 found |= {one: max(time, found.get(one, time), key=timestamp) for one in target.hand_ins}
         notes += table.notes or [f"{name}: this table of extensions has no rows; fill it in."] * (not table.rows)
         if empty := [str(row + 1) for row, time in times.items() if not time]:
-            notes.append(f"{name}: rows ignored because they have no time: {some(empty, 100)}.")
+            notes.append(f"{name}: ignored row{'s' * (len(empty) > 1)} {some(empty, 100)}, where no extension is "
+                         "given.")
     return found, lines, notes
 
 
@@ -215,7 +216,7 @@ def is_late_by(words: str, time: datetime, due: datetime) -> bool:
 def deadline_slips(deadline: Deadline, days: Sequence[int], times: Sequence[datetime]) -> list[str]:
     """Notes on a deadline that looks mistyped, by how many days late each hand-in is and by when they came."""
     late, notes = [count for count in days if count], []
-    check = f"make sure that --due is {deadline.due:%Y-%m-%d %H:%M}."
+    check = f"check whether --due ({deadline.due:%Y-%m-%d %H:%M}) is correct."
     if 2 * len(late) > len(days) or max(late, default=0) > 60:
         notes.append(f"{len(late)} of {len(days)} hand-ins are late, by up to {max(late)} day{'s' * (max(late) > 1)}; "
                      f"{check}")

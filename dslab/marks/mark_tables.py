@@ -84,8 +84,8 @@ def _check_bare_number(table: Listing, number: int) -> None:
         texts += [cell for cell in table.rows[number] if kind_of(cell)]
         doubts.add("total")
     if text := next((one for one in texts if doubts & kinds_in(one)), ""):
-        raise GradebookError(f'{table.where(number)}: with "{visible(text, 60)}", the number could be points to add or '
-                             f"something else; {SAY_WHICH}")
+        raise GradebookError(f'{table.where(number)}: the text "{visible(text, 60)}" makes it unclear whether the '
+                             f"number means points to add; {SAY_WHICH}")
 
 
 def _take_plain(table: Listing) -> None:
@@ -250,8 +250,8 @@ def _place_of_points(table: Listing, column: str) -> int:
     place = column_of(table.headings, column) if column else likely[0] if len(likely) == 1 else None
     if place is None or place not in free:
         listed = some(column_name(table.headings, at) for at in free)
-        raise GradebookError(f"{table.name}: it is not clear which column contains the points earned; rename it "
-                             f'"points", or specify it under `column`: {listed}')
+        raise GradebookError(f"{table.name}: it is not clear which column contains the points earned (found: "
+                             f'{listed}); name the right column "points", or specify it under `column`')
     return place
 
 
@@ -304,8 +304,8 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
                  [*other_work, *_parts_of_the_sum(table)])
     for at in table.places("remark"):
         if table.cells(at) and not plain(table.headings[at]).startswith(("remark", "feedback")):
-            table.notes.append(f"{name}: students will see the text under {column_name(table.headings, at)}; name the "
-                               'column "remark" if they should, or "ignore" if not.')
+            table.notes.append(f"{name}: students will see the text under {column_name(table.headings, at)}. Rename "
+                               'the column "remark" to confirm this, or "ignore" to hide the text.')
     lines = table.how_read() + [f"{name}: rows without points: {some(empty, 100)}."] * bool(empty)
     if not marks and not table.notes:
         table.notes.append(f"{name}: this table of marks contains no points; fill them in, or omit the table.")

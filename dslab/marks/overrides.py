@@ -201,7 +201,7 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
         if mark.version and mark.version not in (check.get("version") for check in checks):
             return hand_in | {"outdated_marks": True}, "not used, because the answer has changed"
         if not checks or (by_hand(checks[0]) and len(checks) > 1):
-            known = some(visible(check["id"], 40) for check in hand_in.get("checks", ())) or "none, so leave it out"
+            known = some(f'"{visible(one["id"], 40)}"' for one in hand_in.get("checks", ())) or "none, so leave it out"
             raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; the hand-in has '
                                  f"{known}")
         if "on_paper" in hand_in:  # so the student has sat the exam

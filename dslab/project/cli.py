@@ -51,19 +51,20 @@ def _parser() -> Parser:
                                                                 "violates.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="one team's project, or all projects with --teams")
     what = parser.add_mutually_exclusive_group()
-    what.add_argument("--new", metavar="SERVICE", help="create a skeleton for tickets, stock, list or a --service")
+    what.add_argument("--new", metavar="SERVICE", help="create a skeleton for a service: `tickets`, `stock`, `list`, "
+                                                       "or one given with --service")
     what.add_argument("--processes", action="store_true", help="run your own code with real TCP and disks, unsandboxed")
     what.add_argument("--search", action="store_true", help="quickly find one failing safety run, without a sandbox")
-    what.add_argument("--figures", action="store_true", help="stop after the figures; safety is not judged")
+    what.add_argument("--figures", action="store_true", help="stop after measuring performance; safety is not judged")
     what.add_argument("--teams", action="store_true", help="judge each folder or zip in FOLDER; needs --seed and --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: build on your build-raft.ipynb")
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
                         help="the lecturer's own service; its code runs without a sandbox")
     parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
-    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="the marking rules (default: as in "
-                                                                            "claims.toml, or 1; with --teams, 3 if "
-                                                                            "most forms specify it, otherwise "
-                                                                            f"{DEFAULT.number})")
+    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="version of the marking rules (default: "
+                                                                            "the one in claims.toml, or 1; with "
+                                                                            "--teams, 3 if most teams specify 3, "
+                                                                            f"otherwise {DEFAULT.number})")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true", help="with --teams: name consenting teams in class.html")
@@ -216,7 +217,8 @@ def _class(options: argparse.Namespace) -> int:
         unmarked = judge_class(teams, examiner, options.seed, out, isolation, options.names, say, marking, briefs)
     print(f"marking {marking}; reports: {front_page_in(options.out)}; for the class: {options.out / 'class.html'}")
     if copied:
-        print(f"Decide before you publish: {', '.join(copied)} chose a service that the worked examples solve.",
+        print(f"Decide before you publish: {', '.join(copied)} chose a service that the worked examples already "
+              "implement. Do you want to allow this?",
               file=sys.stderr)
     if unmarked:
         print("Fix the problem on this machine, then rerun the command to judge "

@@ -157,13 +157,13 @@ def _tests(judged: Judged, cells: Cells) -> Iterator[Check]:
 
 def _how_it_is_marked(judged: Judged) -> Iterator[str]:
     marking, found = MARKINGS[judged.team.marking], judged.tested.found
-    yield f"{_MARKED_BY} {marking.number}."
+    yield f"{_MARKED_BY} scheme {marking.number}."
     trial = _for_rows(judged)
     if judge.is_sound(trial) and (counts := judge.weight(trial, judged.team.stated, marking)) < 1:
         yield f"Without fresh reads, you earn only {counts:.0%} of your points for speed and cost."
     if graded := [test for bug, test in found.items() if bug in _FAMILY]:
-        yield (f"Your tests find {sum(map(bool, graded))} of the {len(graded)} bugs from which your lecturer's seed "
-               f"draws {len(marking.draw(''))}.")
+        yield (f"Your tests find {sum(map(bool, graded))} of the {len(graded)} bugs. Grading uses "
+               f"{len(marking.draw(''))} of these bugs, chosen by your lecturer's seed.")
     for name, why in judged.tested.unfair.items() if marking.bugs else ():
         yield f'Your test "{name}" finds nothing, because the correct reference design fails it too. {why}'
 
@@ -183,7 +183,7 @@ def findings(judged: Judged) -> list[str]:
     if judged.team.brief.for_examples and judged.team.marking != FIRST.number:
         said.insert(0, f'"{judged.team.brief.name}" is reserved for the worked examples, which solve it. Teams may not '
                        "choose it, so the lecturer decides whether these points count.")
-    said += [f'The form states "{name}", which does not hold.' for name in failures(judged)]
+    said += [f'The form states "{name}", but that guarantee does not hold.' for name in failures(judged)]
     if stop := _first_stop(judged):
         said.append(plain(stop))
     if MARKINGS[judged.team.marking].safety_runs:

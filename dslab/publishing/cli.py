@@ -144,8 +144,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     options = parser.parse_args(sys.argv[1:] if argv is None else argv)
     notebooks = options.notebooks.resolve()
     if not all_sources_in(notebooks):
-        parser.error(f"there are no sources in {notebooks / 'source'}: pass --notebooks with the folder that contains "
-                     "source/")
+        parser.error(f"there are no sources in the folder {notebooks / 'source'}: pass --notebooks with the folder "
+                     "that contains source/")
     try:
         parts = _chosen(parser, options.parts, notebooks)
         if why := why_outdated(notebooks):

@@ -123,6 +123,6 @@ def why_exposed(secrets: Iterable[Path]) -> str:
     for path in secrets:
         real = Path(os.path.realpath(path))  # Path.resolve raises for a loop of links
         if around := trees.intersection([real, *real.parents]):
-            return (f"{path} is inside {min(around)}, which every hand-in can read: choose a location outside that "
-                    "folder")
+            return (f"{path} is inside the folder {min(around)}, which every hand-in can read: choose a location "
+                    "outside that folder")
     return ""

@@ -100,7 +100,7 @@ def _run(file: Path, folder: Path) -> None:
         print(*["changed since the last run:", *map(visible, changes)] if changes
               else ["nobody's mark has changed since the last run"], sep="\n  ", flush=True)
     for work, todo, rows in pages.waiting(marks):
-        who = f"all {len(rows)} students" if len(rows) == len(marks) > 1 else some(map(course.shown, rows))
+        who = f"all {len(rows)} students" if len(rows) == len(marks) > 2 else some(map(course.shown, rows))
         print(visible(f"provisional: {work}, {who}: {todo}."), file=sys.stderr)
     for note in notes:
         print(visible(note), file=sys.stderr)
@@ -136,7 +136,8 @@ def main(argv: Sequence[str] | None = None) -> int:
         print(_with_pasted_hint(str(error), options.file), file=sys.stderr)
         return 2
     except OSError as error:
-        unread = f"{visible(str(error.filename), 200)}: it cannot be read ({error.strerror}); correct {options.file}"
+        unread = (f"{visible(str(error.filename), 200)}: the file cannot be read ({error.strerror}); correct "
+                  f"{options.file}")
         print(why_no_room(error) or _with_pasted_hint(unread, options.file), file=sys.stderr)
         return 2
     return 0

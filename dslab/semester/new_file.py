@@ -31,8 +31,8 @@ def new_file(folder: Path | None) -> str:
         raise OutputError(reason)
     schedule = read_contents(folder).schedule
     if not schedule or (folder and not _is_schedule_of(folder, schedule)):
-        raise OutputError(f"{folder or 'notebooks'} does not contain a built course: pass --notebooks a folder in "
-                          f'which "python -m dslab build" has written {COURSE_DATA.as_posix()}')
+        raise OutputError(f"the folder \"{folder or 'notebooks'}\" does not contain a built course: pass --notebooks a "
+                          f'folder in which "python -m dslab build" has written {COURSE_DATA.as_posix()}')
     if not schedule["weights"]:
         raise OutputError("this course has no marked work: in course.toml, make some work required and give it a "
                           "weight")

@@ -92,8 +92,8 @@ class Section:
         """The tables [[kind]]."""
         tables = self.values.get(kind, [])
         if not isinstance(tables, list) or not all(isinstance(one, dict) for one in tables):
-            raise self.error(f"begin each {kind} with the line [[{'work.' * (kind == 'part')}{kind}]], in double "
-                             "brackets")
+            raise self.error(f"begin each `{kind}` entry with the line [[{'work.' * (kind == 'part')}{kind}]], in "
+                             "double brackets")
         names = (one.get("name") or one.get("student") or one.get("team") for one in tables)
         return [Section(one, kind, f"{self.where}, {kind} {count}" + f" ({quoted(name)})" * isinstance(name, str),
                         self.folder) for count, (one, name) in enumerate(zip(tables, names, strict=True), 1)]
@@ -304,7 +304,7 @@ def _groups(top: Section) -> list[Group]:
     """The terms of the total, in the order of their first pieces of work."""
     sections, works, names = top.sections("group"), top.sections("work"), set()
     if not works:
-        raise top.error("it does not define any work; add a [[work]] with `name`, `reports` and `weight`")
+        raise top.error("the file does not define any work; add a [[work]] with `name`, `reports` and `weight`")
     for section in (*sections, *works):
         section.need("name", '"Midterm"')
         if (name := key(section.text("name"))) in names:
@@ -405,7 +405,7 @@ def _check_paths(works: list[Work]) -> None:
             raise source.section.error(f"there is no file {source.path}; correct `table`")
     folders = [source for work in works for source in work.sources if "reports" in source.section]
     if missing := [source for source in folders if not source.path.is_dir()]:
-        paths = ", nor ".join(dict.fromkeys(str(source.path) for source in missing))
+        paths = " or ".join(dict.fromkeys(str(source.path) for source in missing))
         raise missing[0].section.error(f"there is no folder {paths}; correct `reports`, or create an empty folder if "
                                        "nothing has been graded yet")
 
@@ -419,7 +419,7 @@ def _check_sources(works: list[Work]) -> None:
         others = seen.setdefault((source.path.resolve(), key(column)), [])
         for other, theirs in others:
             if not exercises or not theirs or exercises & theirs:
-                raise source.section.error(f"{quoted(other.name)} counts the same points from {source.path}; correct "
+                raise source.section.error(f'{quoted(other.name)} counts the same points from "{source.path}"; correct '
                                            "the path, or give each its own `exercises` or `column`")
         others.append((source, exercises))
 

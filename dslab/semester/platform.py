@@ -86,7 +86,10 @@ def not_compared(source: Source, course: Class, comparison: Comparison) -> list[
             if not (book := course.table(path)) or path.stat().st_mtime <= newest.saved:
                 continue
             if not platform_of(book) and comparison.uploads.platform == "worksheet" and is_moodles_gradebook(book):
-                return [f"not compared with {path.name}; export it from Moodle in English, with Real grades."]
+                return [
+                    f"not compared with {path.name}; export that file from Moodle in English, with the grade display "
+                    'type "Real".'
+                ]
             if platform_of(book) not in ("", "worksheet"):
                 title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
                 return [

@@ -407,7 +407,8 @@ class _Reports:
         self._note_counted()
         if self.chosen:
             self._narrow(most, points)
-        notes = [*self.notes, *(note.replace("pass it again", "name it in the file") for note in self.export.notes
+        notes = [*self.notes, *(note.replace("pass the table again", "name the table in the file")
+                                for note in self.export.notes
                                 if " takes the place of " not in note), *settled.on_rules]
         return Read(points, rules=self.export.rules.options(), lines=settled.lines, notes=[*map(in_our_words, notes)])
 

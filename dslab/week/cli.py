@@ -88,8 +88,8 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
     sources = {plain_name(source.stem): source for source in all_sources_in(options.notebooks)}
     if not sources:
         raise OutputError(
-            f"{options.notebooks} has no sources, so the hidden checks are missing: run `week` in the course "
-            "repository, or pass --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
+            f'the folder "{options.notebooks}" has no sources, so the hidden checks are missing: run `week` in the '
+            "course repository, or pass --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
         )
     if command := _OTHER_COMMANDS.get(name.lstrip("0123456789-")):
         raise OutputError(

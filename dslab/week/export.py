@@ -34,7 +34,8 @@ class WeeklyExport:
         for path in saved:
             if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
                 raise GradebookError(
-                    f"{path} counts as long as it is in that folder: move it elsewhere and run this command again"
+                    f"the marks in {path} apply while the file is in that folder. To drop them, move it elsewhere and "
+                    "run this command again"
                 )
         marks = [*saved, *options.marks]
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet

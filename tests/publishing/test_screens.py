@@ -135,7 +135,7 @@ def test_what_a_run_prints_stays_text(screens):
     ({"proof": "Theorem 2.4.1"}, "needs a list"),
     ({"run": "two", "problem": "1"}, "cannot share a slide"),
     ({"run": "silent"}, "produces no output"),
-    ({"without": "A1"}, "no run without A1")])
+    ({"without": "A1"}, "needs a run that drops assumption A1")])
 def test_a_mistake_names_its_line(screens, heading, words):
     with pytest.raises(BuildError, match=f"2.4.md.*77.*{words}"):
         screens(**heading)

@@ -37,7 +37,8 @@ def renew_figures(folder: Path, *, write: bool = True) -> list[Path]:
         path = folder / name
         stored = path.read_text("utf-8", "replace") if path.is_file() else SIGNATURE
         if SIGNATURE not in stored or not re.fullmatch(r"[\w.-]+", name):
-            raise BuildError(script, 1, f"{name} is a hand-drawn figure or is not a plain file name: rename the figure")
+            why = "is not a plain file name" if SIGNATURE in stored else "would overwrite a hand-drawn figure"
+            raise BuildError(script, 1, f"{name} {why}: rename the figure")
         if stored != drawing:
             outdated.append(path)
             if write:

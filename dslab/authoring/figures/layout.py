@@ -130,7 +130,9 @@ class Layout:
             lines = _wrap(f"{note.rule} {note.text}".strip(), self.pitch - 36)
             width = max([sum(entry_widths(note)), *(width_of(line) + len(note.rule) for line in lines)])
             if width > self.pitch - 14:
-                raise ValueError(f'the note "{note.text}" is wider than {node}\'s lane: shorten its text or log')
+                raise ValueError(
+                    f'the note "{note.text}" is wider than {node}\'s lane: shorten its `text` or `log` argument'
+                )
             y += TIP if event.message in self.arrows else 0
             self._floors[node] = y + LINE * len(lines) + (LOG_HEIGHT if note.log else 0) + 7
             half = width // 2 + 7

@@ -82,7 +82,7 @@ class WorkedRun:
         found = [event for event, name, source in own if on in (name, event.kind) and sender in (None, source)]
         found = [event for event in found if event.time_us / 1000 >= after]
         if not 1 <= nth <= len(found):
-            choices = ", ".join(f"{name} at {event.time_us / 1000:g}" for event, name, _ in own)
+            choices = ", ".join(f"{name} at {event.time_us / 1000:g} ms" for event, name, _ in own)
             raise ValueError(f'{node} has no matching event "{on}": choose from {choices}')
         event = found[nth - 1]
         if event.id in self._pinned:

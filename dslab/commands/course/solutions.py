@@ -59,7 +59,8 @@ class Solutions:
             name = Path(text).stem.replace("_", "-")
             name = name if name in sources else name.removesuffix(SUFFIX)
             if not sources:
-                raise CourseError(f"{root} has no sources and therefore no model answers: use the full repository")
+                raise CourseError(f"the folder {root} has no sources and therefore no model answers: use the full "
+                                  "repository")
             if name not in sources:
                 near = [one for one in sources if name and one.startswith(name)] or get_close_matches(name, sources, 1)
                 raise CourseError(f"There is no notebook {text!r}: use the full name, such as {[*near, *sources][0]}")

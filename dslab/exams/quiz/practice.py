@@ -21,7 +21,9 @@ from dslab.widgets.onpage import InCell
 from dslab.widgets.progress.hand_in import with_metadata_of
 from dslab.widgets.shell import notebook_shell, request_of_person
 
-_FULL = "Your code yields a full sheet of questions. The real quiz uses different runs and changes."
+_FULL = (
+    "Your code yields a full sheet of questions. The real quiz uses different runs and different changes to your code."
+)
 _ADVICE = (
     "First make sure that your code passes the checks, then save it and try again. If it passes them and other seeds "
     "do not yield a full sheet either, tell your lecturer before the deadline. You may then be asked to explain your "

@@ -205,8 +205,8 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), sec
                     size = (path.parent / place).stat().st_size + sum(map(len, files.values()))
                     if size > MAX_BYTES or len(files) >= MAX_FILES:
                         most = f"the limit is {MAX_FILES} files and {MAX_BYTES / 1e6:.0f} MB in total"
-                        raise HandInError(f'it refers to "{name}" and other files next to it, but {most}: make them '
-                                          "smaller")
+                        raise HandInError(f'the notebook refers to "{name}" and other files in its folder, but {most}: '
+                                          "use fewer or smaller files")
                     files[name] = (path.parent / place).read_bytes()
                 except OSError as error:
                     raise HandInError(f'the file "{name}" beside it cannot be read ({error.strerror})') from None

@@ -70,7 +70,7 @@ class Cluster(Machine):
 
     def __init__(self, address: str) -> None:
         if reason := extras.provide("dask"):
-            raise ClassroomError(f"--scheduler requires the `distributed` package: {reason}")
+            raise ClassroomError(f"--scheduler requires the `distributed` package. {reason}")
         import distributed
 
         for name in list(logging.root.manager.loggerDict):

@@ -58,8 +58,8 @@ class Decisions:
     def read(self, file: str, text: str, assignment: str, owners: set[str]) -> str:
         """Adds a file, and returns a line on what it has. Raises GradebookError if it is damaged or for other work."""
         if len(text.encode()) > MARKS_FILE_BYTES:
-            raise GradebookError(f"{file}: it is larger than {MARKS_FILE_BYTES // MB} MB; pass a file saved from the "
-                                 "marking page")
+            raise GradebookError(f"{file}: the file is larger than {MARKS_FILE_BYTES // MB} MB; pass a file saved from "
+                                 "the marking page")
         try:
             if text.count("{") + text.count("[") > _MOST_BRACKETS or text.count(",") > _MOST_COMMAS:
                 raise ValueError(file)
@@ -67,7 +67,7 @@ class Decisions:
             if saved["format"] != FORMAT or not (marker := saved["marker"].strip()):
                 raise ValueError(file)
             if saved["schema"] > SCHEMA:
-                raise GradebookError(f"{file}: it is from a newer version of dslab; update dslab")
+                raise GradebookError(f"{file}: the file is from a newer version of dslab; update dslab")
             marked = {answer.partition(":")[0] for answer in saved["marks"]}
             if (assignment and saved["assignment"] != assignment) or (marked and not marked & owners):
                 raise GradebookError(f'{file}: its marks for "{visible(saved["assignment"], 80)}" belong to another '
@@ -81,8 +81,8 @@ class Decisions:
                 flag = _number(entry["at"]), bool(entry["on"])
                 self.flags[name][marker.lower()] = max(flag, self.flags[name].get(marker.lower(), flag))
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
-            raise GradebookError(f"{file}: it is damaged or was not saved from the marking page; open by-hand.html in "
-                                 "the marker's browser and save the file again") from None
+            raise GradebookError(f"{file}: the file is damaged or was not saved from the marking page; open "
+                                 "by-hand.html in the marker's browser and save the file again") from None
         done = sum(entry.get("done") is True for entry in saved["marks"].values())
         return (f"{file}: answers marked by {visible(marker, 80)}: {done}. Only a marker's latest mark for each answer "
                 "counts.")

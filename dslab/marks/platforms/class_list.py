@@ -112,7 +112,7 @@ def read_class(path: Path) -> tuple[list[Student], list[str]]:
     """
     roster = read_roster(path)
     if len(roster.students) > MOST:
-        raise GradebookError(f"{path}: it has more than {MOST:,} students; use a list for a single class")
+        raise GradebookError(f"{path}: the list has more than {MOST:,} students; use a list for a single class")
     students: dict[str, Student] = {}
     nameless = []
     for row in roster.students:

@@ -70,11 +70,12 @@ WHO = ("id", "login", "mail", "name", "first", "last")
 TAKEN_FOR = {
     "id": "the id", "login": "the login", "mail": "the e-mail address", "name": "the name", "first": "the first name",
     "last": "the last name", "group": "the team", "student": "the student", "points": "points", "grade": "points",
-    "add": "points to add", "deduct": "points to deduct", "total": "the new total", "excused": "who is excused",
+    "add": "points to add", "deduct": "points to deduct", "total": "the new total", "excused": "the record of who is "
+        "excused",
     "remark": "a remark", "question": "the question", "version": "the answer's version", "assignment": "the assignment",
     "due": "the new deadline", "until": "the new deadline", "days": "extra days", "hours": "extra hours",
     "minutes": "extra minutes", "time": "the submission time", "filled": "the column for the points",
-    "clock": "the deadline's time of day", "most": "the maximum", "status": "drafts and extensions", "lock": "a lock",
+    "clock": "the deadline's time of day", "most": "the maximum", "status": "the submission status", "lock": "a lock",
 }
 YES = ("yes", "y", "x", "true", "1", "ja", "wahr", "oui", "si", "sim")
 NO = ("no", "n", "false", "0", "nein", "falsch", "non")

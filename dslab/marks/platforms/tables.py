@@ -95,8 +95,8 @@ def _records(text: str, delimiter: str) -> Iterator[Record]:
         cells.append(found[1])
         at, count = found.end(), count + 1
         if count > limits.TABLE_CELLS or len(cells) > limits.TABLE_COLUMNS:
-            raise GradebookError(f"it has more than {limits.TABLE_CELLS:,} cells or {limits.TABLE_COLUMNS:,} columns; "
-                                 "use a table for a single class")
+            raise GradebookError(f"the table has more than {limits.TABLE_CELLS:,} cells or {limits.TABLE_COLUMNS:,} "
+                                 "columns; use a table for a single class")
         if found[2] != delimiter:
             yield Record(cells, found[2])
             cells = []
@@ -119,7 +119,7 @@ def table_of(text: str, fit: Callable[[Rows], int], name: str = "the table", mos
         for record in _records(text, table.delimiter):
             table.records.append(record)
             if (filled := filled + any(record.cells)) > most:
-                raise GradebookError(f"it has more than {most:,} rows; use a table for a single class")
+                raise GradebookError(f"the table has more than {most:,} rows; use a table for a single class")
             if any(map(_swallows, record.cells)):
                 raise GradebookError(f'row {len(table.records)} has an unclosed quote ("); remove it')
     except GradebookError as error:
@@ -142,9 +142,9 @@ def read_bytes(path: Path) -> bytes:
         with path.open("rb") as file:
             data = file.read(limits.TABLE_BYTES + 1)
     except OSError as error:
-        raise GradebookError(f"{path}: it cannot be read ({error.strerror})") from None
+        raise GradebookError(f"{path}: the file cannot be read ({error.strerror})") from None
     if len(data) > limits.TABLE_BYTES:
-        raise GradebookError(f"{path}: it is larger than {limits.TABLE_BYTES // limits.MB} MB; use a table for a "
+        raise GradebookError(f"{path}: the file is larger than {limits.TABLE_BYTES // limits.MB} MB; use a table for a "
                              "single class")
     return data
 
@@ -198,7 +198,7 @@ def _sheet(data: bytes, name: str, most: int) -> Rows:
             raise GradebookError(f"{name}: when unpacked, it is larger than {limits.TABLE_BYTES // limits.MB} MB; save "
                                  "the relevant sheet as CSV")
     if reason := extras.provide("spreadsheets"):
-        raise GradebookError(f"{name}: it cannot be read here unless you save it as CSV. {reason}")
+        raise GradebookError(f"{name}: the file cannot be read here unless you save it as CSV. {reason}")
     bounds = (limits.WORKBOOK_MEMORY, limits.TABLE_ROWS, limits.TABLE_CELLS, limits.TABLE_BYTES)
     try:
         found = json.loads(subprocess.run([sys.executable, "-P", workbooks.__file__, *map(str, bounds)], input=data,
@@ -215,7 +215,7 @@ def _sheet(data: bytes, name: str, most: int) -> Rows:
         raise GradebookError(f"{name}: the sheet is too large{end}, perhaps because of a stray cell far from the "
                              "table; copy just the table into a new workbook")
     if sum(map(any, found["rows"])) > most:
-        raise GradebookError(f"{name}: it has more than {most:,} rows; use a table for a single class")
+        raise GradebookError(f"{name}: the table has more than {most:,} rows; use a table for a single class")
     sheet = Sheet(found["rows"])
     sheet.hidden = found["hidden"]
     return sheet

@@ -52,7 +52,7 @@ def check_unread(table: Listing, advice: str, harmless: Collection[int] = ()) ->
             values = [cell for cell in cells
                       if _VALUE.fullmatch(plain(cell)) or plain(cell) in (*YES, *NO) or is_excused(cell) or cell == "%"]
         said = f'{table.name}: {column_name(table.headings, at)} contains "{row_text((values or cells)[:1])}"'
-        way_out = 'if it should not count, put "ignore" before its heading'
+        way_out = 'If the column should not count, put "ignore" before its heading'
         if values and table.name not in table.scope.accepted:
-            raise GradebookError(f"{said}, which could change a mark but would not be read; {advice}; {way_out}")
-        table.notes.append(f"{said}, which was not read and is not shown to students; {way_out}.")
+            raise GradebookError(f"{said}, which could change a mark but would not be read; {advice}. {way_out}")
+        table.notes.append(f"{said}, which was not read and is not shown to students. {way_out}.")

@@ -52,7 +52,7 @@ def refused_by_moodle(text: str, book: Roster, places: Collection[int]) -> list[
         if refused := sorted(cell for cell in cells if (grade := number_of(cell)) is None or not 0 <= grade <= 100):
             notes.append(
                 f"Moodle rejects the whole file if {column_name(book.written, place)} is imported into a points item, "
-                f"because it contains {some(visible(cell, 40) for cell in refused)}; import that column into an item "
-                "whose scale has these values, or skip it during the import."
+                f"because of what the column contains ({some(visible(cell, 40) for cell in refused)}). Import it into "
+                "an item with a matching scale, or skip it during the import."
             )
     return notes

@@ -186,15 +186,20 @@ class Worksheet:
         changeable = self._cell(row, self.changeable)
         if self.is_locked(row):
             return (
-                "Moodle will skip these rows, whose grades are locked, overridden in its gradebook, or in a "
-                "workflow state that you may not change; undo that before you upload, or enter the points there"
+                "Moodle will skip any row whose grade is locked, overridden in its gradebook, or in a workflow state "
+                "that you may not change; undo that before you upload, or enter the points there"
             )
         if self.most is not None and points > self.most:
-            return f"Moodle will skip these rows, which are above its maximum of {self.most:g}; raise the maximum there"
+            return f"Moodle will skip any row that is above its maximum of {self.most:g}; raise the maximum there"
         if self.most is None and changeable and points_text(points) not in self._cell(row, self.limit).split():
-            return 'Moodle will skip these rows, since it expects a scale or no grade; set the grade type to "Point"'
+            return (
+                "Moodle will skip any row with points, since it expects a scale or no grade; set the grade type to "
+                '"Point"'
+            )
         if changeable and plain(changeable) not in _YES:
-            return f'if "{row_text([changeable])}" means that the grade cannot be changed, Moodle will skip these rows'
+            return (
+                f'if "{row_text([changeable])}" means that the grade cannot be changed, Moodle will skip every such row'
+            )
         return ""
 
 

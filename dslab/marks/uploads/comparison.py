@@ -153,7 +153,10 @@ class Comparison:
         if most and points > most:
             return f" `accept_all` does not accept a mark above the maximum of {most:g}."
         if theirs == "0" and self.uploads.cells[row].is_early:
-            return " `accept_all` does not accept a 0 that may predate our first upload and stand for missing work."
+            return (
+                " `accept_all` does not accept this 0, because it may be a placeholder for missing work from before "
+                "the first upload."
+            )
         taken = self.uploads.accepted_before.get(row)
         if self._scale != 1 and (taken is None or not is_same_mark(theirs, points_text(taken * self._scale))):
             return " `accept_all` does not accept new marks while the two maxima differ."
@@ -263,7 +266,7 @@ class Comparison:
             return []
         who = some(f"{self._questions.name(row)} ({self._counted[row]})" for row in rows)
         file = visible(newest.latest[rows[0]].file, 200)
-        return [f"{who}: not uploaded yet, as of {file}. If you have uploaded since, download it again."]
+        return [f"{who}: not uploaded yet, according to {file}. If you have uploaded since, download that file again."]
 
     def export(self, book: Book, rows: Mapping[int, int], place: int) -> set[int]:
         """Restore the typed marks in a filled book, note ours as exported, and return the book's rows to upload.

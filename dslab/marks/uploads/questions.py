@@ -59,7 +59,10 @@ class Questions:
         said = f"{self.both(row, theirs + out_of, 'on the platform', ours)}; {advice}"
         if not rulings.where:
             return f"{said} {_WITHOUT_FILE}"
-        choices = f"{self._line('overrule', row, in_toml(theirs) if points is None else theirs)} to upload ours"
+        choices = (
+            f"{self._line('overrule', row, in_toml(theirs) if points is None else theirs)} to replace the platform's "
+            "mark with the one computed here"
+        )
         if rulings.is_for_grades:
             choices += f", or {self._line('accept', row, 'TOTAL')} with a total that earns the platform's grade"
         elif ours == EXCUSED:
@@ -85,15 +88,15 @@ class Questions:
         if is_locked:
             return f"the row is locked in a later worksheet, so download {visible(file, 200)} again before you decide."
         return (
-            f"upload ours if you have not yet done so, and download {visible(file, 200)} again. You can also settle it "
-            "with a line in the semester file."
+            f"upload the mark computed here if you have not yet done so, and download {visible(file, 200)} again. You "
+            "can also settle it with a line in the semester file."
         )
 
     def on_early(self, row: int, accepted: str, ours: str) -> str:
         return (
             f"{self.both(row, accepted, 'on the platform', ours)}; the platform's mark predates our first upload, but "
-            f"counts because of `accept_all`. Confirm it with {self._line('accept', row, accepted)}, or write "
-            "`overrule` there."
+            f"counts because of `accept_all`. Confirm it with {self._line('accept', row, accepted)}, or use `overrule` "
+            "instead to replace it."
         )
 
     def on_outdated(self, row: int, accepted: str, then: str, ours: str) -> str:
@@ -106,8 +109,8 @@ class Questions:
 
     def on_locks(self, rows: Sequence[int]) -> str:
         said = (
-            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so the worksheet does not "
-            "show the grade that counts there."
+            f"{some(map(self.name, rows), 100)}: the grade is locked or overridden in Moodle's gradebook, so the "
+            "worksheet does not show the grade that counts there."
         )
         if not self.rulings.where:
             return f"{said} Look the grade up there."
@@ -119,6 +122,7 @@ class Questions:
 
     def on_accepted_locks(self, rows: Sequence[int]) -> str:
         return (
-            f"{some(map(self.name, rows), 100)}: locked or overridden in Moodle's gradebook, so your line in the "
-            "semester file is applied without being verified. A new export of the course gradebook would confirm it."
+            f"{some(map(self.name, rows), 100)}: the grade is locked or overridden in Moodle's gradebook, so your line "
+            "in the semester file is applied without being verified. A new export of the course gradebook would "
+            "confirm it."
         )

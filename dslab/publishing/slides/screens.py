@@ -200,7 +200,7 @@ class Heading:
 
     def _without(self, name: str, first: Screen) -> Iterator[Screen]:
         if name not in self._runs:
-            raise self._mistake(f"the part has no run without {name}: add a block ```python run={name}")
+            raise self._mistake(f"the part needs a run that drops assumption {name}: add a block ```python run={name}")
         what, line = dropped(self._part)[name]
         label, happens = f"Without {name}", self._html(what)
         assumption = self._card("assumption dropped", name, self._part.assumptions[name])
