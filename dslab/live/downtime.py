@@ -160,7 +160,8 @@ def _trial(system: System, dice: Random) -> float:
     later = sim.now_us / 1000 + dice.uniform(500, 1500)      # all have heard of it; at any point between two heartbeats
     leader = led(Simulation(system, seed, record=False).run(later))
     if leader is None:
-        raise LiveError(f"cannot make a prediction: in the simulator, no leader of {system.name} lasts a full second")
+        raise LiveError(f"cannot make a prediction: in the simulator, no leader of the system {system.name!r} lasts a "
+                        "full second")
     crash = {"at": later, "do": "crash", "node": leader}
     sim = Simulation(system, seed, [crash], record=False)
     sim.run(later + LIMIT, stop=lambda sim: sim.now_us > later * 1000 and led(sim, but=leader) is not None)

@@ -16,7 +16,7 @@ from dslab.sim import DslabError, NodeError, Simulation
 from .setups import Position, Setup
 
 DAMAGED = "This link is damaged or incomplete: ask for it again and copy all of it."
-TOO_LARGE = "This run is too large for a link, so share it with Save as a page."
+TOO_LARGE = "This run is too large for a link, so share it with “Save as a page”."
 _WRAPPING = re.compile(r"=\r?\n|[\s>\u00ad\u200b]")      # what mail programs put into a long line
 
 
@@ -27,7 +27,7 @@ class LinkError(DslabError):
 def encode(positions: list[Position], digest: str) -> str:
     """Writes the link of one or two runs. Raises LinkError where `decode` would refuse it."""
     if not all(isinstance(position.setup.protocol, str) for position in positions):
-        raise LinkError("A link cannot contain code, so share a run of your own system with Save as a page.")
+        raise LinkError("A link cannot contain code, so share a run of your own system with “Save as a page”.")
     runs = [[asdict(position.setup), *position[1:]] for position in positions]
     data = json.dumps([digest, *runs], separators=(",", ":")).encode()
     body = urlsafe_b64encode(zlib.compress(data, 9)).rstrip(b"=")

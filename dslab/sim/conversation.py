@@ -152,8 +152,8 @@ class Conversation:
         for key in self.keys:
             _among(f"the key {key.name}", key.holders, lanes)
         for one in self.fields:
-            _among(f"the field {one.name}", [*(one.secret_of or ()), *(one.written_by or ()), *one.known_to], lanes)
-            _among(f"the field {one.name}", [one.signed_with], keys)
+            _among(f"the field {one.name!r}", [*(one.secret_of or ()), *(one.written_by or ()), *one.known_to], lanes)
+            _among(f"the field {one.name!r}", [one.signed_with], keys)
         for number, step in enumerate(self.steps, 1):
             where = f"step {number}"
             if isinstance(step, Send):

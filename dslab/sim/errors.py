@@ -21,7 +21,7 @@ class DslabError(Exception):
         ...     simulate(raft.cluster(3), seed=1, schedule=[at(100, "crash", node="n9")])
         ... except DslabError as error:
         ...     print(error)
-        action 1 (crash at 100): node must be one of n1, n2, n3, c1, not 'n9'
+        action 1 (crash at 100): 'node' must be one of n1, n2, n3, c1, not 'n9'
     """
 
     trace: Any

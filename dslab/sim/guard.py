@@ -92,7 +92,7 @@ def check_class(cls: type[Node], node: str, trusted: tuple[str, ...] = ()) -> li
         for name, value in vars(owner).items():
             if function := function_of(value):
                 _check_kind(function, owner.__name__, name)
-                _check_function(function, f"{node}'s class {owner.__name__}", name, {function.__code__})
+                _check_function(function, f"{node}'s class {owner.__name__}", f"`{name}`", {function.__code__})
     reached = reached_from(cls)
     for sentence in find_misspellings(cls, reached):
         warn_user(sentence)
@@ -120,13 +120,13 @@ def _check_kind(function: types.FunctionType, owner: str, name: str) -> None:
 def _check_function(function: types.FunctionType, owner: str, handler: str, seen: set[types.CodeType]) -> None:
     for operation, name, value in used_from_outside(function):
         if operation == "STORE_GLOBAL":
-            raise DeterminismError(f"{owner} changes the global {name!r} in {handler}, which all nodes would "
-                                   f"share; keep it in self.{name}")
+            raise DeterminismError(f"{owner} changes the global {name!r} in {handler}, but all nodes would share that "
+                                   f"variable; keep it in self.{name}")
         if operation == "IMPORT_NAME" or not isinstance(value, str):
             _check_value(name, value, owner, handler)
         if type(value) is types.FunctionType and value.__module__ == function.__module__ and value.__code__ not in seen:
             seen.add(value.__code__)
-            _check_function(value, owner, f"{handler} (through {name})", seen)
+            _check_function(value, owner, f"{handler} (through `{name}`)", seen)
 
 
 def _check_value(name: str, value: Any, owner: str, handler: str) -> None:
@@ -135,7 +135,7 @@ def _check_value(name: str, value: Any, owner: str, handler: str) -> None:
             raise DeterminismError(f"{owner} calls {builtin}() in {handler}: {remedy}")
     root = module_of(value).partition(".")[0]
     if root in REMEDIES and not name.startswith("__"):
-        raise DeterminismError(f"{owner} uses {name} in {handler}, so two runs with the same seed would differ: "
+        raise DeterminismError(f"{owner} uses `{name}` in {handler}, so two runs with the same seed would differ: "
                                f"{REMEDIES[root]}")
 
 

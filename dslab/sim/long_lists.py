@@ -117,8 +117,8 @@ class Follower:
         """Raises NodeError if code that could not be read has changed a list past its methods."""
         for place, value in self._followed.items():
             if value._kept and value[:len(value._kept)] != value._kept:
-                raise NodeError(f"{place} was modified by a function (from heapq, for example) without the simulator "
-                                "noticing. Call that function from a method of the class")
+                raise NodeError(f"{place} was modified by a function (from heapq, for example) in a way that the "
+                                "simulator cannot track. Call that function directly in one of your node's methods")
 
     def _can_follow(self, node: Node, name: str, copies: list[dict[str, Any]]) -> bool:
         state, cls = vars(node), type(node)

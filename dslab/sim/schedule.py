@@ -39,7 +39,8 @@ def action(do: str, *args: Any, at: float, **kwargs: Any) -> Action:
     if spec is None:
         raise ScheduleError(_unknown_verb(do))
     if len(args) > len(spec):
-        raise ScheduleError(f"{do} takes {', '.join(spec) or 'no arguments'} and at=, but got {len(args)} values")
+        raise ScheduleError(f"too many positional arguments for `{do}`, which takes "
+                            f"{', '.join(map(repr, spec)) or 'none'}; pass the time by keyword, as in at=100")
     given = dict(zip(spec, args))
     for name, value in kwargs.items():
         if name not in spec or name in given:
@@ -98,13 +99,14 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
             raise ScheduleError(f"{where}: 'at' must be {wanted}, not {item.get('at')!r}")
         extra = [name for name in item if name not in ("at", "do") and name not in spec]
         if extra:
-            raise ScheduleError(f"{where} has no argument {extra[0]!r}; it takes {', '.join(spec) or 'none'}")
+            raise ScheduleError(f"{where} has no argument {extra[0]!r}; it takes "
+                                f"{', '.join(map(repr, spec)) or 'none'}")
         for name, (default, check) in spec.items():
             if name not in item and default is REQUIRED:
                 raise ScheduleError(f"{where} is missing {name!r}: expected {check(REQUIRED, system)}")
             wanted = check(item.get(name, default), system) if name in item else None
             if wanted:
-                raise ScheduleError(f"{where}: {name} must be {wanted}, not {item[name]!r}")
+                raise ScheduleError(f"{where}: {name!r} must be {wanted}, not {item[name]!r}")
         if item.get("source") not in (None, "*") and item["source"] == item.get("target"):
             raise ScheduleError(f"{where}: a node's link to itself cannot be changed")
         if item["do"] == "join" and item.get("to") == item["node"]:
@@ -119,7 +121,7 @@ def check_schedule(schedule: Any, system: Any = None) -> list[Action]:
                 item = {"client": system.clients[0], **item}
             wanted = _client(item.get("client", "c1"), system)
             if wanted:
-                raise ScheduleError(f"{where}: client must be {wanted}")
+                raise ScheduleError(f"{where}: 'client' must be {wanted}")
         checked.append(_canonical(whole_ms(item["at"]), item["do"], item))
     return sorted(checked, key=lambda a: to_us(a["at"]))
 
@@ -150,7 +152,7 @@ def loads(text: str, system: Any = None) -> list[Action]:
         data = json.loads(text)
     except json.JSONDecodeError as error:
         where = f"line {error.lineno}, column {error.colno}"
-        raise ScheduleError(f"the schedule is not valid JSON: {where}: {error.msg}") from None
+        raise ScheduleError(f"the schedule is not valid JSON ({error.msg.removesuffix(' at')} at {where})") from None
     except ValueError:
         raise ScheduleError("the schedule contains a number with thousands of digits; use a smaller one") from None
     except RecursionError:

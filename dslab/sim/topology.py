@@ -44,8 +44,8 @@ def _neighbours(graph: Any, label: Any, servers: Collection[str]) -> set[str]:
         raise ScheduleError(f"topology: the neighbours of {label!r} must be a list, not {reprlib.repr(others)}")
     names = set(map(_server_name, others))
     if unknown := [name for name in names if name not in servers]:
-        raise ScheduleError(f"topology: {min(unknown)} is a neighbour of {label!r} but has no entry; "
-                            "give every server a list of neighbours, even an empty one")
+        raise ScheduleError(f"topology: {min(unknown)} is a neighbour of {_server_name(label)} but has no entry of its "
+                            "own; give every server a list of neighbours, even an empty one")
     return names
 
 

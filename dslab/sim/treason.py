@@ -40,10 +40,10 @@ def needs(behaviour: Any, given: Any) -> str | None:
     wanted = BEHAVIOURS.get(behaviour, ())
     for name in wanted:
         if given.get(name) is None:
-            return f"{behaviour} needs {' and '.join(wanted)}, but {name!r} is missing"
+            return f"the behaviour {behaviour!r} requires the argument {name!r}"
     for name in ("fields", "by"):
         if given.get(name) is not None and name not in wanted:
-            return f"{behaviour} does not accept {name!r}"
+            return f"the behaviour {behaviour!r} does not accept {name!r}"
     if behaviour == "corrupt" and given.get("to") is not None:
         return "'corrupt' lies to every node; use 'equivocate' to lie only to the nodes in 'to'"
     if given.get("to") is not None and given.get("node") in given["to"]:

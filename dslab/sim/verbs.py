@@ -64,7 +64,8 @@ def _client(value: Any, system: Any) -> str | None:
     if isinstance(value, str) and (system is None or value in system.clients):
         return None
     known = ", ".join(system.clients) if system is not None else ""
-    return f"one of {known}" if known else "a client, but this system has none (System(..., clients=1) adds one)"
+    return f"one of {known}" if known else ("the name of a client, but this system has none (System(..., clients=1) "
+                                            "adds one)")
 
 
 def _groups(value: Any, system: Any) -> str | None:
@@ -81,7 +82,7 @@ def _groups(value: Any, system: Any) -> str | None:
 def _choice(*choices: Any) -> Callable[[Any, Any], str | None]:
     def check(value: Any, system: Any) -> str | None:
         known = any(value is c or (value == c and type(value) is type(c)) for c in choices)
-        return None if known else " or ".join(map(repr, choices))
+        return None if known else f"{', '.join(map(repr, choices[:-1]))} or {choices[-1]!r}"
     return check
 
 

@@ -143,7 +143,7 @@ def _check_choice(value: Any, known: Collection[str], fault: str) -> None:
 
 def _check_keys(given: Any, where: str, known: Sequence[str], needed: Sequence[str]) -> None:
     if not isinstance(given, Mapping):
-        raise GuideError(f"{where} must be a dict with the keys {', '.join(needed)}, not {given!r}")
+        raise GuideError(f"{where} must be a dict with the keys {', '.join(map(repr, needed))}, not {given!r}")
     for key, value in given.items():
         _check_choice(key, known, f"{where} has the unknown key")
         many = key in ("shows", "otherwise")
@@ -151,7 +151,7 @@ def _check_keys(given: Any, where: str, known: Sequence[str], needed: Sequence[s
             raise GuideError(f"{key!r} in {where} must be a {'list' if many else 'string'}, not {value!r}")
     for key in needed:
         if not given.get(key):
-            raise GuideError(f"{where} has no {key!r}; it needs {', '.join(needed)}")
+            raise GuideError(f"{where} has no {key!r}; it needs {', '.join(map(repr, needed))}")
 
 
 def _servers(name: str, scene: Scene) -> list[str]:

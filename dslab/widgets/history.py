@@ -104,8 +104,8 @@ class HistoryChart(OnPage):
         ends = op.completed is not None and at >= op.completed
         if table["rule"] == REAL_TIME and (at <= op.invoked or ends):
             until = "onwards" if op.completed is None else f"to {op.completed}"
-            raise PlacingError(f"{self._called(operation)} runs from {op.invoked} {until}; {at:g} is not inside that "
-                               "interval")
+            raise PlacingError(f"{self._called(operation)} runs from {op.invoked} {until}; {at:g} is not strictly "
+                               "inside that interval")
         return self._put({**self.placed, str(operation): _units(self.chart, at)})
 
     def order(self, *numbers: int | str) -> str:
@@ -357,7 +357,8 @@ def placing_table(found: Sequence[Operation], kind: Model | None, consistency: s
         PlacingError: the history is too long, or no order is looked for in this consistency.
     """
     if consistency not in PLACING or kind is None:
-        raise PlacingError(f"points can be placed for {', '.join(PLACING)}, but not for {consistency}")
+        raise PlacingError(f"points can be placed for the models {', '.join(map(repr, PLACING))}, but not for "
+                           f"{consistency!r}")
     if len(found) > MOST_PLACED:
         raise PlacingError(f"a puzzle can have at most {MOST_PLACED} operations, but this history has {len(found)}")
     several = len({op.key for op in found}) > 1

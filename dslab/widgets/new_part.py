@@ -100,7 +100,7 @@ def draft_part(lab: Any, node: str | None = None, branch: str | None = None) -> 
     with captured(), _imported(fields) as module:
         if experiences(replay(module.SYSTEM, case)) != experiences(replay(system, case)):
             raise DslabError(
-                "The code in Script does not reproduce this run. If you have edited a class, rerun the lab."
+                "The code in the Script tab does not reproduce this run. If you have edited a class, rerun the lab."
             )
         if getattr(module, faulty.__name__, None) is module.Faulty:
             fields["faulty"] = faulty.__name__  # tells the build which lines a model answer may keep
@@ -152,8 +152,8 @@ def _imported(fields: dict[str, str]) -> Iterator[Any]:
         exec(Template(source).substitute(fields, outcome="{}", in_every_run="", in_some_run=""), vars(module))
     except Exception as error:  # it is the lecturer's code
         raise DslabError(
-            f"The code in Script cannot rebuild this system ({type(error).__name__}: {error}). Define its classes and "
-            "functions at the top level of a notebook cell, and rerun the lab."
+            f"The code in the Script tab cannot rebuild this system ({type(error).__name__}: {error}). Define its "
+            "classes and functions at the top level of a notebook cell, and rerun the lab."
         ) from error
     else:
         yield module

@@ -68,7 +68,8 @@ class Prediction:
         ):
             raise PredictionError("a prediction needs two or more options (id, text, feedback), each with a unique id")
         if self.right not in ids:
-            raise PredictionError(f"the right option {self.right!r} is not among {', '.join(ids)}")
+            raise PredictionError(f"the right option {self.right!r} is not among the options "
+                                  f"({', '.join(map(repr, ids))})")
         if self.shuffle:
             object.__setattr__(self, "options", _shuffled(self.question, self.options))
 

@@ -78,8 +78,7 @@ class Properties:
         name = getattr(prop, "__name__", None)
         if not callable(prop) or not isinstance(name, str) or name == "<lambda>":
             raise DslabError(
-                f"a property must be a named function, written with `def` such as "
-                f"`def one_leader(world): ...`, not {prop!r}"
+                f"a property must be a named function, not {prop!r}. Define it as in `def one_leader(world): ...`"
             )
         if name not in self.own and any(name == known.__name__ for _, known in self.listed()):
             raise DslabError(f"{self.system.name} already has a property {name!r}; give yours a different name")

@@ -79,7 +79,7 @@ def test_a_case_of_the_explorer_is_made_smaller_on_its_own_system():
 
     system = System(Listener, 2, always=[in_order], network=Network(latency=1))
     found = explore(system)
-    with pytest.raises(DslabError, match=r"with system\.stepped\(\) it does"):
+    with pytest.raises(DslabError, match=r"except with `system\.stepped\(\)`"):
         minimise(system, found.case, "in_order")
     assert minimise(found.system, found.case, "in_order").case.schedule == found.case.schedule
 

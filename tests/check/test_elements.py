@@ -56,7 +56,7 @@ def test_recorded_workloads(model, told, right, why, tmp_path, capsys):
 
 @pytest.mark.parametrize(("model", "told", "says"), [
     ("total-queue", [("add", 1)], "line 1: a total-queue does not support 'add', only enqueue, dequeue, drain"),
-    ("counter", [("add", "x")], "line 1: add on a counter requires a number, not x"),
+    ("counter", [("add", "x")], "line 1: a counter's 'add' operation requires a number, not x"),
 ])
 def test_what_they_do_not_know_is_refused(model, told, says, tmp_path, capsys):
     (tmp_path / "history.jsonl").write_text(recorded(*told))

@@ -155,7 +155,7 @@ def test_raft_without_a_durable_vote_elects_two_leaders():
     assert broken.system.code.endswith(".stepped()")
     sound = explore(raft.cluster(3, clients=0), timeouts={"election": 2})
     assert sound.result == "exhausted" and sound.goals == {"has_leader": True, "commits": False}
-    assert not sound.passed and "commits was never reached, so the search has not passed" in repr(sound)
+    assert not sound.passed and "The search has not passed, because no run reached the goal 'commits'" in repr(sound)
     assert sound.text.startswith("The search tried every run") and "No run reached commits" in sound.text
 
 
@@ -568,7 +568,7 @@ def test_search_goes_on_where_a_goal_was_met():
     assert second.result == "violated" and replays(second)
     verbs = [action["do"] for action in second.case.schedule]
     assert verbs.count("timeout") == 2 and verbs.index("crash") > verbs.index("deliver")
-    with pytest.raises(ScheduleError, match="commits was never reached"):
+    with pytest.raises(ScheduleError, match="the goal 'commits' was never reached"):
         first.where("commits")
     with pytest.raises(ScheduleError, match="no goal 'peace'"):
         first.where("peace")
@@ -663,15 +663,17 @@ def test_property_that_cannot_be_judged_is_no_pass():
 
 @pytest.mark.parametrize(("arguments", "words"), [
     ({"network": "twice"}, "network must be"), ({"search": "wide"}, "search must be one of"),
-    ({"crashes": -1}, "crashes must be"),
-    ({"copying": "none"}, "copying must be"), ({"timeouts": {"election": -1}}, r"timeouts\['election'\] must be"),
-    ({"requests": [{"command": "x=1", "to": "n9"}]}, "to must be"), ({"symmetry": True}, "does not say which nodes"),
+    ({"crashes": -1}, "`crashes` must be"),
+    ({"copying": "none"}, "copying must be"), ({"timeouts": {"election": -1}}, r"`timeouts\['election'\]` must be"),
+    ({"requests": [{"command": "x=1", "to": "n9"}]}, "'to' must be"),
+    ({"symmetry": True}, "does not say which nodes"),
     ({"traitors": {"n1": [{"colour": "red"}]}}, "no message has a field 'colour'"),
     ({"traitors": ["n1"]}, "traitors must be a dict"), ({"traitors": {"n1": {"term": 2}}}, "n1's lies must be a list"),
     ({"timeouts": {"electoin": 3}}, "no timer 'electoin'; the timers are .*election"),
-    ({"timeouts": "any"}, "timeouts must be a whole number"), ({"states": "x"}, "states must be"),
-    ({"states": -1}, "states must be"), ({"depth": "a"}, "depth must be"), ({"depth": -1}, "depth must be"),
-    ({"memory": -1}, "memory must be"), ({"seed": "q"}, "seed must be"), ({"goals": never}, "goals must be a list"),
+    ({"timeouts": "any"}, "`timeouts` must be a whole number"), ({"states": "x"}, "`states` must be"),
+    ({"states": -1}, "`states` must be"), ({"depth": "a"}, "`depth` must be"), ({"depth": -1}, "`depth` must be"),
+    ({"memory": -1}, "`memory` must be"), ({"seed": "q"}, "`seed` must be"),
+    ({"goals": never}, "goals must be a list"),
     ({"always": [3]}, "always must be a list"), ({"requests": ["x=1"]}, "requests must be a list"),
     ({"start": 3}, "start must be the result of")])
 def test_wrong_arguments_are_named(arguments, words):
@@ -880,5 +882,6 @@ def test_symmetry_is_refused_where_a_handler_compares_names():
 def test_a_search_without_a_step_proves_nothing_and_says_what_to_allow():
     found = explore(System(Greeter, 2, always=[nobody_is_senior]))
     assert (found.result, found.transitions, found.passed) == ("exhausted", 0, False)
-    assert str(found) == "exhausted: nothing could happen, which proves nothing; allow timers to expire (timeouts=1)"
+    assert str(found) == (
+        "exhausted: no step was possible, so the search proves nothing. Allow timers to expire (timeouts=1)")
     assert "requests=" in str(explore(raft.cluster(3), goals=())) and "timeouts=1" in str(explore(raft.cluster(3)))

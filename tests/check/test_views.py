@@ -223,7 +223,7 @@ def test_bounded():
 
 def test_refused_questions():
     append = [Operation("a", "append", "x", "1", None, 0, 1)]
-    with pytest.raises(HistoryError, match="defined for reads and writes"):
+    with pytest.raises(HistoryError, match="defined only for reads and writes"):
         causal.check(append, "key-value", "causal")
     with pytest.raises(HistoryError, match="no view-based consistency model 'casual'"):
         causal.check([], "register", "casual")

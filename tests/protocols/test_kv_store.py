@@ -116,7 +116,7 @@ def test_a_saved_raft_carries_the_service_and_no_other_code_runs(tmp_path, capsy
         ("added", [], "def disk():\n    return raft.Server.durable\nprint('ran')"), ("magic", [], "%time 1"),
         ("a-exercise", ["exercise"], "class Restarting(raft.steps.Committed):\n    durable = disk()"),
         ("a-check", ["check"], "print('ran')")))
-    assert capsys.readouterr().out == "This Raft uses your Restarting. The earlier steps use the ready-made code.\n"
+    assert capsys.readouterr().out == "This Raft uses your `Restarting`. The earlier steps use the ready-made code.\n"
     told = SERVICE.random_history(type("Mine", (kv_store.ReadyService, mine), {}), 1)
     assert not wrong_result(told) and not no_reply(told)
 

@@ -196,6 +196,6 @@ def test_wrong_arguments_are_explained():
     for given, said in [({"t1": names["add"]}, "define `add` in a cell or a file"),
                         ({"t1": None}, "defined with `def`"),
                         ({}, "specify the cells and threads"), ({"t1": add, "ends": {"y": 1}}, "the cells are x"),
-                        ({"t1": add, "alone": "critical"}, "a thread calls: 'add'")]:
+                        ({"t1": add, "alone": "critical"}, "a thread calls; the threads call 'add'")]:
         with pytest.raises(DslabError, match=said):
             Threads({"x": 0}, **given)

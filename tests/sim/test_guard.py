@@ -106,7 +106,7 @@ class SharesAtClass(Node):
 
 @pytest.mark.parametrize(("cls", "words"), [
     (ReadsClock, ("n1", "go", "time", "self.now")),
-    (ReadsClockThroughHelper, ("n1", "go (through helper)", "self.now")),
+    (ReadsClockThroughHelper, ("n1", "`go` (through `helper`)", "self.now")),
     (DrawsGlobally, ("n1", "go", "self.random")),
     (DrawsByName, ("n1", "randint", "self.random")),
     (ImportsInside, ("n1", "datetime", "self.now")),

@@ -71,14 +71,14 @@ def test_canonical_form_is_sorted_and_drops_defaults():
     ([{"at": 1, "do": "crash", "nod": "n1"}], "no argument 'nod'"),
     ([{"at": 1, "do": "partition", "groups": [["n1"], ["n1"]]}], "at most once"),
     ([{"at": 1, "do": "partition", "groups": [["n1", "zz"]]}], "there is no 'zz'"),
-    ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "loss": 2}], "loss must be None or a probability"),
-    ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "latency": [9, 1]}], "latency must be"),
+    ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "loss": 2}], "'loss' must be None or a probability"),
+    ([{"at": 1, "do": "link", "source": "n1", "target": "n2", "latency": [9, 1]}], "'latency' must be"),
     ([{"at": 1, "do": "cut", "source": "n1", "target": "n1"}], "link to itself"),
     ([{"at": 1, "do": "join", "node": "n1", "to": "n1"}], "cannot join through itself"),
-    ([{"at": 1, "do": "join", "node": "c1"}], "node must be one of n1, n2, n3"),
+    ([{"at": 1, "do": "join", "node": "c1"}], "'node' must be one of n1, n2, n3"),
     ([{"at": 1, "do": "leave"}], "is missing 'node'"),
-    ([{"at": 1, "do": "request", "command": {1, 2}, "to": "c1"}], "to must be"),
-    ([{"at": 1, "do": "request", "command": object()}], "command must be plain data"),
+    ([{"at": 1, "do": "request", "command": {1, 2}, "to": "c1"}], "'to' must be"),
+    ([{"at": 1, "do": "request", "command": object()}], "'command' must be plain data"),
 ])
 def test_a_bad_schedule_is_refused_in_one_sentence(bad, says):
     with pytest.raises(ScheduleError) as caught:

@@ -44,7 +44,7 @@ def test_equal_graphs_give_equal_runs():
 
 @pytest.mark.parametrize(("graph", "words"), [
     ([(0, 1)], "must be a networkx graph"), (nx.Graph, "must be a networkx graph"), (nx.Graph(), "1 to 10,000"),
-    ({"a": "b", "b": "a"}, "must be a list"), ({1: 2}, "must be a list"), ({1: [2]}, "n2 is a neighbour of 1"),
+    ({"a": "b", "b": "a"}, "must be a list"), ({1: 2}, "must be a list"), ({1: [2]}, "n2 is a neighbour of n1"),
     ({1: [], "n1": []}, "both be called n1"), ({1.5: []}, "not a valid server name"),
     ({1: [[1]]}, "not a valid server name"),
     ({"": []}, "not a valid server name"), ({"c1": []}, "name of a client"),

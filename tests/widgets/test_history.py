@@ -100,7 +100,7 @@ def test_what_cannot_be_placed_is_refused_with_a_reason() -> None:
     ]
     chart = HistoryChart(ops, puzzle=True)
     for wrong, words in (
-        (lambda: chart.place(0, 5), "A runs from 0 to 5; 5 is not inside that interval"),
+        (lambda: chart.place(0, 5), "A runs from 0 to 5; 5 is not strictly inside that interval"),
         (lambda: chart.place(9, 1), "there is no operation 9; choose from A, B, C"),
         (lambda: chart.place("B", 7), "B failed, so it has no effect and cannot be placed"),
         (lambda: chart.order(0, 0), "only once"),

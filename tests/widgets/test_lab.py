@@ -220,7 +220,7 @@ def test_undo_and_redo_reach_the_browser(lab: Lab) -> None:
     assert browser("delete", branch="B") == {
         "id": 6,
         "ok": False,
-        "error": "branch B is pinned; unpin it before deleting B",
+        "error": "branch B is pinned; unpin it first",
     }
     browser("pin", branch="B", pinned=False)
     assert browser("delete", branch="B")["ok"] and lab.branch == "A"
@@ -280,11 +280,11 @@ def test_a_fork_sends_nothing_but_its_own_part_before_it_answers(lab: Lab) -> No
 
 
 BAD = [
-    (lambda lab: lab.crash("n9"), "crash: node must be one of n1, n2, n3, n4, n5, c1, not 'n9'"),
+    (lambda lab: lab.crash("n9"), "crash: 'node' must be one of n1, n2, n3, n4, n5, c1, not 'n9'"),
     (lambda lab: lab.crash(), "crash is missing 'node'"),
     (lambda lab: lab.crash("n1", at=-1), "crash: 'at' must be a number of ms"),
-    (lambda lab: lab.crash("n1", "n2"), "crash takes node and at="),
-    (lambda lab: lab.partition(["n1"], ["n1"]), "partition: groups must be a list of groups"),
+    (lambda lab: lab.crash("n1", "n2"), "too many positional arguments for `crash`, which takes 'node'"),
+    (lambda lab: lab.partition(["n1"], ["n1"]), "partition: 'groups' must be a list of groups"),
     (lambda lab: lab.request(object()), "class object is not plain data"),
     (lambda lab: lab.request("\ud800"), "request: the text contains an invalid Unicode character"),
     (lambda lab: lab.seek(99_999), "the cursor's time must be a number from 0 to 1500"),

@@ -64,7 +64,7 @@ def test_a_wrong_call_is_one_line_in_the_notebook(notebook: Any) -> None:
     """The student sees the sentence and no traceback."""
     error = notebook.cells[4].outputs[0]
     assert error.output_type == "error" and len(error.traceback) == 1
-    assert error.traceback[0].startswith("ScheduleError: crash: node must be one of n1, n2")
+    assert error.traceback[0].startswith("ScheduleError: crash: 'node' must be one of n1, n2")
 
 
 def test_a_published_notebook_exports_to_html_with_the_picture_and_to_latex_without_svg_tools(

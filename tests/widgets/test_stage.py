@@ -45,7 +45,7 @@ def test_the_chosen_field_travels_in_picture_and_code():
 
 @pytest.mark.parametrize("wrong", ["nubmer", "", ["number"], 3, "contact"])
 def test_a_field_that_no_server_shows_is_refused(wrong):
-    with pytest.raises(NodeError, match=r"beside must name one field .* choose from 'number', 'successor'"):
+    with pytest.raises(NodeError, match=r"`beside` must name one field .* choose from 'number', 'successor'"):
         Lab(ring.cluster(3), until=1, beside=wrong)
 
 

@@ -107,8 +107,8 @@ def check(operations: Sequence[Operation], model: str = "register", consistency:
     kind, keeps = model_of(operations, model, initial), keeps_of(consistency)
     for one in operations:
         if one.do not in KINDS:
-            raise HistoryError(f"{consistency} is defined for reads and writes, not for {one.do!r}: "
-                               "check sequential or linearizable instead")
+            raise HistoryError(f"{consistency!r} is defined only for reads and writes, not for {one.do!r}: check "
+                               "'sequential' or 'linearizable' instead")
     try:
         found, core, spent = _decided(operations, kind, keeps, steps)
     except OutOfBudget:

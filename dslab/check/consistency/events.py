@@ -164,13 +164,15 @@ def _event(place: int, line: int, fields: Any) -> Event:
     kind = _name(named.get("type"))
     kind = kind.strip().lower() if isinstance(kind, str) else kind
     if kind not in TYPES:
-        raise HistoryError(f"line {line}: the type of an event must be one of {', '.join(TYPES)}, not {kind}")
+        raise HistoryError(f"line {line}: the type of an event must be one of {', '.join(map(repr, TYPES))}, not "
+                           f"{kind!r}")
     if _too_deep(fields):
         raise HistoryError(f"line {line}: brackets are nested more than {DEEPEST} deep")
     process, do = _process(named.get("process")), _name(named.get("f"))
     for name, told in (("process", process), ("f", do)):
         if isinstance(told, (list, Mapping)):
-            raise HistoryError(f"line {line}: the {name} of an event must be a number or a name, not {str(told)[:60]}")
+            raise HistoryError(f"line {line}: the field {name!r} of an event must be a number or a name, not "
+                               f"{str(told)[:60]}")
     return Event(place, line, process, kind, do, hashable(_unlike_numbers(named.get("key"))),
                  _unlike_numbers(named.get("value")), named)
 

@@ -94,7 +94,8 @@ def porcupine_kv(text: str | Recording) -> list[Operation]:
     found = []
     for question, answer in paired(recording(text).events):
         if question.do not in ("get", "put", "append"):
-            raise HistoryError(f"line {question.line}: an operation must be get, put or append, not {question.do}")
+            raise HistoryError(f"line {question.line}: an operation must be 'get', 'put' or 'append', not "
+                               f"{question.do!r}")
         if question.key is None:
             raise HistoryError(f"line {question.line}: {question.do} needs a :key")
         texts = [None if event is None else event._replace(value=_text(event.value)) for event in (question, answer)]

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from dslab.sim.wording import listed
+
 from .history import LEGAL, OK, UNKNOWN, VIOLATION, HistoryError, HistoryVerdict, Operation, in_order, told
 from .objects import model_named
 from .ordering import allowed
@@ -121,4 +123,4 @@ def _why(history: Sequence[Operation], stuck: int, part: Sequence[int]) -> str:
         return f"`{history[stuck]}` cannot be placed in any valid order, whatever else happened"
     if len(others) > 6:
         others[5:] = [f"{len(others) - 5} more"]
-    return f"`{history[stuck]}` cannot be placed in any valid order together with {' and '.join(others)}"
+    return f"`{history[stuck]}` cannot be placed in any valid order together with {listed(others)}"

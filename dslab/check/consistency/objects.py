@@ -84,12 +84,13 @@ class Model(NamedTuple):
             for text in (operation.argument, operation.result):
                 if not isinstance(text, str) and (text is not None or operation.do == "append"
                                                   and text is operation.argument):
-                    raise HistoryError(f"{where}{operation.do} in the {self.name} model takes and returns strings, not "
-                                       f"{told(text)}")
+                    raise HistoryError(f"{where}in the {self.name} model, {operation.do!r} takes and returns strings, "
+                                       f"not {told(text)}")
         if self.step is counter_step:
             number = operation.argument if operation.do == "add" else operation.result
             if not isinstance(number, (int, float)) and (operation.do == "add" or operation.status == OK):
-                raise HistoryError(f"{where}{operation.do} on a {self.name} requires a number, not {told(number)}")
+                raise HistoryError(f"{where}a {self.name}'s {operation.do!r} operation requires a number, not "
+                                   f"{told(number)}")
         if self.step is set_step and operation.do == "read" and operation.status == OK:
             shown_items(operation)
 

@@ -88,7 +88,8 @@ def _parts(operation: Operation, kind: str) -> tuple[tuple[str, Any, Any], ...]:
     where = f"line {operation.line}: " if operation.line else ""
     parts = operation.result if operation.status == OK and operation.result is not None else operation.argument
     if operation.do != "txn" or not isinstance(parts, (tuple, list)):
-        raise HistoryError(f"{where}a transaction must be a list of [do key value], not {operation.do} {told(parts)}")
+        raise HistoryError(f"{where}a transaction must be a list of [operation key value] triples, not {operation.do} "
+                           f"{told(parts)}")
     result = []
     for part in hashable(parts):
         if not isinstance(part, tuple) or len(part) not in (2, 3) or part[0] not in READS | WRITES[kind]:

@@ -107,7 +107,8 @@ def judge_calls(
     """
     cases = [Situation(*one) for one in situations]
     if not cases or not all(isinstance(case.arguments, tuple) for case in cases):
-        raise DslabError(f"{name}: pass judge_calls at least one situation, each with a tuple of arguments, as in (5,)")
+        raise DslabError(f"{name}: `judge_calls` needs at least one situation, each with a tuple of arguments, as in "
+                         "(5,)")
     if not callable(answer):
         raise wrong_answer(name, f"the answer must be a function, not {_shown(answer)}: define it with `def`, using "
                                  "the name given in the cell.")

@@ -187,7 +187,7 @@ def _schedule(case: Case, trace: Trace, shortened: bool) -> list[str]:
     size = f"{count(len(trace.servers), 'server')}, seed {case.seed}, {count(len(case.schedule), 'action')}"
     lines, ends = schedule_lines(case), MOST_ACTIONS // 2 - 1
     if not case.schedule and (faults := network_faults(trace)):
-        lines = [f"  No action is needed, but the network itself {faults}."]
+        lines = [f"  The schedule is empty, but the network itself {faults}."]
     if len(lines) > MOST_ACTIONS and not shortened:
         lines[ends:-ends] = [f"      ... The lab shows {len(lines) - 2 * ends} more actions here."]
     return ["", f"The {'shortest ' * shortened}schedule that causes this ({size}):", *lines]
@@ -197,7 +197,7 @@ def schedule_lines(case: Case) -> list[str]:
     """The actions, numbered in order of time, as the calls that make them."""
     actions = sorted(case.schedule, key=lambda action: action["at"])
     return [f"  {number:2}. {call(action)}" for number, action in enumerate(actions, start=1)] or [
-        "  No action is needed. The run fails even without any faults."
+        "  The schedule is empty. The run fails even without any faults."
     ]
 
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from dslab.sim import System
 from dslab.sim.case import Case
 from dslab.sim.errors import ScheduleError
-from dslab.sim.wording import count
+from dslab.sim.wording import count, listed
 
 from ..invariants import AFTER_FAULTS, Verdict
 from ..steps_text import numbered_steps, trace_of
@@ -104,7 +104,7 @@ class Exploration:
             raise ScheduleError(f"this search had no goal {goal!r}; available goals: {', '.join(names) or 'none'}")
         states = tuple(self.space.goal_states[names.index(goal)])
         if not states:
-            raise ScheduleError(f"{goal} was never reached, so no search can start from there")
+            raise ScheduleError(f"the goal {goal!r} was never reached, so no search can start from there")
         return Stage(self, states, goal)
 
     def canonical(self, state: int) -> int:
@@ -240,7 +240,7 @@ class Exploration:
         if self.result == BUDGET_SPENT:
             told = f"budget spent ({self.why}): the search found nothing in {seen}; this proves nothing about the rest"
         elif not self.transitions:
-            told = f"exhausted: nothing could happen, which proves nothing; allow {self._to_allow()}"
+            told = f"exhausted: no step was possible, so the search proves nothing. Allow {self._to_allow()}"
         elif self.not_evaluable:
             told = f"exhausted, but not every property can be judged, so the search has not passed ({seen})"
         elif not self._has_properties:
@@ -257,8 +257,8 @@ class Exploration:
         if self.transitions and (idle := idle_timers(self.space)):
             told += f"; timers that never expired: {', '.join(idle)}"
         if unmet:
-            were = "was" if len(unmet) == 1 else "were"
-            told += f"; but {' and '.join(unmet)} {were} never reached, so the search has not passed"
+            goals = "goal" if len(unmet) == 1 else "goals"
+            told += f". The search has not passed, because no run reached the {goals} {listed(map(repr, unmet))}"
         if self.not_evaluable:
             told += "; could not be judged: " + ", ".join(f"{name} ({why})" for name, why in self.not_evaluable.items())
         return told

@@ -41,7 +41,7 @@ def check_numbers(numbers: Mapping[str, Any], timeouts: Any, system: System) -> 
         given = {**numbers, "timeouts": 0 if timeouts is None else timeouts}
     for name, value in given.items():
         if isinstance(value, bool) or not isinstance(value, int) or value < 0:
-            raise ScheduleError(f"{name} must be a whole number, 0 or more, not {value!r}")
+            raise ScheduleError(f"`{name}` must be a whole number, 0 or more, not {value!r}")
     if isinstance(timeouts, Mapping):
         known = dict.fromkeys(name[3:-8] for cls in system.classes.values() for name in dir(cls)
                               if name.startswith("on_") and name.endswith("_timeout"))

@@ -142,7 +142,7 @@ def _check_arguments(
     if events is not None and (type(events) is not int or events < 1):
         raise ScheduleError(f"events must be a whole number of at least 1, not {events!r}")
     if type(until) not in (int, float) or not 1 <= until <= LONGEST_MS:
-        raise ScheduleError(f"until must be a number of ms from 1 to {LONGEST_MS:,}, not {until!r}")
+        raise ScheduleError(f"`until` must be a number of ms from 1 to {LONGEST_MS:,}, not {until!r}")
 
 
 def _usual_workload(system: System, offer: Any) -> Workload | None:

@@ -114,7 +114,7 @@ class _Trial:
         state = trace.state_at(len(trace) - 1)
         if any(state[server]["parent"] is None for server in left):
             return None
-        reached = f"a wave from {left[0]} reaches all the other running servers: {', '.join(left[1:])}."
+        reached = f"a wave from {left[0]} reaches all the other running servers ({', '.join(left[1:])})."
         if not crashed:
             return f"Without a crash, {reached}", "An empty list means that no crash is needed. Is that what you found?"
         return f"After these crashes, {reached}", "Which servers were left in the graph that your function tested?"

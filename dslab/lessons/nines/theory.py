@@ -34,7 +34,7 @@ def false_steps(rows: Sequence[Row]) -> Iterator[tuple[str, str]]:
     service, servers = rows[0], [row for row in rows if isinstance(row.design, float)]
     for one in servers:
         if _differs(day := len(_by_day(one.down)), len(one.down) / 2):
-            yield "step 1", f"{one.name} is down for {day:,} hours during the day and {len(one.down) - day:,} at night"
+            yield "step 1", f"{one.name} is down for {day:,} daytime hours and {len(one.down) - day:,} night-time hours"
             break
     first: dict[tuple[bool, ...], int] = {}
     for hour in range(SEARCHED):

@@ -78,4 +78,4 @@ def check_so_far(own: type) -> None:
     else:
         completed = type(own.__name__, (own, step.ready), {name: getattr(step.ready, name) for name in missing})
         verify(own.__name__, completed, step.cluster, like=step.like, cases=step.cases)
-        print(f"Every property held with your {listed(written)}. Next, write {missing[0]}.")
+        print(f"Every property held with your {listed(f'`{name}`' for name in written)}. Next, write `{missing[0]}`.")

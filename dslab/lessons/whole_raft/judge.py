@@ -51,7 +51,7 @@ QUESTIONS = {
     "Votes": "What does a server check before it grants or counts a vote, and when may it forget its own?",
     "Entries": "Where does this entry come from, and does `role` reflect what the server is actually doing?",
     "Commits": "What did the leader count before it committed this entry, and may a follower delete it?",
-    "Requests are answered": "Is there a leader at the end, is the request in its log, and what is it waiting for?",
+    "Requests are answered": "Is there a leader at the end, and if the request is in its log, why has it not replied?",
 }
 
 _passed: WeakKeyDictionary[type, set[str]] = WeakKeyDictionary()    # "timers" and visible steps, which others need

@@ -116,7 +116,8 @@ TARGETS = {
                "Which entries does a follower receive even though it already has them?")),
     "low latency": (
         Target("latency", "ms per write, on average", 50, _write_ms, (1,),
-               "What does a new entry wait for before it is sent, and a committed one before it is answered?"),
+               "What does your leader wait for before it sends a new entry, or before it replies once the entry is "
+               "committed?"),
         Target("election", "ms for a write sent just as the leader crashes (median of five runs)", 700,
                _failover_ms, (1, 2, 3, 4, 5),
                "How long does the election take, and how does the client find the winner?")),

@@ -42,7 +42,8 @@ def differing(answer, nodes=2, **options):
             below, leaves = found
             for given in (below, leaves):
                 if not isinstance(given, (list, tuple)) or any(node not in mine for node in given):
-                    raise TypeError(f"{wanted}. For the hashes {dict(theirs)!r} it returned {given!r} as one of them")
+                    raise TypeError(f"{wanted}. For the hashes {dict(theirs)!r} it returned a pair that contains "
+                                    f"{given!r}")
                 if len(set(given)) < len(given):
                     raise TypeError(f"{answer.__name__} returned {given!r}, which names a node twice")
             short = [node for node in leaves if len(node) != self.depth]

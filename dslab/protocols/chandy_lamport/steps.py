@@ -100,7 +100,7 @@ class _Books:
     def enter(self, event: Event, got: MessageRecord | None, sent: list[MessageRecord]) -> None:
         if got is not None and got.type == "Transfer" and got.source in self.peers:
             amount = got.fields["amount"]
-            self.story.append(f"{amount} arrives from {got.source}")
+            self.story.append(f"a payment of {amount} arrives from {got.source}")
             self.balance += amount
             book = self.early if self.recorded is None else self.channels if got.source in self.waiting else self.late
             book[got.source] += amount
@@ -109,11 +109,11 @@ class _Books:
             self.waiting.remove(got.source)
             self.recorded = self.balance if self.recorded is None else self.recorded
         elif event.detail == "snapshot" and self.recorded is None:
-            self.story.append("it starts the snapshot")
+            self.story.append("the snapshot starts")
             self.recorded = self.balance
         for m in sent:
             if m.type == "Transfer":
-                self.story.append(f"it pays {m.fields['amount']} to {m.target}")
+                self.story.append(f"{self.bank} pays {m.fields['amount']} to {m.target}")
                 self.balance -= m.fields["amount"]
             elif m.type == "Marker":
                 self.markers.append(m.target)

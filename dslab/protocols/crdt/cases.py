@@ -103,7 +103,7 @@ ADDED_AGAIN = _case(
      _asks(260, "read", "n2", "c2")],
     until=320,
     catalogue="S19",
-    question="Which adds of milk had the remove seen?",
+    question="Which additions of milk had the removal seen?",
 )
 
 ADD_AND_REMOVE = _case(

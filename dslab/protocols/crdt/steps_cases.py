@@ -107,7 +107,8 @@ ADDED_AGAIN = _case(
      _asks(700, "read", "n2", "c2")],
     until=900,
     catalogue="S19",
-    question="Which add of milk had the remove seen, and how can every replica tell that add from a later one?",
+    question="Which addition of milk had the removal seen, and how can every replica tell that addition from a later "
+             "one?",
 )
 
 ADD_AND_REMOVE = _case(
@@ -123,7 +124,7 @@ ADD_AND_REMOVE = _case(
     ],
     until=1_200,
     catalogue="S19",
-    question="n1 had not heard of n2's add when it removed milk. Which add should its remove undo?",
+    question="n1 had not heard of n2's addition when it removed milk. Which addition should its removal undo?",
 )
 
 STAYS_AWAY = _case(
@@ -168,7 +169,7 @@ TWO_ADD_ONE_REMOVES = _case(
     ],
     until=1_500,
     nodes=3,
-    question="There are two adds of milk, and n3 has seen both. How many does its remove undo?",
+    question="Milk was added twice, and n3 has seen both additions. How many does its removal undo?",
 )
 
 OFTEN_REMOVED = _case(

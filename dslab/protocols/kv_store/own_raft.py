@@ -31,7 +31,7 @@ def read(notebook: str | Path) -> type[Skeleton]:
         return Restarted
     own = [cls.__name__ for cls in reversed(found.__mro__) if cls.__module__ == MODULE]
     ready = " The earlier steps use the ready-made code." * any(cls in Restarted.__mro__[:4] for cls in found.__mro__)
-    print(f"This Raft uses your {listed(own)}.{ready}")
+    print(f"This Raft uses your {listed(f'`{name}`' for name in own)}.{ready}")
     return found
 
 

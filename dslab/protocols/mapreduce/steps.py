@@ -108,7 +108,7 @@ class Check(NamedTuple):
             return feedback_lines((YOURS, f"sends {kind} to the worker {last.node}, which cannot handle it"),
                                   question=self.SENDING)
         if timer := re.search(r"timer '([mr]\d+)' has no handler", told):
-            return feedback_lines((YOURS, f"sets a timer called {timer[1]}, but each name needs its own handler"),
+            return feedback_lines((YOURS, f"sets a timer called {timer[1]!r}, but has no handler for that name"),
                                   question="Could you use `self.now`, or a single timer, for all tasks?")
         if last.kind != "deliver" or last.node != COORDINATOR or not ("KeyError" in told or "ValueError" in told):
             return []
@@ -180,7 +180,7 @@ def _incomplete(told: list[MessageRecord], name: str, found: list[str], right: l
 def _too_late(case: Case, trace: Trace, told: list[MessageRecord]) -> list[str]:
     deadline, most_events = _limits(case)
     limit = deadline if case.schedule else QUICK
-    expected, end = ("Expected", f"Finished within {limit // 1000} s"), _heard(told, "Finished")
+    expected, end = ("Expected", f"sends `Finished` within {limit // 1000} s"), _heard(told, "Finished")
     if end and end[0].sent_us <= limit * 1000:
         return []
     if end:

@@ -112,7 +112,7 @@ def cluster(nodes: int = 3, *, server: type[Server] = Server, latency: Any = 10,
     """Servers that compete for locks. The options are attributes of `Server`: starts, orders, turns and work."""
     orders = options.get("orders", server.orders)
     if isinstance(orders, str) or not orders or not all(isinstance(order, str) and order.isalpha() for order in orders):
-        raise NodeError("orders must list each server's locks as letters, such as (\"AB\", \"BA\"), not "
+        raise NodeError("`orders` must list each server's locks as letters, such as (\"AB\", \"BA\"), not "
                         f"{orders!r:.40}")
     return System(server, nodes, network=Network(latency=latency), options=options, name="mutual_exclusion",
                   always=(one_holder, no_deadlock), eventually=(all_served,))

@@ -45,9 +45,9 @@ class Skeleton(quorum.Coordinator):
         missing = [name for name in ("versions", "requests", "counter", "reads", "writes", "latest")
                    if getattr(self, name) is None]
         if missing:
-            raise TypeError(f"{type(self).__name__} has started but is missing {', '.join(missing)}. self.forget() "
-                            "sets reads, writes and latest. Every other attribute must be durable or be set in "
-                            "on_start")
+            raise TypeError(f"{type(self).__name__} has started but has not set "
+                            f"{', '.join(f'self.{name}' for name in missing)}. Calling self.forget() sets reads, "
+                            "writes and latest. Every other attribute must be durable or be set in on_start")
         super().on_client_request(sender, m)
 
     def held(self, key):

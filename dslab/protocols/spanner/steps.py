@@ -182,7 +182,7 @@ class Runs(NamedTuple):
                 return wrong
         if len(trace) > 500 and trace.events[-500].time_us == trace.events[-1].time_us:
             node = next(event.node for event in reversed(trace.events) if event.node in watches) or ""
-            return _lines("time passes between its timers", "it keeps setting a timer of 0 ms",
+            return _lines("waits before checking again", "keeps setting a timer of 0 ms",
                           watches[node].why_it_spins(trace.events[-1].time_us / 1000 + ahead.get(node, 0)))
         if not self.waits and any(one.due for one in watches.values()):
             return []

@@ -188,5 +188,5 @@ def cluster(nodes: int = 4, *, server: type[Node] = Server, watches: dict[str, s
                     options={"watches": pairs, "helpers": helpers, "in_turns": in_turns})
     for one, other in pairs:
         if one == other or one not in system.classes or other not in system.classes:
-            raise ScheduleError(f"in watches, {one!r} cannot ping {other!r}: name two of the servers n1 to n{nodes}")
+            raise ScheduleError(f"in `watches`, {one!r} cannot ping {other!r}: name two of the servers n1 to n{nodes}")
     return system

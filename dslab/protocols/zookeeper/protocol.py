@@ -66,7 +66,10 @@ def cluster(
     timeouts = {"session_timeout": session_timeout, "sync_limit": sync_limit}
     for name, ms in timeouts.items():
         if not isinstance(ms, int | float) or ms < MS_PER_SECOND:
-            raise ScheduleError(f"{name} must be at least {MS_PER_SECOND} ms (which represents one second), not {ms!r}")
+            raise ScheduleError(
+                f"{name} must be at least {MS_PER_SECOND} ms (which stands for one real second in this model), not "
+                f"{ms!r}"
+            )
     servers: dict[str, type[Node]] = {f"z{number}": server for number in range(1, nodes + 1)}
     system = System(
         {**servers, FILE: SharedFile},

@@ -141,7 +141,8 @@ def _program(members: Mapping[str, Thread], ends: dict[str, Any], alone: str) ->
             if source.setdefault(function, lines) != lines:
                 raise NodeError(f"two different functions are called {function}; rename one of them")
     if alone and alone not in source:
-        raise NodeError(f"`alone` must be the name of a function that a thread calls: {', '.join(map(repr, source))}")
+        raise NodeError("`alone` must be the name of a function that a thread calls; the threads call "
+                        f"{', '.join(map(repr, source))}")
     threads = [[name, list(dict(thread.source))] for name, thread in members.items()]
     return stored({"threads": threads, "source": source, "ends": ends, "alone": alone})
 

@@ -74,7 +74,8 @@ class Chart(OnPage):
     def set(self, **values: Any) -> None:
         """Moves controls, as in chart.set(tries=2)."""
         for name in values.keys() - self._controls.keys():
-            raise ChartError(f"this chart has no control {name!r}; it has {', '.join(self._controls) or 'none'}")
+            raise ChartError(f"this chart has no control {name!r}; it has "
+                             f"{', '.join(map(repr, self._controls)) or 'none'}")
         checked = self.values | {name: self._controls[name].checked(value) for name, value in values.items()}
         if checked != self.values:
             self.values = checked

@@ -193,7 +193,7 @@ def _server(section: Section, line: Line) -> None:
         mistake(line, "This line belongs in a `backend` section.")
     server = replace(section.default_server, name=_name(line), address=variable(line.words[2]))
     if any(other.name == server.name for other in section.servers):
-        mistake(line, f"Another server is already called {server.name}.")
+        mistake(line, f"Another server is already called `{server.name}`.")
     _set_options(server, line, 3)
     section.servers.append(server)
 
@@ -227,7 +227,7 @@ def _opened(line: Line, before: list[Section]) -> Section:
     section = replace(section, line=line, page_check=None, inherited_check=section.check)
     for one in before:
         if ((one.is_frontend and section.is_frontend) or (one.is_backend and section.is_backend)) and one.name == name:
-            mistake(line, f"Another section is already called {name}.")
+            mistake(line, f"Another section is already called `{name}`.")
     return section
 
 
