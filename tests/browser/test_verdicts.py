@@ -103,6 +103,26 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
     expect(student.cell("start-progress")).to_contain_text("1 of 37 exercises correct")
 
 
+def test_a_check_does_not_judge_deleted_code(student: Student, run_notebook):
+    student.open(ROOT / "notebooks" / "00-start-here.ipynb")
+    for source, words in [
+        (ECHO, "Right."),
+        ("", "contains no code"),
+        ("other = 1", "no longer defines"),
+        ("# def echo_back(command):", "contains no code"),
+        ("def echo_back(command):\n    return 0", "replied with 0"),
+        (" \n", "contains no code"),
+        (ECHO, "Right."),
+    ]:
+        student.cell("start-echo-exercise", source)
+        check = student.cell("start-echo-check")
+        check.get_by_role("button", name="Check my answer").click()
+        expect(check).to_contain_text(words, timeout=60_000)
+    student.cell("start-echo-exercise", "")
+    student.cell("start-echo-check").press("Shift+Enter")
+    expect(check).to_contain_text("contains no code")
+
+
 def test_go_on_leads_to_the_end_of_the_part(student: Student, run_notebook):
     student.open(ROOT / "notebooks" / "00-start-here.ipynb")
     student.run("start-echo-exercise", ECHO)

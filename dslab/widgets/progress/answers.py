@@ -63,6 +63,23 @@ def saved_answer(notebook: Path, exercise: str) -> str | None:
     return None
 
 
+def cells_on_screen(request: dict[str, Any]) -> dict[str, str]:
+    """Returns the text of the answer cells and the student's own, by id. Only our extension sends them with a check."""
+    return {cell["id"]: cell["source"].strip() for cell in (request.get("metadata") or {}).get("dslab_cells") or ()}
+
+
+def is_erased(screen: dict[str, str], exercise: str, ran: str) -> bool:
+    """Whether an answer cell has no code, and the answer that `ran` has not moved to another cell.
+
+    The kernel's history cannot tell, because JupyterLab never sends it an empty cell.
+    """
+    others = dict(screen)
+    source = others.pop(f"{exercise}-exercise", None)
+    if source is None or (ran and ran.strip() in others.values()):
+        return False
+    return not re.sub(r"#.*", "", source).strip()
+
+
 def duplicate_note(request: dict[str, Any], notebook: Path, exercise: Exercise, ran: str) -> tuple[str, bool]:
     """Says which cell counts if several hold an answer; otherwise the text is empty.
 

@@ -245,11 +245,14 @@ class Workspace:
         return any(name in text and name in _names(text)[0] and not changing_line(text, name)
                    for text in texts for name in names)
 
-    def removed_name(self, answer: str, exercise: Exercise) -> str:
+    def removed_name(self, answer: str, exercise: Exercise, screen: dict[str, str]) -> str:
         """Returns a name that the check or the answer needs, and that only a cell's earlier text defined; else ""."""
         present = {cell.code.strip() for cell in self.ran} | set(self._text_by_id.values())
         if exercise.id in _MARKER.findall(answer):      # the marker tells earlier texts where a host sends no ids
             present = {code for code in present if code == answer.strip() or exercise.id not in _MARKER.findall(code)}
+        if screen:      # a cell may have been emptied, or have run before its id could be noted
+            earlier = {answer.strip(), *(self._text_by_id.get(cell) for cell, code in screen.items() if not code)}
+            present -= earlier - set(screen.values())
         for name in sorted({*exercise.names, *_names(answer)[1]} & self.shell.user_ns.keys() - vars(builtins).keys()):
             for code in reversed(self.shell.history_manager.input_hist_raw):
                 if _MAY_DEFINE_ANYTHING.search(code) or re.search(rf"(?:\A\s*%%(?s:.*)|global .*)\b{name}\b", code):

@@ -33,7 +33,17 @@ from dslab.terminal import command_line
 
 from ..error_cards import explain_errors
 from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
-from .answers import Run, digest, duplicate_note, is_model_answer, last_run, normalized, saved_answer
+from .answers import (
+    Run,
+    cells_on_screen,
+    digest,
+    duplicate_note,
+    is_erased,
+    is_model_answer,
+    last_run,
+    normalized,
+    saved_answer,
+)
 from .cards import Cards
 from .files import Workspace, with_files
 from .record import Record
@@ -153,6 +163,7 @@ class _Check:
         run, self.hand_in = _in_files(self.notebook, self.exercise)
         self.run = run or last_run(notebook_shell(), self.name, self.exercise.names if self.exercise else ())
         self.code = self.run.code if self.run else ""
+        self.screen = cells_on_screen(request)
         self.tick = ""      # its line of the record, once it has passed
         self.note, self.is_other_cell = "", False       # if several cells hold an answer
         if self.notebook and self.exercise and request is request_of_person():
@@ -166,6 +177,9 @@ class _Check:
             raise NotJudged(f"{self.name}: {why}") from None
 
     def refuse_failed_answer(self) -> None:
+        if self.exercise and self.exercise.names and is_erased(self.screen, self.name, self.code):
+            raise NotJudged(f"{self.name}: Your answer cell contains no code. Write your answer there, or press "
+                            '"Restore this cell" to start again.') from None
         if not (self.run and self.run.error.startswith(("SyntaxError", "IndentationError"))):
             self.refuse_unusable_answer()       # which reads the cell's imports
         if self.is_other_cell:
@@ -176,7 +190,7 @@ class _Check:
         if self.run and self.run.error:
             raise NotJudged(f"{self.name}: Your answer cell stopped with `{self.run.error}`. Fix the error, run the "
                             "cell, and check again.") from None
-        if _workspace and self.exercise and (name := _workspace.removed_name(self.code, self.exercise)):
+        if _workspace and self.exercise and (name := _workspace.removed_name(self.code, self.exercise, self.screen)):
             raise NotJudged(f"{self.name}: `{name}` is still needed, but the cell that it came from no longer defines "
                             f"it. Run a cell that defines `{name}` and check again.") from None
 
