@@ -54,3 +54,16 @@ def test_the_form_of_a_server_proposes_a_command_and_keeps_a_refused_one(page: P
     command.press("Enter")
     answer(page, python)
     assert [(sent["command"], sent["to"]) for sent in python.schedule()] == [("cart+milk", "n2")]
+
+
+def test_a_refusal_below_the_edge_of_the_window_comes_into_view(page: Page) -> None:
+    python = Lab(raft.cluster(3, clients=2), until=600, start=400)
+    show(page, python, above="<div style='height: calc(100vh - 200px)'></div>")
+    page.get_by_role("button", name="Request").click()
+    command = page.get_by_role("form", name="Client request").get_by_label("Command")
+    command.fill("hello there!")
+    command.press("Enter")
+    page.evaluate("scrollTo(0, 0)")
+    answer(page, python)
+    expect(page.locator(".ds-notice")).to_be_in_viewport(ratio=1)
+    expect(command).to_be_in_viewport()

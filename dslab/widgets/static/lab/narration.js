@@ -1,6 +1,7 @@
 // What the lab says: the sentence at the cursor, the situation, a notice, and all of them again for a screen reader.
 
 import { clockText, h, markup, plainText, setAttrs } from "../shared/format.js";
+import { scrollIntoSight } from "../shared/host.js";
 import { runButton } from "../shared/kernel.js";
 import { violationsOf } from "../time/moments.js";
 import { createSpeaker } from "./shortcuts.js";
@@ -113,6 +114,9 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     remark = text;
     noticeBar.replaceChildren(...markup(doc, text || waiting));
     noticeBar.hidden = !text && !waiting;
+    // The page must not move during a drag, or once the student has gone elsewhere.
+    const lab = text && noticeBar.closest(".dslab-lab");
+    if (lab && lab.contains(doc.activeElement) && !lab.matches(":active")) scrollIntoSight(noticeBar);
     if (text) speaker.say(plainText(text));
   }
 

@@ -316,6 +316,11 @@ export function scrollToTop(el) {
   if (!isVsCode(el.ownerDocument)) el.scrollIntoView({ block: "start" });
 }
 
+/** Scrolls just far enough to show `el`. Like `scrollToTop`, it does nothing in VS Code. */
+export function scrollIntoSight(el) {
+  if (!isVsCode(el.ownerDocument)) el.scrollIntoView?.({ block: "nearest" });
+}
+
 /** Gives the reader a file. VS Code saves it only if it hears the click, so the link stands in the page. */
 export function downloadBlob(doc, name, blob) {
   const href = URL.createObjectURL(blob);
