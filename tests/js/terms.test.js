@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { readGlossary, termsIn } from "../../dslab/widgets/labextensions/dslab/terms.js";
+import { isKnown, readGlossary, termsIn } from "../../dslab/widgets/labextensions/dslab/terms.js";
 
 const entry = (names, part = "1.1") => `- ${names} ([${part}](01-a.ipynb#cell-id=notes)): It is **so** (really).\n`;
 const found = (terms, text) => termsIn(terms, text).map(({ term }) => term.name);
@@ -22,4 +22,11 @@ test("each term of the course's glossary is read, and is found in its own defini
   const text = readFileSync(new URL("../../notebooks/glossary.md", import.meta.url), "utf8"), terms = readGlossary(text);
   assert.equal(terms.flatMap(({ definitions }) => definitions).length, text.match(/(?<=^- |, )\*\*.+?\*\*(?=, | \(\[)/gm).length);
   for (const term of terms) assert.ok(term.definitions.every(({ means }) => termsIn([term], means).length), term.name);
+});
+
+test("an everyday word is underlined only in the part that defines it", () => {
+  const uses = termsIn(readGlossary(entry("**cut**, **replica**")), "one replica is cut off");
+  const underlined = (order) => uses.filter(({ term }) => isKnown(term, () => order)).map(({ term }) => term.name);
+  assert.deepEqual(underlined(-1), ["replica"]);
+  assert.deepEqual(underlined(0), ["replica", "cut"]);
 });

@@ -7,11 +7,11 @@ const FILE = "glossary.md", VIEWER = "markdownviewer:open", REST_MS = 250;
 const ENTRY = /^- (\*\*.+?\*\*) \(\[([\d.]+)\]\((.+?)\.ipynb(?: ")?#cell-id=(.+?)"?\)\): (.*)$/gm; // as authoring/glossary.py writes it
 // These are also words of every day, so they are underlined only in the part that defines them.
 const EVERYDAY = new Set(`accuracy agreement at-least-once at-most-once atomicity blocking candidate certificate chain channel chosen
-  client commit committed completeness concurrent conflict coordinator correct covers deliver distributed-system
+  client commit committed completeness concurrent conflict coordinator correct covers cut deliver distributed-system
   exactly-once frame has-seen history identifier index legal lock maximal node owner peer port predecessor
   prepared process promise register relay server sibling successor term timestamp up-to-date validity version
   audience callback claim scope state subject token
-  downgrade replay view lag offset partition session watch`.split(/\s+/));
+  downgrade replay view lag offset partition session watch dominates marker stable topic`.split(/\s+/));
 const STYLE = `
 ::highlight(dslab-term) { text-decoration-line: underline; text-decoration-style: dotted; text-decoration-thickness: 1.5px;
   text-decoration-color: var(--jp-ui-font-color2); text-underline-offset: 4px; }
@@ -86,15 +86,18 @@ function placeOf(panel, cell) {
   return { order, before: cells.slice(here, cells.indexOf(cell)).filter(({ type }) => type === "markdown").map(sourceOf).join("\n") };
 }
 
+/** Whether a term is underlined in a part. `order` is 0 for that part's definitions, and negative for earlier ones. */
+export const isKnown = (term, order) =>
+  term.definitions.some((one) => !order(one) || (order(one) < 0 && !EVERYDAY.has(term.name.toLowerCase().replaceAll(" ", "-"))));
+
 /** The first uses in its part that a text cell has. */
 function firstUses(panel, widget, terms) {
   const { order, before } = placeOf(panel, widget.model);
   const seen = new Set(termsIn(terms, before.replace(/^#.*|`.*?`|\]\(.*?\)|<details>.*<\/figure>|<.*?>/gm, "")).map(({ term }) => term));
-  const isKnown = (term) => term.definitions.some((one) => !order(one) || (order(one) < 0 && !EVERYDAY.has(term.name.toLowerCase().replaceAll(" ", "-"))));
   return textsIn(widget.node)
     .filter(({ parentElement }) => parentElement.closest(".jp-RenderedMarkdown") && !parentElement.closest("a, code, summary, figure li, h1, h2, h3, h4, mjx-container"))
     .flatMap((node) => rangesIn(terms, node))
-    .filter(({ term }) => !seen.has(term) && seen.add(term) && isKnown(term));
+    .filter(({ term }) => !seen.has(term) && seen.add(term) && isKnown(term, order));
 }
 
 /** @type {import("./cells.js").Feature} */
