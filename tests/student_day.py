@@ -131,7 +131,7 @@ def try_nbval(student):
 def expect_grade(student, answer, points, verdict, *options):
     with answered(student, answer):
         said = student.dslab("grade", FIRST, *options, seconds=GRADING_SECONDS)
-    assert f"You have {points} of the 1 visible points" in said and verdict in said, said
+    assert f"You have {points} of 1 visible point" in said and verdict in said, said
 
 
 def try_grade(student):

@@ -266,7 +266,8 @@ class OwnNotebook:
                          f"{seen + unchecked:g} visible points were not run. On the others, you scored {earned:g} of "
                          f"{seen:g}."]
         else:
-            sentences = [f"You have {earned:g} of the {seen:g} visible points."]
+            possible = "1 visible point" if seen == 1 else f"the {seen:g} visible points"
+            sentences = [f"You have {earned:g} of {possible}."]
         if (more := round(self.assignment.total - seen - unchecked - read, 6)) > 0:
             others = " and those not run here" if _lost_checks(self.assignment) else ""
             sentences.append(f"Hidden checks{others} are worth {more:g} more.")

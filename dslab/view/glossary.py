@@ -46,7 +46,7 @@ GLOSSARY = {
     "crashed": Entry("crashed", "does nothing until it restarts"),
     "absent": Entry("absent", "offline: has left, or has not joined yet"),
     "faulty": Entry("faulty", "may lie, delay messages or omit them"),
-    "timer": Entry("grey arc", "shows the time left: {timers}"),
+    "timer": Entry("grey arc", "counts down while a server {timers}"),
     "vote": Entry("vote", "is filled in once it is granted"),
     "quorum": Entry("quorum", "is reached when most dots are filled",
                     "More than half of the servers. Any two quorums share a server.", "log",

@@ -133,7 +133,7 @@ def test_a_build_in_two_files_gets_the_points_that_the_button_showed(browser, co
         page.locator(".jp-FileEditor .cm-line").click()
         page.keyboard.insert_text(f"from parts.wire import *\n{SERVER}")
         answer(page, "workshops/whole-raft.ipynb", "whole-raft-exercise", "from raft import MyRaft")
-        dialog = hand_in(page, "visible points")
+        dialog = hand_in(page, "visible point")
         points = points_in(dialog)
         with zipfile.ZipFile(download(dialog, course / "class/ben")) as archive:
             assert archive.namelist() == ["whole-raft.ipynb", "parts/wire.py", "raft.py"]

@@ -71,13 +71,13 @@ def test_lab_7_is_handed_in_within_the_limit(browser, course, monkeypatch):
         assert "java" in dict(before)
         peak = pool.submit(peak_until, done, server)
         try:
-            dialog = hand_in(page, "visible points")
+            dialog = hand_in(page, "visible point")
         finally:
             done.set()
         text = dialog.inner_text()
         print(text, total(before), before, total(peak.result()), peak.result(), sep="\n")
         assert total(peak.result()) < 1024
-        assert re.search(r"You have (\d+) of the \1 visible", text) and "stopped Kafka" in text
+        assert re.search(r"You have (\d+) of (the )?\1 visible", text) and "stopped Kafka" in text
         assert "not run" not in text
         assert download(dialog, course / "class").name == path.name
         page.evaluate(RUN, ["from dslab.lessons.kafka.lab import KafkaLab\nwith KafkaLab(): pass"])

@@ -143,7 +143,7 @@ def test_lab_and_grade_work_where_the_link_cannot_be_repaired(course, student):
     assert student.server_output.count("another package named dslab") == 1
     assert "Installing" not in student.server_output
     with student_day.answered(student, student_day.RIGHT):
-        assert "You have 1 of the 1" in replace(student, python=course.python).dslab("grade", student_day.FIRST)
+        assert "You have 1 of 1 visible" in replace(student, python=course.python).dslab("grade", student_day.FIRST)
 
 
 def test_an_editor_and_the_readmes_line_work_with_a_hidden_link(course, student):

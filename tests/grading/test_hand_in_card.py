@@ -51,7 +51,7 @@ def test_colab_hands_in_the_screen_and_its_modules_for_the_shown_points(button_i
     (tmp_path / NAME).write_text(start_here("pass"))
     (tmp_path / "mine.py").write_text(HELPER)
     button = button_in("colab", "fileId=1")
-    assert checked(button)["summary"] == "You have 1 of the 1 visible points."
+    assert checked(button)["summary"] == "You have 1 of 1 visible point."
     button.do_download("ours.zip")
     assert list(visible_points("00_start_here.py", Path(downloads[0]).parent).values()) == [1]
     (tmp_path / "mine.py").write_text("")

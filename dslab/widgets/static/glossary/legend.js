@@ -41,7 +41,7 @@ export function createLegend({ doc, store, spec, icon }) {
     const marks = marksOnShow(frame);
     const views = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, spec));
     const { era = "term", term = 0 } = views.filter((view) => view.term && view.status === "up").sort((a, b) => b.term - a.term)[0] ?? {};
-    const timers = [...new Set(views.flatMap((view) => view.timer?.means ?? []))].join(", ");
+    const timers = [...new Set(views.flatMap((view) => view.timer?.means ?? []))].join(" or ");
     for (const [mark, { name, shows }] of Object.entries(spec.glossary ?? {})) {
       if (!rows.has(mark)) rows.set(mark, el.appendChild(h(doc, "li", { "data-word": mark, tabindex: "0" })));
       const row = rows.get(mark);
