@@ -125,5 +125,5 @@ def _parse(path: Path, text: str) -> Settings:
         reason, _, place = str(error).partition(" (at ")
         found = re.match(r"line (\d+)", place)
         line = int(found[1]) if found else len(text.splitlines())
-        raise BuildError(path, line, f"the file is not valid TOML ({reason}): check its quotes, commas and brackets"
-                         + pasted_hint(text, error)) from None
+        advice = pasted_hint(text, error) or ": check its quotes, commas and brackets"
+        raise BuildError(path, line, f"the file is not valid TOML ({reason}){advice}") from None

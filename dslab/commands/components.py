@@ -178,7 +178,7 @@ def find(name: str) -> Found:
         KeyError: no part has that name.
     """
     if name == "shared-data":
-        why_not = f"{SHARED_DATA} is not a folder (set DSLAB_PUBLIC_DATA to use another location)"
+        why_not = f'"{SHARED_DATA}" is not a folder (set DSLAB_PUBLIC_DATA to use another location)'
         return Found(SHARED_DATA) if SHARED_DATA.is_dir() else Found(None, why_not=why_not)
     if name == "python":
         return Found(Path(sys.executable), ".".join(map(str, sys.version_info[:3])))

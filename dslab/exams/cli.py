@@ -73,9 +73,11 @@ def _add_quiz(quiz: argparse.ArgumentParser) -> None:
         help="the downloaded build hand-ins, as folders or zips; if a student has two without timestamps, the one "
              "listed later counts")
     add("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the quizzes")
-    add("--builds", nargs="+", choices=BUILDS, help="the builds to ask about (default: those that the class handed in)")
+    add("--builds", nargs="+", choices=BUILDS, help="the builds to ask about: whole-raft, whole-quorum or both "
+                                                    "(default: those that the class handed in)")
     add("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
-    add("--minutes", type=_whole, metavar="N", help="duration of the quiz (usually 30 for Raft, plus 20 for the store)")
+    add("--minutes", type=_whole, metavar="N", help="duration of the quiz in minutes (the default is normally 30 for "
+                                                    "Raft, plus 20 for the store)")
     add("--workers", type=_whole, metavar="N", help="number of hand-ins to process in parallel (default: based on "
                                                     "processors and memory)")
     add("--allow-reduced", action="store_true", help="run hand-ins even where they cannot be fully isolated")
@@ -93,7 +95,8 @@ def _parser() -> Parser:
             "platform; optional with --versions")
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the exams")
-        exam.add_argument("--minutes", type=_whole, metavar="N", help=f"duration of the exam (usually {plan.minutes})")
+        exam.add_argument("--minutes", type=_whole, metavar="N", help="duration of the exam in minutes (the default is "
+                                                                      f"normally {plan.minutes})")
         exam.add_argument("--written", type=_percent, nargs="?", const=50, metavar="PERCENT",
                           help="use the seed to draw written problems worth this percentage of the points (default: "
                                "50)")

@@ -351,7 +351,7 @@ def main(argv: Sequence[str]) -> int:
         points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
         if accepted := [name for check in one["checks"] for name in check.get("accepted", ())]:
             points += f"  accepted: {', '.join(accepted)}"
-        print(f"{one['name']}: " + (f"not graded: {one['problem']}" if "problem" in one else points))
+        print(f"{one['name']}: " + (f"not graded, because {one['problem']}" if "problem" in one else points))
     graded = {one.get("exam") for one in hand_ins}
     for entry in folder.entries:
         if entry["code"] not in graded:
@@ -360,9 +360,8 @@ def main(argv: Sequence[str]) -> int:
     if (moodle := options.out / "moodle-feedback.zip").exists():
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
     if short:
-        print(f"These students did not get a full sheet, so their marks are provisional: {some(short)}. Enter the "
-              f"points for their oral defence, or 0, in {options.out / 'by-hand.csv'}, and use that as your marks "
-              "file.")
+        print(f"Marks are provisional for anyone who did not get a full sheet: {some(short)}. Enter the points for "
+              f"their oral defence, or 0, in {options.out / 'by-hand.csv'}, and use that as your marks file.")
     if folder.written:
         print(f"written answers (not included in these points): {options.out / 'by-hand.html'}")
     print(f"reports: {front_page_in(options.out)}")

@@ -148,7 +148,7 @@ def _layers(layers: Sequence[confinement.Layer], allow_reduced: bool, is_own_sam
     if is_own_sample:
         return working
     if why := confinement.why_too_reduced(working):
-        raise UsageError(f"{why}. This machine has {confinement.why_reduced(layers)}")
+        raise UsageError(f"{why}. Details: this machine has {confinement.why_reduced(layers)}")
     if not working and not allow_reduced:
         raise UsageError(f"hand-ins cannot be isolated here: {NO_ISOLATION}. To grade safely, {USE_LINUX}. If you "
                          "trust every hand-in, pass --allow-reduced")
@@ -269,7 +269,7 @@ def _print_points(graded: Graded) -> None:
     results = sorted((result["json"] for result in graded.results), key=lambda one: one["name"])
     for result in results:
         points = f"{points_text(result['points'])} of {points_text(result['max_points'])}"
-        said = f"not graded: {' '.join(result['problem'].split())}" if "problem" in result else points
+        said = f"not graded, because {' '.join(result['problem'].split())}" if "problem" in result else points
         if unchecked := [flag["cell"] for flag in result["flags"] if flag["kind"] == "not-checked"]:
             said += f"; not checked here, so no points until marked by hand: {', '.join(unchecked)}"
         print(f"{result['name']}: {said}")

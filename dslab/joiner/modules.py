@@ -57,7 +57,7 @@ class Module:
     def _refuse_own_address(self) -> None:
         for found in _OWN_ADDRESS.finditer(self.source.text):
             if self._bare.startswith("import", found.start()):
-                problem = "a joined file has no URL for `import.meta` or `import()`. Use an import statement."
+                problem = "a bundled file has no URL for `import.meta` or `import()`. Use an import statement."
                 raise self.source.error(found.start(), problem)
 
     def _read_statements(self) -> None:
@@ -77,9 +77,9 @@ class Module:
                         self.names[declaration[1]] = start
                         declared = [declaration[1]]
                 case "var":
-                    raise self.source.error(start, "`var` cannot be joined. Use `const` or `let`.")
+                    raise self.source.error(start, "`var` cannot be bundled. Use `const` or `let`.")
                 case "await" if not in_async:
-                    raise self.source.error(start, "a top-level `await` cannot be joined. Move it into a function.")
+                    raise self.source.error(start, "a top-level `await` cannot be bundled. Move it into a function.")
             if previous == "export":
                 self.exports.update(declared)
             if word in ("async", "function", ";"):
@@ -89,10 +89,10 @@ class Module:
     def _read_import(self, start: int) -> None:
         statement = _IMPORT.match(self._bare, start)
         if not statement:
-            raise self.source.error(start, 'this import cannot be joined. Write `import { name } from "./file.js";`.')
+            raise self.source.error(start, 'this import cannot be bundled. Write `import { name } from "./file.js";`.')
         target = self.source.text[statement.start("path") + 1 : statement.end("path") - 1]
         if not (target.startswith(("./", "../")) and target.endswith(".js")):
-            raise self.source.error(start, f'"{target}" cannot be joined. Use a relative path, such as "./file.js".')
+            raise self.source.error(start, f'"{target}" cannot be bundled. Use a relative path, such as "./file.js".')
         names = {alias or name: name for name, alias in _IMPORTED_NAME.findall(statement["names"] or "")}
         self.imports.append(Import(_neighbour(self.source.path.parent, target), names, start))
         self._cuts.append(statement.span())
@@ -104,7 +104,7 @@ class Module:
                     raise self.source.error(start, f"`{name}` is not declared above. Export it where it is declared.")
                 self.exports.add(name)
         elif not (statement := _EXPORT.match(self._bare, start)):
-            raise self.source.error(start, "this export cannot be joined. Write `export` before a named declaration.")
+            raise self.source.error(start, "this export cannot be bundled. Write `export` before a named declaration.")
         self._cuts.append(statement.span())
 
     def _read_bindings(self, keyword: str, start: int) -> list[str]:
@@ -120,7 +120,7 @@ class Module:
             pattern = self._bare[binding.start(1) : binding.end(1)]
             if not _FLAT_PATTERN.fullmatch(pattern[1:-1]):
                 raise self.source.error(
-                    start, "a pattern with defaults or nesting cannot be joined. Split it into separate declarations."
+                    start, "a pattern with defaults or nesting cannot be bundled. Split it into separate declarations."
                 )
             for name in re.findall(r"[\w$]++(?!\s*:)", pattern):
                 declared[name] = binding.start(1)

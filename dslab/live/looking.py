@@ -98,7 +98,7 @@ class Looking:
             with wire.news:
                 left = end - time.monotonic()
                 if left <= 0:
-                    raise LiveError(f"gave up waiting for {what} after {seconds:g} s ({self._in_short()})")
+                    raise LiveError(f"gave up after waiting {seconds:g} s for {what} ({self._in_short()})")
                 if wire.heard == heard:
                     wire.news.wait(min(left, 1))
 

@@ -290,8 +290,8 @@ class Export:
             if found := [rows[0] for name in known if len(rows := settled.roster.find([name])) == 1]:
                 before[found[0]] = _shown(one)
             elif _shown(one) != _shown({}):
-                lines.append(f"{visible(''.join(known[-1:]), 120)}: {_shown(one)} before, but the gradebook now has no "
-                             "unique matching row")
+                lines.append(f"{visible(''.join(known[-1:]), 120)}: the gradebook now has no unique matching row "
+                             f"(previous mark: {_shown(one)})")
         return lines + [f"{visible(settled.roster.called(row), 120)}: {before[row]} before, {_shown(one)} now"
                         for row, one in now.items() if self.last and before[row] != _shown(one)]
 
@@ -401,7 +401,7 @@ def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
     Args:
         hand_ins: as they will be written.
     """
-    notes = [f"{visible(name, 120)}: the score was {points_text(score)} before, but has now changed."
+    notes = [f"{visible(name, 120)}: the new score differs from the {points_text(score)} in the earlier export."
              for name, score in lost_points(out.path, hand_ins).items()]
     if notes:
         data = read_bytes(out.path / "grades.csv")

@@ -106,7 +106,7 @@ class Book:
             elif limit and given > float(limit[1]):
                 reason = f'Brightspace will cap these points at {limit[1]}, unless you set the item to "Can Exceed"'
             if reason:
-                students[reason].append(f"{visible(self.roster.called(row), 120)} ({points_text(given)})")
+                students[reason].append(f"{visible(self.roster.called(row), 120)} (mark: {points_text(given)})")
         return [f"{', '.join(names)}: {reason}." for reason, names in students.items()]
 
     def spreadsheet_damage(self) -> list[str]:

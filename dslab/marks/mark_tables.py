@@ -300,7 +300,8 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
                               table.text(number, "question"), remark, table.text(number, "version"),
                               most=next(iter(stated), None) if kind in _EARNED else None))
             remark = ""  # the student reads it once
-    check_unread(table, 'name it "bonus", "deduction" or "excused", or pass new deadlines as extensions',
+    check_unread(table, 'name the column "bonus", "deduction" or "excused" (new deadlines belong in a table of '
+                        "extensions)",
                  [*other_work, *_parts_of_the_sum(table)])
     for at in table.places("remark"):
         if table.cells(at) and not plain(table.headings[at]).startswith(("remark", "feedback")):

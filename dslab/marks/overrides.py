@@ -199,7 +199,7 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
         checks = checks_named(hand_in, mark.question)
         checks = [check for check in checks if by_hand(check)] or checks
         if mark.version and mark.version not in (check.get("version") for check in checks):
-            return hand_in | {"outdated_marks": True}, "not used, because the answer has changed"
+            return hand_in | {"outdated_marks": True}, "the mark was not used, because the answer has changed"
         if not checks or (by_hand(checks[0]) and len(checks) > 1):
             known = some(f'"{visible(one["id"], 40)}"' for one in hand_in.get("checks", ())) or "none, so leave it out"
             raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; the hand-in has '
@@ -207,7 +207,7 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
         if "on_paper" in hand_in:  # so the student has sat the exam
             hand_in = {name: value for name, value in hand_in.items() if name != "problem"}
         elif hand_in.get("problem") and "written" in checks[0]:
-            return hand_in, "not used, because the hand-in could not be graded"
+            return hand_in, "the mark was not used, because the hand-in could not be graded"
         return _for_question(hand_in, mark, checks)
     before, most = hand_in["points"], hand_in.get("max_points", math.inf)
     if mark.kind in ("points", "grade"):

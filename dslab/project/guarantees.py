@@ -89,7 +89,7 @@ def _stale(run: Run, brief: Brief, answered: Sequence[Operation]) -> Iterator[tu
         if why := brief.missed(read, earlier, history):
             yield "fresh reads", _about(read, why)
             if is_last(run, read):
-                yield "nothing lost", _about(read, f"comes long after the last fault, and {why}")
+                yield "nothing lost", _about(read, f"(long after the last fault) {why}")
             if why := brief.missed(read, [one for one in earlier if one["client"] == read["client"]], history):
                 yield "session", _about(read, why)
 
@@ -97,7 +97,7 @@ def _stale(run: Run, brief: Brief, answered: Sequence[Operation]) -> Iterator[tu
 def _unexplained(run: Run, brief: Keyed) -> Iterator[tuple[str, Broken]]:
     found = brief.unexplained(run.trace.history, lambda one: is_last(run, one))
     for name, one, why in sorted(found, key=lambda each: each[1]["completed"]):
-        yield name, _about(one, "comes long after the last fault, and " * (name == "nothing lost") + why)
+        yield name, _about(one, "(long after the last fault) " * (name == "nothing lost") + why)
 
 
 def unanswered_viewers(run: Run) -> list[str]:

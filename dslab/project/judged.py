@@ -86,7 +86,7 @@ def points_by_safety(judged: Judged, earned: float) -> tuple[float, str]:
         cost = cost_of_failure(counts.searched)
         points = round(max(0, IF_UNSAFE - cost * (counts.unsafe - 1)), 2)
         further = f"each further one costs {cost:.3g}" if points else f"your {counts.unsafe} unsafe runs leave none"
-        return points, f"A single unsafe run limits you to {IF_UNSAFE} automatic points, and {further}."
+        return points, f"The first unsafe run leaves you with {IF_UNSAFE} automatic points, and {further}."
     if flood_in(judged):
         return (
             IF_UNAVAILABLE,

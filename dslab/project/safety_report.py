@@ -20,7 +20,7 @@ def describe_search(judged: Judged) -> str:
     counts, marking = count_runs(judged), MARKINGS[judged.team.marking]
     runs = f"{counts.measured_unsafe} of {counts.measured} measured runs"
     if counts.searched:
-        runs = f"{counts.searched_unsafe} of {counts.searched} searched runs and {runs}"
+        runs = f"{counts.searched_unsafe} of {counts.searched} runs in the search and {runs}"
     sentences = [f"{runs} were unsafe."]
     if judged.team.platform != "simulator":
         sentences.append("There was no search, because runs on a real cluster can be neither steered nor repeated.")
@@ -35,8 +35,8 @@ def describe_failure(judged: Judged, safety: Safety, guarantee: str) -> str:
     """Say how often the search broke a guarantee, and tell its short failing run."""
     measured = [guarantee in broken for broken in judged.trial.broken.values()]
     paragraphs = [
-        f"It was violated in {len(safety.failing[guarantee])} of {safety.runs} searched runs and {sum(measured)} of "
-        f"{len(measured)} measured runs."
+        f"It was violated in {len(safety.failing[guarantee])} of {safety.runs} runs in the search and {sum(measured)} "
+        f"of {len(measured)} measured runs."
     ]
     if guarantee == MAJORITY:
         paragraphs = ["It held in the measured runs, but the search found a request that is never answered."]

@@ -101,7 +101,7 @@ def _run(file: Path, folder: Path) -> None:
               else ["nobody's mark has changed since the last run"], sep="\n  ", flush=True)
     for work, todo, rows in pages.waiting(marks):
         who = f"all {len(rows)} students" if len(rows) == len(marks) > 2 else some(map(course.shown, rows))
-        print(visible(f"provisional: {work}, {who}: {todo}."), file=sys.stderr)
+        print(visible(f"provisional: {work}, for {who}: {todo}."), file=sys.stderr)
     for note in notes:
         print(visible(note), file=sys.stderr)
     final = sum(mark.is_final for mark in marks.values())

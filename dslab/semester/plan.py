@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
@@ -95,7 +96,8 @@ class Section:
             raise self.error(f"begin each `{kind}` entry with the line [[{'work.' * (kind == 'part')}{kind}]], in "
                              "double brackets")
         names = (one.get("name") or one.get("student") or one.get("team") for one in tables)
-        return [Section(one, kind, f"{self.where}, {kind} {count}" + f" ({quoted(name)})" * isinstance(name, str),
+        label = "[[excused]] entry" if kind == "excused" else kind
+        return [Section(one, kind, f"{self.where}, {label} {count}" + f" ({quoted(name)})" * isinstance(name, str),
                         self.folder) for count, (one, name) in enumerate(zip(tables, names, strict=True), 1)]
 
     def text(self, name: str, *choices: str) -> str:
@@ -127,8 +129,8 @@ class Section:
         """As `number`."""
         is_decimal = isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 20 and not whole
         if not (type(value) is int or is_decimal) or not least <= value <= most:
-            raise self.error(f"`{visible(name, 80)}` cannot be {quoted(value)}; write a {'whole ' * whole}number from "
-                             f"{least:,} to {most:,}, without quotes")
+            wanted = least if least == most else f"a {'whole ' * whole}number from {least:,} to {most:,}"
+            raise self.error(f"`{visible(name, 80)}` cannot be {quoted(value)}; write {wanted}, without quotes")
         return Fraction(value)
 
     def time(self, name: str) -> datetime | None:
@@ -268,9 +270,9 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     try:
         values = parse_toml(text, parse_float=Decimal)
     except (ValueError, ArithmeticError, RecursionError) as error:
-        raise GradebookError(f"{path}: this is not valid TOML ({visible(str(error), 200)}); put strings in straight "
-                             'quotes, and write paths with "/" and numbers with a decimal point'
-                             + pasted_hint(text, error)) from None
+        reason = re.sub(r" \((at [^()]*)\)$", r" \1", visible(str(error), 200))
+        raise GradebookError(f"{path}: this is not valid TOML ({reason}){pasted_hint(text, error)}. Put strings in "
+                             'straight quotes, and write paths with "/" and numbers with a decimal point') from None
     top = Section(values, "", str(path), path.parent)
     top.need("class", '"class.csv"')
     groups = _groups(top)

@@ -142,8 +142,8 @@ class Cluster:
             for member in self.running:
                 if (words := self._processes.last_words(member)) is not None:
                     self._faults[member] = "down"
-                    raise ServiceError(f"{member} exited unexpectedly and must be restarted; its last output was: "
-                                       f"{words!r}")
+                    raise ServiceError(f"{member} exited unexpectedly and must be restarted; its last output was:\n"
+                                       f"{words}")
             if (waited := time.monotonic() - start) > seconds:
                 raise ServiceError(f"there is no {what} after {seconds:g} s; restart members, or close some programs")
             time.sleep(max(0.03, waited / 30))  # on a busy machine, questions take the members' time

@@ -100,7 +100,8 @@ def stack_lines(error: BaseException | None) -> list[str]:
         del entries[1:1 + left_out]
     for entry in entries:
         frame, file = entry.tb_frame, entry.tb_frame.f_code.co_filename
-        place = "" if module_name(frame) == "__main__" else f" of {Path(file).name.strip('<>')}"
+        name = file if file == "<string>" else Path(file).name.strip("<>")
+        place = "" if module_name(frame) == "__main__" else f" of {name}"
         lines.append(f"    {frame.f_code.co_name}, line {entry.tb_lineno}{place}: "
                      f"{source_line(frame, entry.tb_lineno)}".removesuffix(": "))
         if not hasattr(origin, "endless_loop"):     # a timeout comes at any moment, so its values do not repeat

@@ -96,7 +96,7 @@ class Harness:
         """Runs the handler for a message from another server or a client."""
         self._host_of(sender)
         if not isinstance(m, Message):
-            raise NodeError(f"deliver needs an instance of a @message class, not {short(m)}")
+            raise NodeError(f"`deliver` needs an instance of a @message class, not {short(m)}")
         handler = getattr(self.node, self.node.message_handler(type(m), self._host.id, sender))
         return self._run(lambda: handler(sender, own(m)), sender)
 
@@ -123,7 +123,8 @@ class Harness:
     def _host_of(self, name: str) -> Host:
         hosts = self._simulation.hosts
         if not isinstance(name, str) or name not in hosts:
-            raise NodeError(f"there is no node {name!r}; the nodes are {', '.join(hosts)}")
+            raise NodeError(f"there is no node {name!r}; {'the nodes are' if len(hosts) > 1 else 'the only node is'} "
+                            f"{', '.join(hosts)}")
         return hosts[name]
 
     def _run(self, handler: Callable[[], None], sender: str | None = None) -> Effects:

@@ -288,7 +288,7 @@ def _without_runtime(cls: Any) -> Any:
 
 def _to_send(m: object) -> Message:
     if not isinstance(m, Message):
-        raise NodeError(f"send needs an instance of a @message class, not {short(m)}")
+        raise NodeError(f"`send` needs an instance of a @message class, not {short(m)}")
     if not m._changeable:
         NEVER_COPIED.add(m.__class__)
     return own(m)

@@ -66,7 +66,9 @@ class Runtime(Protocol):
 
 def no_such_node(target: object, nodes: Iterable[str]) -> NodeError:
     """The error for a message to a name that no node has."""
-    return NodeError(f"there is no node {target!r} to send to; the nodes are {', '.join(nodes)}")
+    names = list(nodes)
+    known = "the nodes are" if len(names) > 1 else "the only node is"
+    return NodeError(f"there is no node {target!r} to send to; {known} {', '.join(names)}")
 
 
 def timer_us(name: str, after: Any, between: Any) -> int:

@@ -22,7 +22,7 @@ any new argument. The methods of a Lab, `PLANS`, `PLANNED` and the browser's `ve
 from __future__ import annotations
 
 import difflib
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Literal, NamedTuple
 
@@ -43,10 +43,14 @@ def _number(low: float, high: float, what: str) -> Callable[[Any, Any], str | No
     return check
 
 
+def _one_of(names: Sequence[str]) -> str:
+    return names[0] if len(names) == 1 else f"one of {', '.join(names)}"
+
+
 def _node(value: Any, system: Any) -> str | None:
     if isinstance(value, str) and (system is None or value in system.classes):
         return None
-    return "one of " + ", ".join(system.nodes) if system is not None else "a node's name"
+    return _one_of(system.nodes) if system is not None else "a node's name"
 
 
 def _node_or_all(value: Any, system: Any) -> str | None:
@@ -57,15 +61,15 @@ def _node_or_all(value: Any, system: Any) -> str | None:
 def _server(value: Any, system: Any) -> str | None:
     if isinstance(value, str) and (system is None or value in system.servers):
         return None
-    return "one of " + ", ".join(system.servers) if system is not None else "a server's name"
+    return _one_of(system.servers) if system is not None else "a server's name"
 
 
 def _client(value: Any, system: Any) -> str | None:
     if isinstance(value, str) and (system is None or value in system.clients):
         return None
-    known = ", ".join(system.clients) if system is not None else ""
-    return f"one of {known}" if known else ("the name of a client, but this system has none (System(..., clients=1) "
-                                            "adds one)")
+    if system is not None and system.clients:
+        return _one_of(system.clients)
+    return "the name of a client, but this system has none (System(..., clients=1) adds one)"
 
 
 def _groups(value: Any, system: Any) -> str | None:

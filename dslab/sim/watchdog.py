@@ -43,7 +43,7 @@ class HandlerTimeout(BaseException):
     def __str__(self) -> str:
         if self.endless_loop:
             frame, line, _ = self.endless_loop
-            return (f"it did not return; look for a loop that never ends at line {line} in {frame.f_code.co_name}, "
+            return (f"it did not return; look for a loop that never ends at line {line} in {frame.f_code.co_name}(), "
                     f"`{source_line(frame, line)}`")
         return super().__str__() or "it did not return; look for a loop that never ends"
 
@@ -108,8 +108,8 @@ def _woken(_: int, frame: FrameType | None) -> None:
         frame = frame.f_back
     assert frame is not None
     line = source_line(frame, frame.f_lineno)
-    raise HandlerTimeout(f"it is stuck at line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}. If it is waiting "
-                         "for a lock, remove the lock. Handlers run one at a time, so they do not need one")
+    raise HandlerTimeout(f"it is stuck at line {frame.f_lineno}, `{line}` in {frame.f_code.co_name}(). If it is "
+                         "waiting for a lock, remove the lock. Handlers run one at a time, so they do not need one")
 
 
 def _count(watch: list[Any], find_frame: Callable[[], FrameType | None]) -> int:

@@ -45,7 +45,10 @@ def _concerns(overview: Overview) -> Iterator[str]:
         for row in failed
     ]
     yield from _shortened(
-        [f"{_who(row)}: not graded: {visible(problem, 300)}" for row, problem in zip(failed, problems, strict=True)]
+        [
+            f"{_who(row)}: not graded, because {visible(problem, 300)}"
+            for row, problem in zip(failed, problems, strict=True)
+        ]
     )
     if unknown := [row for row in rows if row.get("is_unknown")]:
         yield (

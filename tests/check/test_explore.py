@@ -673,8 +673,8 @@ def test_property_that_cannot_be_judged_is_no_pass():
     ({"timeouts": "any"}, "`timeouts` must be a whole number"), ({"states": "x"}, "`states` must be"),
     ({"states": -1}, "`states` must be"), ({"depth": "a"}, "`depth` must be"), ({"depth": -1}, "`depth` must be"),
     ({"memory": -1}, "`memory` must be"), ({"seed": "q"}, "`seed` must be"),
-    ({"goals": never}, "goals must be a list"),
-    ({"always": [3]}, "always must be a list"), ({"requests": ["x=1"]}, "requests must be a list"),
+    ({"goals": never}, "`goals` must be a list"),
+    ({"always": [3]}, "`always` must be a list"), ({"requests": ["x=1"]}, "requests must be a list"),
     ({"start": 3}, "start must be the result of")])
 def test_wrong_arguments_are_named(arguments, words):
     """One sentence."""

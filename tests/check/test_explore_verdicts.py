@@ -253,7 +253,7 @@ def test_no_property_that_reads_the_time_passes():
 @pytest.mark.parametrize("protocol", [chord, consistent_hashing])
 def test_the_deadlines_of_the_course_are_left_out_and_named(protocol):
     found = explore(protocol.cluster(2), requests=[{"command": "x=1"}], goals=[])
-    assert found.passed and "says nothing about" in found.text and "skipped" in repr(found)
+    assert found.passed and "says nothing about" in found.text and "Skipped" in repr(found)
 
 
 def test_a_namesake_hides_no_dead_end():

@@ -298,7 +298,7 @@ def test_ctrl_c_keeps_what_was_found(stage, result):
         ({"until": float("nan")}, "number of ms"),
         ({"workload": "x"}, "list of commands"),
         ({"workload": lambda number: 1}, "lambda random, number"),
-        ({"workload": [{"command": 1, "to": "n9"}]}, "one of"),
+        ({"workload": [{"command": 1, "to": "n9"}]}, "must be None or n1, not 'n9'"),
         ({"workload": ["x"], "kinds": []}, '"request" among'),
         ({"cases": Case("one", "", [], 1)}, "list of Case"),
         ({"workload": [at(5, "request", command="x")]}, 'leave "at" out'),

@@ -123,9 +123,9 @@ def test_the_text_is_a_proof_to_read():
     text = broken_law(crdt.variants.AddsUp.payload).text
     assert text.splitlines() == [
         "the merge is not idempotent. Merging a state with itself must leave it unchanged.",
-        "  1. n1: inc 3; it then has s1 = {'n1': 3}",
-        "  But s1 = {'n1': 3}, whose value is 3,",
-        "  and merge(s1, s1) = {'n1': 6}, whose value is 6."]
+        "  1. n1 applies `inc 3`; it then has s1 = {'n1': 3}",
+        "  Now s1 = {'n1': 3}, whose value is 3,",
+        "  but merge(s1, s1) = {'n1': 6}, whose value is 6."]
     assert set(LAWS) == {"idempotent", "commutative", "associative", "monotone"} and len(REPLICAS) == 3
 
 

@@ -228,7 +228,7 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     said = "".join(capsys.readouterr())
     assert "b: 12 of 30" in said
     for line in ("b: no full sheet on whole-raft (0 of 3 questions)",
-                 "These students did not get a full sheet, so their marks are provisional: b."):
+                 "Marks are provisional for anyone who did not get a full sheet: b."):
         assert line in said and line in PAGES["dslab/docs/exams.md"]
 
 

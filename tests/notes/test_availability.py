@@ -94,7 +94,8 @@ def test_wrong_answers_get_their_question(cell):
 
 
 @pytest.mark.parametrize(("design", "result", "asked"), [
-    ((2, [0.9, 0.8]), 0.9 * 0.9, "two servers of 0.9"), ((2, [0.9, 0.8]), 0.8 * 0.8, "two servers of 0.8"),
+    ((2, [0.9, 0.8]), 0.9 * 0.9, "each have availability 0.9"),
+    ((2, [0.9, 0.8]), 0.8 * 0.8, "each have availability 0.8"),
     ((1, [0.9, 0.8]), 0.9 * 0.2, "the first server is up"), ((1, [0.9, 0.8]), 0.1 * 0.8, "the second server is up"),
     ((1, [0.9, 0.8]), 0.104768, "Write down the cases"), ((2, [0.9, 0.8, 0.7]), 0.3, "Write down the cases")])
 def test_a_slip_gets_a_question_that_leads_on(design, result, asked):

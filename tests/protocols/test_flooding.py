@@ -162,7 +162,8 @@ def test_every_smallest_split_passes(answer):
 
 
 @pytest.mark.parametrize(("result", "words"), [
-    (None, "enough to crash"), ([], "Without a crash"), (["A"], "reaches all"), (["A", "B"], "only n2 is left"),
+    (None, "enough to crash"), ([], "Without a crash"), (["A"], "reaches the only other"),
+    (["A", "B"], "only n2 is left"),
     (["n1"], "not the name"), ([["B"]], "not the name"), ("B", "must be a list"), (1, "must be a list"),
     (["B", "B"], "twice"),
 ])

@@ -195,7 +195,7 @@ def test_wrong_arguments_are_explained():
     exec(compile("def add(memory): pass", "<no text>", "exec"), names)
     for given, said in [({"t1": names["add"]}, "define `add` in a cell or a file"),
                         ({"t1": None}, "defined with `def`"),
-                        ({}, "specify the cells and threads"), ({"t1": add, "ends": {"y": 1}}, "the cells are x"),
+                        ({}, "specify the cells and threads"), ({"t1": add, "ends": {"y": 1}}, "the only cell is x"),
                         ({"t1": add, "alone": "critical"}, "a thread calls; the threads call 'add'")]:
         with pytest.raises(DslabError, match=said):
             Threads({"x": 0}, **given)

@@ -84,7 +84,7 @@ def test_an_export_that_a_later_download_lacks_is_named_and_sent_again(capsys):
     begin()
     os.utime("a/export.json", (next(DATES),) * 2)
     download("", "")
-    assert totals(A)[0] == 40 and "Anna Ek (4), Ben Roth (7): not uploaded" in capsys.readouterr().err
+    assert totals(A)[0] == 40 and "Anna Ek (mark: 4), Ben Roth (mark: 7): not uploaded" in capsys.readouterr().err
     assert "anna,DS,4" in upload()
 
 

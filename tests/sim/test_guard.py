@@ -173,7 +173,7 @@ def test_state_that_outlives_a_run_is_named_by_the_first_event_that_differs():
         def go(self):
             self.counter.n += 1
             self.seen = self.counter.n
-    with pytest.raises(DeterminismError, match=r"event 0: start at n1.*seen"):
+    with pytest.raises(DeterminismError, match=r"event 0 is .start on n1.*seen"):
         check_repeatable(System(Leaky, 1), seed=1, until=10)
 
 

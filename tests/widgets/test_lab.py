@@ -387,7 +387,8 @@ def test_an_exercise_allows_what_it_lists() -> None:
         lab.spec["verbs"] == ["crash", "restart"]
         and lab.spec["properties"] == [] == lab.branches[0]["verdicts"]
     )
-    with pytest.raises(DslabError, match="pause is not part of this exercise; it allows crash, restart"):
+    with pytest.raises(DslabError,
+                       match="pause is not part of this exercise; it allows only these actions: crash, restart"):
         lab.pause("n1")
     assert Lab(raft.cluster(3, clients=0), seed=1).spec["verbs"] == [
         verb for verb in VERBS if verb != "request"

@@ -77,7 +77,7 @@ def jepsen_etcd(text: str | Recording) -> list[Operation]:
     for event in events:
         if event.do not in ("read", "write", "cas"):
             raise HistoryError(f"line {event.line}: a client event must be :read, :write or :cas with a value, not "
-                               f"{event.do or 'nothing'}")
+                               f"{f':{event.do}' if event.do else 'nothing'}")
     found = []
     for question, answer in paired(events):
         refused = answer is not None and answer.type == "fail" and question.do == "cas"

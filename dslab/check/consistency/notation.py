@@ -85,7 +85,7 @@ def _lines(text: str) -> Iterator[tuple[int, Any]]:
     if not found:
         raise HistoryError(f"line 1: the log contains no events: {HELP}")
     if strange:
-        raise HistoryError(f"line {strange}: this is not an event: {HELP}")
+        raise HistoryError(f"line {strange}: this is not an event; {HELP}")
 
 
 # ---- JSON

@@ -55,7 +55,7 @@ def _balances(one: Operation) -> dict[Any, Any]:
     except (TypeError, ValueError):
         pass
     where = f"line {one.line}: " if one.line else ""
-    raise HistoryError(f"{where}a read of the bank must return a map from account to balance, not {told(one.result)}")
+    raise HistoryError(f"{where}a read of the bank must return a map from account to balance, not `{told(one.result)}`")
 
 
 def set_(operations: Sequence[Operation], model: str = "set") -> HistoryVerdict:

@@ -268,4 +268,4 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
 
 def where(line: tuple[int, str] | None) -> list[tuple[str, str]]:
     """The row about the line of the answer that raised, if that is known."""
-    return [("Where", f"{line_name(line)}, `{line[1]}`")] if line else []
+    return [("Where", f"{line_name(line)}, `{line[1]}`" if line[1] else line_name(line))] if line else []

@@ -111,7 +111,7 @@ def _delays(here: Event, there: Event) -> Iterator[Difference]:
                     if change[0].startswith("@") and change[1]} for event in (here, there))
     for name, delay in mine.items():
         if other.get(name, delay) != delay:
-            yield Difference(name, *(f"the {name[1:]} timer is set to {run[name]:g} ms" for run in (mine, other)))
+            yield Difference(name, *(f"the `{name[1:]}` timer is set to {run[name]:g} ms" for run in (mine, other)))
 
 
 def occasion(trace: Trace, event: Event) -> str:
@@ -142,7 +142,7 @@ def _changes(mine: Trace, reference: Trace, event: Event, left_out: Collection[s
             key = next(key for key in [*one, *other] if one.get(key, _MISSING) != other.get(key, _MISSING))
             place, one, other = f"{place}[{key!r}]", one.get(key, _MISSING), other.get(key, _MISSING)
         if one != other:
-            yield Difference(name, f"{place} is then {_show(one)}", f"{place} is then {_show(other)}")
+            yield Difference(name, f"`{place}` is then {_show(one)}", f"`{place}` is then {_show(other)}")
 
 
 def _timers(here: Event, there: Event) -> Iterator[Difference]:
@@ -151,7 +151,7 @@ def _timers(here: Event, there: Event) -> Iterator[Difference]:
                     for change in event.patch if change[0].startswith("@")} for event in (here, there))
     for name in mine | right:
         if mine.get(name) != right.get(name):
-            yield Difference(name, *(f"the {name[1:]} timer {run.get(name, 'is not changed')}"
+            yield Difference(name, *(f"the `{name[1:]}` timer {run.get(name, 'is not changed')}"
                                      for run in (mine, right)))
 
 

@@ -235,7 +235,7 @@ def _exception_line(error: DslabError) -> str:
         line = cause.answer_line  # type: ignore[attr-defined]
         name, said = getattr(cause, "answer_name", type(cause).__name__), getattr(cause, "answer_text", str(cause))
         what = f"{name}: {said}".rstrip(": ")
-        return f"{line_name(line)}, `{line[1]}`, stops with {what}.{advice}"
+        return f"{line_name(line)}{_quoted_code(line[1])} stops with {what}.{advice}"
     frames = [
         frame for frame in traceback.extract_tb(cause.__traceback__) if not frame.filename.startswith(PACKAGE)
     ]
@@ -252,7 +252,11 @@ def _exception_line(error: DslabError) -> str:
     if is_cell(frames[-1].filename):    # and not a library
         last = frames[-1]
     file = importer.paths.get(last.filename, "your answer")
-    return f"line {last.lineno} of {file}, `{last.line}`, stops with {what}.{advice}"
+    return f"line {last.lineno} of {file}{_quoted_code(last.line)} stops with {what}.{advice}"
+
+
+def _quoted_code(code: str | None) -> str:
+    return f", `{code}`," if code else ""
 
 
 def sentence(error: BaseException) -> str:

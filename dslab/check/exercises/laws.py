@@ -55,7 +55,7 @@ class BrokenLaw(NamedTuple):
         """The law and the counterexample, several lines."""
         numbered = [f"  {number}. {step}" for number, step in enumerate(self.steps, 1)]
         return "\n".join([f"the merge is not {self.law}. {LAWS[self.law]}.", *numbered,
-                          f"  But {self.sides[0]},", f"  and {self.sides[1]}."])
+                          f"  Now {self.sides[0]},", f"  but {self.sides[1]}."])
 
 
 class _States:
@@ -123,7 +123,7 @@ class _Execution:
         else:
             self.clock[replica] += 1
             done = self.known.operate(before, about, self.clock[replica], replica)
-            after, what = before if done is None else done, f"{replica}: {about}"
+            after, what = before if done is None else done, f"{replica} applies `{about}`"
             self.updates.append((before, after))
         self.now[replica] = after
         name = self.met.setdefault(after, f"s{len(self.met)}")

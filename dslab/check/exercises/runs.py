@@ -147,7 +147,7 @@ def _stopped(name: str, case: Case, error: DslabError, exercise: Exercise) -> Ch
         told, question = "does not finish", "Is there a loop that never ends?"
     elif isinstance(error, DeterminismError):
         question = f"How can your {noun} avoid this?"
-    elif wrong := re.search(r"send needs an instance of a @message class, not \w+ (.*)\.", told):
+    elif wrong := re.search(r"`send` needs an instance of a @message class, not \w+ (.*)\.", told):
         told, question = f"sends {wrong[1]}, which is not a message.", sending
     elif wrong := re.search(r"(c\d+) received a (\w+) from .* has no handler", told):
         told, question = f"sends a {wrong[2]} to {wrong[1]}, which cannot handle it.", sending

@@ -229,20 +229,21 @@ class Exploration:
         printer.text(self.text)
 
     def __repr__(self) -> str:
-        seen = f"{count(self.states, 'state')}, {count(self.transitions, 'step')}, maximum depth {self.depth}"
+        seen = f"{count(self.states, 'state')} ({count(self.transitions, 'step')}, maximum depth {self.depth})"
         if self.start is not None:
-            seen += f", from {count(len(self.start.states), 'state')} where {self.start.goal} was met"
+            seen += f", starting from {count(len(self.start.states), 'state')} where {self.start.goal} was met"
         if self.result == VIOLATED:
             assert self.verdict is not None and self.case is not None
             text = self.verdict.violation.text if self.verdict.violation else ""
-            return f'violated: "{self.verdict.title}" after {count(len(self.case.schedule), "action")}: {text} ({seen})'
+            actions = count(len(self.case.schedule), "action")
+            return f'violated: "{self.verdict.title}" fails after {actions} ({text}). The search explored {seen}'
         unmet = [name for name, met in self.goals.items() if not met]
         if self.result == BUDGET_SPENT:
             told = f"budget spent ({self.why}): the search found nothing in {seen}; this proves nothing about the rest"
         elif not self.transitions:
             told = f"exhausted: no step was possible, so the search proves nothing. Allow {self._to_allow()}"
         elif self.not_evaluable:
-            told = f"exhausted, but not every property can be judged, so the search has not passed ({seen})"
+            told = f"exhausted, but not every property can be judged, so the search has not passed. It explored {seen}"
         elif not self._has_properties:
             told = f"exhausted: there is no property to check, and no handler fails in {seen}"
         else:
@@ -251,14 +252,14 @@ class Exploration:
             told += f", but no run produced a reply to {unanswered_request(self.space)}"
             told += ", and this check requires replies" if self._lacks_replies else ""
         if reached := [name for name, met in self.goals.items() if met]:
-            told += f"; reached in at least one run: {', '.join(reached)}"
+            told += f". Reached in at least one run: {', '.join(reached)}"
         if self.space.judge.left_out:
-            told += f"; skipped because the search has no clock: {', '.join(self.space.judge.left_out)}"
+            told += f". Skipped because the search has no clock: {', '.join(self.space.judge.left_out)}"
         if self.transitions and (idle := idle_timers(self.space)):
-            told += f"; timers that never expired: {', '.join(idle)}"
+            told += f". The timer{'s' * (len(idle) > 1)} {listed(map(repr, idle))} never expired"
         if unmet:
             goals = "goal" if len(unmet) == 1 else "goals"
             told += f". The search has not passed, because no run reached the {goals} {listed(map(repr, unmet))}"
         if self.not_evaluable:
-            told += "; could not be judged: " + ", ".join(f"{name} ({why})" for name, why in self.not_evaluable.items())
+            told += ". Could not be judged: " + ", ".join(f"{name} ({why})" for name, why in self.not_evaluable.items())
         return told

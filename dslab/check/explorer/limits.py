@@ -61,10 +61,10 @@ def checked_properties(name: str, given: Any, otherwise: Sequence[Callable[..., 
     if given is None:
         return list(otherwise)
     if not isinstance(given, (list, tuple)) or not all(map(callable, given)):
-        raise ScheduleError(f"{name} must be a list of functions that take a World, not {given!r}")
+        raise ScheduleError(f"`{name}` must be a list of functions that take a World, not {given!r}")
     called = [prop.__name__ for prop in given if hasattr(prop, "__name__")]
     if twice := next((one for one in called if called.count(one) > 1), None):
-        raise ScheduleError(f"{name} contains two functions called {twice!r}, which is ambiguous: define each with a "
+        raise ScheduleError(f"`{name}` contains two functions called {twice!r}, which is ambiguous: define each with a "
                             "distinct name")
     return list(named_apart(beside, given)[1])
 

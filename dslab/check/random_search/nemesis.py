@@ -151,7 +151,8 @@ class Nemesis:
         try:
             [request] = check_schedule([request | as_request(given)], self.system)
         except ScheduleError as error:
-            raise ScheduleError(f"the workload's request {given!r:.80} is invalid: {error}") from None
+            why = str(error).replace(f"action 1 (request at {request['at']})", "it", 1).removeprefix("it: ")
+            raise ScheduleError(f"the workload's request {given!r:.80} is invalid: {why}") from None
         del request["at"]
         self.do(request.pop("do"), after, **request)
 

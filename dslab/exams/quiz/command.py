@@ -233,9 +233,10 @@ def _remarks(
             )
         if lacking := missing.get(job.student, []).count(job.build):
             problem = job.result["drawn"]["problem"] if job.result else "no hand-in was found"
+            problem = problem[:1].upper() + problem[1:]
             most = BUILDS[job.build].questions
             yield (
-                f"{job.student.called}: no full sheet on {job.build} ({most - lacking} of {most} questions): "
+                f"{job.student.called}: no full sheet on {job.build} ({most - lacking} of {most} questions). "
                 f"{visible(' '.join(problem.split()), 400)}"
             )
     if any(missing.values()):

@@ -203,8 +203,8 @@ def assignment_of(notebook: HandIn, name: str, *, own: bool = False) -> Assignme
     if not result.checks or not (result.answers or all(check.by_hand for check in result.checks)):
         what = "answer cell" if not result.answers else "check"
         raise HandInError(
-            f'it has no {what} (cell metadata "dslab" or "nbgrader"): pass a notebook created by "python -m dslab '
-            'build", or one written for nbgrader'
+            f'the notebook has no {what} (cell metadata "dslab" or "nbgrader"): pass a notebook created by "python -m '
+            'dslab build", or one written for nbgrader'
         )
     total = number(ours.get("points")) or number(sum(check.points for check in result.checks))
     expected = ours.get("checks")

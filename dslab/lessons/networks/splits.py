@@ -114,7 +114,9 @@ class _Trial:
         state = trace.state_at(len(trace) - 1)
         if any(state[server]["parent"] is None for server in left):
             return None
-        reached = f"a wave from {left[0]} reaches all the other running servers ({', '.join(left[1:])})."
+        reached = (f"a wave from {left[0]} reaches "
+                   f"{'the only other running server' if len(left) == 2 else 'all the other running servers'} "
+                   f"({', '.join(left[1:])}).")
         if not crashed:
             return f"Without a crash, {reached}", "An empty list means that no crash is needed. Is that what you found?"
         return f"After these crashes, {reached}", "Which servers were left in the graph that your function tested?"

@@ -34,7 +34,8 @@ _ABOVE_ONE = (Condition(lambda found: isinstance(found, Real) and float(found) >
               "A probability is at most 1. Do you count a case twice, or leave out the servers that are down in it?")
 _NESTED = (TypeError, "One part is itself a group. How can you find the probability that this part works?")
 _EQUAL = "Equal numbers still represent different servers. Can your function tell these servers apart?"
-_ONE_FOR_ALL = "That would be right for two servers of {}. Does your function use each server's own availability?"
+_ONE_FOR_ALL = ("That would be right for two servers that each have availability {}. Does your function use each "
+                "server's own availability?")
 _ONE_CASE = ("That is the probability of only one case: {} is up, and the other is down. Do you add up all the cases "
              "in which the group works?")
 _BY_HAND = (Condition(lambda found: isinstance(found, Real)),
@@ -66,7 +67,8 @@ CHAINS_AND_REPLICAS = [
         (0.98, "That is the probability that at least one server is up. How many does this group need?"),
         (0.7, "The servers are down for 10% and 20% of the time. How often do you count an hour when both are down?"),
         (0.28, "That is the probability that the chain is down. How often does it work?"),
-        (0.7225, "That would be right for two servers of 0.85. Can the average stand in for servers that differ?"),
+        (0.7225, "That would be right for two servers that each have availability 0.85. Can the average stand in for "
+                 "servers that differ?"),
         (0.81, _ONE_FOR_ALL.format(0.9)), (0.64, _ONE_FOR_ALL.format(0.8)),
         (0.0, "The group works if at least k parts work. Do you count the case in which exactly k work?"),
         _ABOVE_ONE, _near(0.72), _BY_HAND]),

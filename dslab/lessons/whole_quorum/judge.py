@@ -214,6 +214,7 @@ def _judged(trace: Trace, error: DslabError | None) -> Finding | None:
         return Finding("events", ms, f"The run was stopped after {events:,} events, at {ms:,.0f} ms.", tuple(lines),
                        "How often do your servers send messages? Does each reply trigger further messages?")
     where = f", during a step on {trace.events[-1].node}" if len(trace) and trace.events[-1].node else ""
+    what = f"L{what[1:]}" if what.startswith("line ") else what
     stop = Finding("keeps running", ms, f"The run stops at {ms:g} ms{where}.", (what, *lines),
                    "What was the last input to this server, and what did it do next?", error=error)
     return finding_in(trace) or stop

@@ -65,7 +65,7 @@ def _told(log: list[Any], index: int) -> str:
 
 @title("State Machine Safety")
 def state_machine_safety(world: World) -> Violation | None:
-    """Up to its commit index, every server has the entries that were committed there first."""
+    """At each index up to its commit index, every server holds the entry that was first committed at that index."""
     if (server := _changed(world, "log", "commit_index")) is None:
         return None
     if server.commit_index > len(server.log):

@@ -70,8 +70,8 @@ WHO = ("id", "login", "mail", "name", "first", "last")
 TAKEN_FOR = {
     "id": "the id", "login": "the login", "mail": "the e-mail address", "name": "the name", "first": "the first name",
     "last": "the last name", "group": "the team", "student": "the student", "points": "points", "grade": "points",
-    "add": "points to add", "deduct": "points to deduct", "total": "the new total", "excused": "the record of who is "
-        "excused",
+    "add": "points to add", "deduct": "points to deduct", "total": "the new total",
+    "excused": "the record of who is excused",
     "remark": "a remark", "question": "the question", "version": "the answer's version", "assignment": "the assignment",
     "due": "the new deadline", "until": "the new deadline", "days": "extra days", "hours": "extra hours",
     "minutes": "extra minutes", "time": "the submission time", "filled": "the column for the points",

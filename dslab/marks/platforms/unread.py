@@ -51,7 +51,8 @@ def check_unread(table: Listing, advice: str, harmless: Collection[int] = ()) ->
         else:
             values = [cell for cell in cells
                       if _VALUE.fullmatch(plain(cell)) or plain(cell) in (*YES, *NO) or is_excused(cell) or cell == "%"]
-        said = f'{table.name}: {column_name(table.headings, at)} contains "{row_text((values or cells)[:1])}"'
+        column = "column " + column_name(table.headings, at).removeprefix("column ")
+        said = f'{table.name}: {column} contains "{row_text((values or cells)[:1])}"'
         way_out = 'If the column should not count, put "ignore" before its heading'
         if values and table.name not in table.scope.accepted:
             raise GradebookError(f"{said}, which could change a mark but would not be read; {advice}. {way_out}")

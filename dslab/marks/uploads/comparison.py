@@ -264,7 +264,7 @@ class Comparison:
         rows = [row for row in sorted(empty) if number_of(self._counted.get(row, ""))]
         if not rows:
             return []
-        who = some(f"{self._questions.name(row)} ({self._counted[row]})" for row in rows)
+        who = some(f"{self._questions.name(row)} (mark: {self._counted[row]})" for row in rows)
         file = visible(newest.latest[rows[0]].file, 200)
         return [f"{who}: not uploaded yet, according to {file}. If you have uploaded since, download that file again."]
 

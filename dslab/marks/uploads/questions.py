@@ -11,8 +11,8 @@ from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.download import EXCUSED
 
 _WITHOUT_FILE = (
-    'To use the platform\'s mark, enter it as a "new total" in a table passed with --marks. To use ours, enter it on '
-    "the platform and download again."
+    'To use the platform\'s mark, enter it as a "new total" in a table passed with --marks. To use the mark computed '
+    "here, enter it on the platform and download again."
 )
 
 
@@ -56,7 +56,8 @@ class Questions:
         rulings, points = self.rulings, number_of(theirs)
         their_most, our_most = maxima or (None, None)
         out_of = f" of {their_most:g}" if their_most else ""
-        said = f"{self.both(row, theirs + out_of, 'on the platform', ours)}; {advice}"
+        shown = f'"{theirs}"' if points is None and " " in theirs else theirs
+        said = f"{self.both(row, shown + out_of, 'on the platform', ours)}; {advice}"
         if not rulings.where:
             return f"{said} {_WITHOUT_FILE}"
         choices = (

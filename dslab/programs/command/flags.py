@@ -101,7 +101,7 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
         help="the mean duration of a fault and of the fault-free period before it (default: 10, or less in a short "
              "run)")
     add("--availability", type=_availability, metavar="SHARE",
-        help="the fraction of requests that must be answered: 0 to 1, or total")
+        help="the fraction of requests that must be answered: a number from 0 to 1, or `total` for all of them")
     add("--consistency-models", metavar="MODELS", default="", help="the models to check, such as read-uncommitted, "
                                                                    "read-committed or serializable for transactions "
                                                                    "(default: strict-serializable); lin-kv also "
@@ -187,7 +187,7 @@ def _names(flags: argparse.Namespace) -> list[str]:
             with Path(flags.nodes_file).open(encoding="utf-8", errors="replace") as file:
                 text += "," + file.read(limits.MB)
         except OSError as error:
-            raise FlagError(f"{flags.nodes_file} cannot be read ({error.strerror}); pass --node-count "
+            raise FlagError(f"the file {flags.nodes_file} cannot be read ({error.strerror}); pass --node-count "
                             "instead") from None
     return re.findall(r"[^,\s]+", text)
 
@@ -211,7 +211,8 @@ def _check_faults(flags: argparse.Namespace) -> None:
     for fault in flags.fault:
         named = [*fault.nodes, *fault.others]
         if not set(named) <= servers or len(set(named)) < len(named):
-            raise FlagError(f"--fault {fault}: name servers from n0 to n{flags.node_count - 1}, each at most once")
+            raise FlagError(f"--fault {fault}: use only the servers from n0 to n{flags.node_count - 1}, each at most "
+                            "once")
         if fault.start < calm_from or fault.end > round(flags.time_limit * 1000):
             raise FlagError(f"--fault {fault}: each fault must start after the previous one ends, and must end within "
                             "--time-limit")

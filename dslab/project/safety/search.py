@@ -77,8 +77,8 @@ class Safety(NamedTuple):
     def warnings(self) -> list[str]:
         """Says how many runs are undecided, if any are."""
         sentence = (
-            f"Warning: {self.undecided} of {self.runs} searched runs had too many events or overlapping requests to be "
-            "judged in full."
+            f"Warning: {self.undecided} of {self.runs} runs in the search had too many events or overlapping requests "
+            "to be judged in full."
         )
         consequence = self.flood or "That costs no points, but it can hide a bug."
         return [f"{sentence} {consequence}"] if self.undecided else []

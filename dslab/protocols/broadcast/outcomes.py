@@ -134,7 +134,7 @@ def _all_or_none(trace: Trace, servers: list[Any], sender: Any, news: str) -> tu
 def told(trace: Trace) -> str:
     """The faults that a setting has put into a run, in sentences."""
     if not trace.schedule:
-        return "Nothing fails."
+        return "This run has no faults."
     first, number = trace.schedule[0], len(trace.schedule)
     messages = f"The first {'message' if number == 1 else f'{number} messages'} to {first.get('target')}"
     match first["do"]:

@@ -58,8 +58,8 @@ def channels_are_exact(world: World) -> Violation | None:
         bank = world.nodes[receiver]
         in_transit = amount if -amount in inside and amount not in inside else 0
         if hasattr(bank, "waiting") and payer not in bank.waiting and bank.channels[payer] != in_transit:
-            return violation(f"{receiver} has recorded {bank.channels[payer]} from {payer}, but the cut has "
-                             f"{in_transit} in transit there", nodes=[receiver])
+            return violation(f"{receiver} has recorded {bank.channels[payer]} for the channel from {payer}, but the "
+                             f"cut has {in_transit} in transit on that channel", nodes=[receiver])
     return None
 
 

@@ -145,7 +145,8 @@ def lookups_find_the_owner(world):
             continue
         if ordered and began == memory.get("upsets", 0) and lookup["owner"] != (
                 owner := owner_of(lookup["key"], running(world)).id):
-            return violation(f"{owner} owns {lookup['key']}, but {server.id}'s lookup via {', '.join(lookup['path'])} "
+            via = f" via {', '.join(lookup['path'])}" if set(lookup["path"]) - {server.id} else ""
+            return violation(f"{owner} owns {lookup['key']}, but {server.id}'s lookup{via} "
                              f"returns {lookup['owner'] or 'no server'}",
                              nodes=[server.id], expected=owner, found=lookup["owner"] or "no server")
     return None

@@ -80,8 +80,8 @@ def writes_stay(world):
 
 
 def _gone(node, key, vector, value):
-    return violation(f"{node.id} has lost the write of {value} to {key}, with the vector {vector}. None of the writes "
-                     "it holds has seen this one", nodes=[node.id], expected=f"{value} {vector}",
+    return violation(f"{node.id} has lost the write of {value} to the key {key!r} (vector {vector}). None of the "
+                     "writes it holds has seen this one", nodes=[node.id], expected=f"{value} {vector}",
                      found=f"{node.siblings.get(key, [])}")
 
 

@@ -75,8 +75,8 @@ def vectors_tell(world: World) -> Violation | None:
     writes = {" ".join(cart): vector for server in _running(world) for vector, cart in server.received}
     for one, other in permutations(writes, 2):
         if descends(writes[one], writes[other]) and not set(one.split()) >= set(other.split()):
-            return violation(f'{dict(writes[one])} covers {dict(writes[other])}, but the write of "{one}" has not '
-                             f'seen "{other}"', nodes=[world.changed.id])
+            return violation(f'the vector {dict(writes[one])} of "{one}" covers {dict(writes[other])}, but the write '
+                             f'of "{one}" has not seen "{other}"', nodes=[world.changed.id])
     return None
 
 

@@ -86,9 +86,9 @@ def _lies(nodes: int) -> Iterator[tuple[str, str, Case]]:
             said = list(zip(listeners, words))
             schedule = [at(1, "turn_traitor", node=liar, behaviour="equivocate", fields={"value": word}, to=[to])
                         if word else at(1, "turn_traitor", node=liar, behaviour="silent", to=[to]) for to, word in said]
-            lie = listed([f"{word or 'nothing'} to {to}" for to, word in said])
+            lie = listed([f'"{word}" to {to}' if word else f"nothing to {to}" for to, word in said])
             story = (f"The faulty commander says {lie}." if liar == "n1" else
-                     f"The correct commander says {order}, and the faulty {liar} reports {lie}.")
+                     f'The correct commander says "{order}", and the faulty {liar} reports {lie}.')
             yield liar, order, Case("One faulty general", story, schedule, UNTIL_MS, nodes=nodes, clients=0)
 
 

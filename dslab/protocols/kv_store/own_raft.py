@@ -90,4 +90,5 @@ def _run(cell: dict[str, Any], names: dict[str, Any], path: Path) -> None:
         exec(compile(ast.Module(body, []), place, "exec", dont_inherit=True), names)
     except Exception as error:
         if whole and not isinstance(error, NotImplementedError):
-            raise DslabError(f"In {path}, the cell {name} raises {error!r}. Fix it and save the notebook.") from None
+            raise DslabError(f"In {path}, the cell {name} raises {type(error).__name__}({str(error)!r}). Fix it and "
+                             "save the notebook.") from None

@@ -6,6 +6,7 @@ Only the counter and the replies that clients accept count. So a server may forg
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import groupby
 from random import Random
 from typing import Any
 
@@ -135,7 +136,8 @@ def _question(case: Case, trace: Trace, found: list[Any], expected: list[Any], t
 
 def _outcome(trace: Trace, replies: list[Any], shown: Iterable[int], value: object) -> str:
     """For example "c1 gets 15, c2 gets no reply, and the counter is 16"."""
-    told = ", ".join(f"{trace.history[i]['client']} receives {_reply(replies[i])}" for i in shown)
+    told = ", ".join(f"{client} receives {' and then '.join(_reply(replies[i]) for i in requests)}"
+                     for client, requests in groupby(shown, lambda i: trace.history[i]["client"]))
     return f"{told}, and the counter is {value!r:.60}"
 
 

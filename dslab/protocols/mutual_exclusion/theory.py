@@ -28,7 +28,8 @@ def smaller_first(world: World) -> str | None:
     smallest: dict[str, str] = {}
     for lock, time, name, state in requests:
         if state == "held" and lock in smallest:
-            return f"{name} holds lock {lock} with ({time}, {name}), but the smaller request {smallest[lock]} is open"
+            return (f"{name} holds lock {lock} with request ({time}, {name}), but the smaller request {smallest[lock]} "
+                    "is open")
         if state != "released":
             smallest.setdefault(lock, f"({time}, {name})")
     return None

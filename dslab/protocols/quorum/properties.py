@@ -52,8 +52,8 @@ def _no_older_than(world, kind, fact):
     if version >= floor.get(kind, [0, ""]):
         return None
     found, known = _say(version), _say(floor[kind])
-    return violation(f"{world.changed.id} reads version {found} of {key}, but {fact.format(known)} before this read "
-                     "began",
+    return violation(f"{world.changed.id} reads {'' if version[0] else 'the initial '}version {found} of {key}, but "
+                     f"{fact.format(known)} before this read began",
                      nodes=[world.changed.id], expected=f"version {known} or newer", found=f"version {found}")
 
 
@@ -117,8 +117,8 @@ def stored_when_done(world, records, verb):
                 key, version = record["key"], list(record["version"])
                 has = [name for name in record["asked"] if _held(world.nodes[name], key) >= version]
                 if len(has) < record["need"]:
-                    return violation(f"{node.id} has {verb} version {_say(version)} of {key}, but it is stored "
-                                     f"on {len(has)} of the replicas", nodes=[node.id, *has],
+                    return violation(f"{node.id} has {verb} version {_say(version)} of {key}, but it is stored on "
+                                     f"{f'only {len(has)}' if has else 'none'} of the replicas", nodes=[node.id, *has],
                                      expected=f"{record['need']} replicas", found=", ".join(has) or "none")
     return None
 

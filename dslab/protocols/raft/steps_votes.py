@@ -74,8 +74,9 @@ def withholds_no_vote(world: Any) -> Violation | None:
     candidate, term, _, could, granted = server.last_vote
     if granted or not could or theirs < _end(server):
         return None
+    their_log = _tell(theirs) + " too" * (theirs == _end(server))
     return violation(f"{server.id}, whose log {_tell(_end(server))}, does not vote for {candidate}, whose log "
-                     f"{_tell(theirs)}. It has not voted for any other server in term {term}",
+                     f"{their_log}. It has not voted for any other server in term {term}",
                      nodes=[server.id, candidate], expected="a vote", found="no vote")
 
 

@@ -250,15 +250,15 @@ ONE_WAITS = Runs((
                         "over.",
           _asks(30, 1, "album=private"), at(95, "crash", node="eu1"), replicas=3, until=600),
     _LONG_OUTAGE,
-), "The transaction finished as soon as its timestamp was surely past, even after a crash.", bounds=False)
+), "The transaction finished as soon as its timestamp was definitely in the past, even after a crash.", bounds=False)
 
 SEVERAL_WAIT = Runs((
     _case("three-wait", "Three clients wrote different keys in one group, in quick succession.",
           _asks(20, 1, "album=private"), _asks(45, 2, "bio=student"), _asks(70, 3, "city=Oslo")),
     *map(_random_case, range(3)),
     _LONG_RUN,
-), "Each transaction finished as soon as its own timestamp was surely past.", bounds=False)
+), "Each transaction finished as soon as its own timestamp was definitely in the past.", bounds=False)
 
 ALL_RULES = Runs((*ONE_WAITS.CASES, *SEVERAL_WAIT.CASES),
-                 "Every timestamp was high enough. Every transaction finished as soon as its timestamp was surely "
-                 "past.")
+                 "Every timestamp was high enough. Every transaction finished as soon as its timestamp was definitely "
+                 "in the past.")

@@ -112,7 +112,8 @@ def versions_increase(world: World) -> Violation | None:
     for key, versions in getattr(_shard(world), "versions", {}).items():
         for (earlier, _), (later, _) in pairwise(versions):
             if later <= earlier:
-                return violation(f"{key} gets a version with timestamp {later:g} after one with {earlier:g}",
+                return violation(f'the key "{key}" gets a version with timestamp {later:g}, although its previous '
+                                 f"version has timestamp {earlier:g}",
                                  nodes=[world.changed.id])
     return None
 

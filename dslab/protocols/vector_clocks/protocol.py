@@ -70,8 +70,8 @@ def stamps_tell_order(before: Comparison) -> Callable[[World], Violation | None]
         for one, other in permutations(past, 2):
             if (said := before(list(one.stamp), list(other.stamp))) != (one in past[other]):
                 counts, did = ("counts", "did not happen") if said else ("does not count", "happened")
-                return violation(f"{one.stamp} {counts} as earlier than {other.stamp}, but “{one.text}” {did} before "
-                                 f"“{other.text}”", nodes=dict.fromkeys([one.author, other.author]))
+                return violation(f"the stamp {one.stamp} {counts} as earlier than {other.stamp}, but “{one.text}” "
+                                 f"{did} before “{other.text}”", nodes=dict.fromkeys([one.author, other.author]))
         return None
 
     return stamps_tell_the_order

@@ -84,7 +84,7 @@ def fetch(title: str, jars: Sequence[Jar], progress: Progress = bar_in_terminal)
                 (arrived := Path(scratch, jar.path.name)).write_bytes(_download(jar, advance))
                 arrived.replace(jar.path)
     except OSError as error:
-        raise FetchError(f"{title} cannot be saved in {folder()} ({error.strerror}); set DSLAB_JARS to a writable "
+        raise FetchError(f'{title} cannot be saved in "{folder()}" ({error.strerror}); set DSLAB_JARS to a writable '
                          "folder with enough free space") from None
 
 

@@ -54,7 +54,8 @@ class JavaProcesses:
 
     def _printed(self, name: str) -> str:
         """The end of a process's output, without the frames of stack traces, which would push the cause out."""
-        return re.sub(r"\n\t(at |\.\.\. ).*", "", self._keeper.output(name))[-400:]
+        text = re.sub(r"\n\t(at |\.\.\. ).*", "", self._keeper.output(name))
+        return text if len(text) <= 400 else f"…{text[-400:]}"
 
 
 def ready_to_start(name: str, progress: Progress) -> Installed:

@@ -95,7 +95,8 @@ class Processes(JavaProcesses):
             time.sleep(0.03)
         if self._keeper.alive("format") or not (disk / "meta.properties").is_file():
             raise ServiceError("Kafka could not prepare its disks, so check for free disk space and memory; its last "
-                               f"output was: {self._printed('format')!r}")
+                               "output was:\n"
+                               f"{self._printed('format')}")
         for number, name in enumerate(others, 2):
             meta = shutil.copytree(disk, disk.with_name(name)) / "meta.properties"
             text = re.sub(r"(?m)^node\.id=.*", f"node.id={number}", meta.read_text())

@@ -90,6 +90,6 @@ class Web:
             try:
                 self._connections[sender, site] = Connection(self.trust, site, self.identities.get(site))
             except ssl.SSLCertVerificationError:
-                raise VisitError(f"{sender} does not send anything to {site}, which presents an invalid "
+                raise VisitError(f"{sender} does not send anything to {site}, because that site presents an invalid "
                                  "certificate.") from None
         return self._connections[sender, site]

@@ -162,7 +162,9 @@ class Replay:
         if name not in self.cells:
             first, _, last = next((one for one in self.cells if one.startswith(f"{name} ")), "").rpartition(" ")
             hint = f'; write memory["{first}", {last}] for {first} {last}' if last.isdigit() else ""
-            raise NodeError(f"there is no cell {name!r}; the cells are {', '.join(self.cells)}{hint}")
+            raise NodeError(f"there is no cell {name!r}; "
+                            f"{'the only cell is' if len(self.cells) == 1 else 'the cells are'} "
+                            f"{', '.join(self.cells)}{hint}")
         if verb == "write" and self.lines and self.calls[-1].heard:
             self.step("compute", "", *values)
         answer = self.step(verb, name, *values)

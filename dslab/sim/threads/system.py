@@ -113,7 +113,8 @@ class Threads(System):
             raise NodeError('specify the cells and threads as in Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})')
         first, last = ({cell_name(cell): stored(value) for cell, value in one.items()} for one in (cells, ends or {}))
         if unknown := [cell for cell in last if cell not in first]:
-            raise NodeError(f"`ends` names {unknown[0]!r}, but the cells are {', '.join(first)}")
+            raise NodeError(f"`ends` names {unknown[0]!r}, but "
+                            f"{'the only cell is' if len(first) == 1 else 'the cells are'} {', '.join(first)}")
         members = {name: Thread(_calls(given), list(first), lines) for name, given in threads.items()}
         program = _program(members, last, alone)
         node = type("SharedMemory", (SharedMemory,), {
