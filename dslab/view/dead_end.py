@@ -75,6 +75,6 @@ def _unfinished(reading: Reading, scene: Scene, lost: list[MessageRecord], unrea
         why = scene.obstacle(last.source, last.target)
         return f"{loss}{f': {why}' if why else ''}. It is never resent.", f"{loss}. It is never resent."
     if why := next(filter(None, map(scene.condition, scene.servers)), None):
-        return (f"{why}, and no other server has a timer running.",)
+        return (f"{why}, and no other node has a timer running.",)
     undone = f"{waiting[0]} is still waiting" if waiting else "The goal has not been reached"
     return (f"{undone}, and no messages or timers are pending.",)

@@ -19,7 +19,7 @@ PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
 NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask"
-                     r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare")
+                     r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare|Read|State")
 WORD = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 
@@ -153,7 +153,8 @@ def _pieces(template: str) -> tuple[tuple[str, ...], frozenset[str]]:
 
 
 def _plain_word(name: str, value: Any) -> str:
-    return shorten(as_written(value), 60)
+    text = shorten(as_written(value), 60)
+    return f"`{text}`" if isinstance(value, (list, dict)) else text
 
 
 def _word(name: str, value: Any) -> str:

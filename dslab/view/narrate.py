@@ -25,7 +25,7 @@ from .sentences.teller import SILENT, Facts, is_routine, overriding
 from .sentences.threads import tell_step
 from .sentences.topics import tellers_for
 from .story.draft import ODD_STATE, Draft
-from .words import Said, in_words, number_word, say
+from .words import HEADLINE, Said, in_words, number_word, say
 
 
 def narrate(reading: Reading) -> dict[int, Said]:
@@ -170,5 +170,6 @@ class Narrator:
                        f"result{took}", "The operation is complete and returns no value.")
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
         gets = f"{event.node} receives the result `{result}`"
-        return say((gets + took, gets, f"{event.node} receives its result{took}"),
+        timed = gets + took if len(gets + took) <= HEADLINE else f"{event.node}'s result is `{result}`{took}"
+        return say((timed, gets, f"{event.node} receives its result{took}"),
                    "It stops waiting." if result == "failed" else "The operation is complete.")

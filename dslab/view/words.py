@@ -73,6 +73,16 @@ def unaware(subject: str, fact: str) -> str:
     return f"It does not know that {with_pronoun(subject, fact)}."
 
 
+def with_cause(fact: str, subject: str, cause: str) -> str:
+    """Ends a sentence whose last word is a node with what keeps that node from the subject."""
+    node = fact.rpartition(" ")[2]
+    if cause.startswith(f"{node} "):
+        return f"{fact}, which{cause.removeprefix(node)}."
+    if cause == f"{subject} cannot reach {node}":
+        return f"{fact}, which {'it' if fact.startswith('It ') else subject} cannot reach."
+    return f"{fact}: {cause}."
+
+
 def payload(entry: Any) -> str:
     """What a log entry says, in a few characters."""
     if isinstance(entry, dict) and entry.get("command", entry) is None:
@@ -159,6 +169,11 @@ def listed(items: list[str]) -> str:
 def any_of(items: Sequence[str]) -> str:
     """ "n1, n2 or n3", as a list reads after a negation."""
     return " or ".join(filter(None, (", ".join(items[:-1]), *items[-1:])))
+
+
+def span(first: int, last: int) -> str:
+    """ "2 to 5", but "2 and 3"."""
+    return f"{first} {'and' if last == first + 1 else 'to'} {last}"
 
 
 def replica_holds(values: Any) -> str:

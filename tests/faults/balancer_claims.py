@@ -102,7 +102,7 @@ def false_claims(truth, text):
     if "health_checks" not in truth.trace.shown_as.get("b1", ()):
         return
     matches = [(match, check) for pattern, check in CLAIMS.items() if (match := re.search(pattern, text))]
-    if not matches and truth.event.kind in ("deliver", "timer") and not text.startswith("Nothing"):
+    if not matches and truth.event.kind in ("deliver", "timer") and not text.startswith("There is no message"):
         yield "no check knows this sentence"
     for match, check in matches:
         if not check(truth, *match.groups()):

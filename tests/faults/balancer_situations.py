@@ -12,7 +12,7 @@ CLAIMS = {
     r"b1 has marked every server as down, so it rejects all requests\.": uses,
     r"b1 forwards all requests to (\w+)\.": uses,
     rf"b1 forwards requests to {NAMES} in turn\.": uses,
-    r"b1 is still using (\w+), although it can no longer get replies from it\.": lambda t, server: (
+    r"b1 is still using (\w+), whose replies can no longer arrive\.": lambda t, server: (
         t.up("b1") and server in used(t) and server not in t.reach("b1")
     ),
 }

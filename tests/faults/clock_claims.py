@@ -14,7 +14,7 @@ def _has_majority(truth: Truth, replica: str) -> bool:
 
 
 def false_claims(truth: Truth, text: str) -> Iterator[str]:
-    if found := re.search(r"The interval at \d+ is \[(\S+), (\S+)\].* lies (inside|outside)", text):
+    if found := re.search(r"The interval at \d+ ms is \[(\S+), (\S+)\].* lies (inside|outside)", text):
         inside = int(found[1]) * 1000 <= truth.event.time_us <= int(found[2]) * 1000
         if inside != (found[3] == "inside"):
             yield f"the true time is not {found[3]}"

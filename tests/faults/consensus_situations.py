@@ -7,7 +7,7 @@ from .general_situations import link_does
 from .network_claims import NAMES, is_newest, leads, majority, named
 from .truth import Truth
 
-AWAY = r"((?:\d+ of \d+ servers|\w+(?: and \w+)?) (?:is|are) (?:down|paused|offline|unreachable))"
+AWAY = r"((?:(?:\d+ of|All) \d+ servers|\w+(?: and \w+)?) (?:is|are) (?:down|paused|offline|unreachable))"
 OBSTACLE = r"(\w+ is (?:down|paused|offline)|\w+ cannot reach \w+)"
 
 
@@ -72,6 +72,7 @@ def away(t, clause, asker=None):
     words |= {name: "cut off" for name in t.running() if asker and name not in t.reach(asker)}
     fitting = {name for name in words if how in (words[name], "unreachable")}
     groups = [having(t, "role"), having(t, "promised"), *(members(t, name) for name in t.servers)]
+    who = re.sub(r"All (\d+)", r"\1 of \1", who)
     if " of " in who:
         return any(who == f"{len(fitting & set(group))} of {len(group)} servers" for group in groups)
     return set(who.split(" and ")) <= fitting
@@ -224,7 +225,7 @@ CLAIMS = {
     ),
     r"(\w+) is Byzantine\.": lambda t, name: past(t).byzantine == {name},
     r"(\d+ of \d+) servers are Byzantine\.": lambda t, count: count == f"{len(past(t).byzantine)} of {len(t.servers)}",
-    rf"{NAMES} ha(?:s|ve) executed different requests as number (\d+)\.": lambda t, names, number: (
+    rf"{NAMES} ha(?:s|ve) executed different requests at sequence number (\d+)\.": lambda t, names, number: (
         len({digest for name, digest in past(t).executed[int(number)] if name in named(t, names)}) > 1
     ),
     rf"{AWAY}, so at most two thirds of the replicas are running\.": lambda t, why: (

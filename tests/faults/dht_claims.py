@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from .truth import Truth
 
 OWNERS = (r"Lookup done: (?P<name>\w+) owns key (?P<key>\d+)", r"^(?P<name>\w+) owns key (?P<key>\d+) itself",
-          r"points .* at (?P<name>\w+) / That is the first .* at or after position (?P<key>\d+)",
-          r"But (?P<name>\w+) is the (first|nearest) running server (at or after|to) (?P<key>\d+)",
-          r"But (?P<key>\d+) belongs to (?P<name>\w+)")
+          r"sets .* to (?!itself)(?P<name>\w+) / That is the first .* at or after position (?P<key>\d+)",
+          r"^(?P<name>\w+) sets .* to itself / That is the first .* at or after position (?P<key>\d+)",
+          r"In fact, (?P<name>\w+) is the (first|nearest) running server (at or after|to) position (?P<key>\d+)",
+          r"But position (?P<key>\d+) belongs to (?P<name>\w+)")
 WEAK = {"The rules of 2001": "they lose the ring", "n3 crashes": "it runs the rules of 2001"}
 
 
@@ -75,7 +76,7 @@ def false_claims(truth: Truth, text: str) -> Iterator[str]:
                 yield f"{name} is not linked to {following}"
     if (claim := re.search(r"form (\d+) separate rings", text)) and int(claim[1]) != _count_rings(truth):
         yield f"there are {_count_rings(truth)}"
-    if claim := re.search(r"(\S+) (?:moves from \w+ to \w+ )?/ It is now on ([\w, ]+)\.", text):
+    if claim := re.search(r"(\S+) (?:moves from \w+ to \w+ )?/ The key is now on ([\w, ]+)\.", text):
         holders = {name for name in truth.running() if claim[1].partition("=")[0] in truth.get(name, "stored")}
         if holders != set(re.findall(r"n\d+", claim[2])) and "more" not in claim[2]:
             yield f"it is on {sorted(holders)}"

@@ -47,7 +47,7 @@ def counts_in_vain(t, leader, silent):
 
 CLAIMS = {
     r"The controllers lack the majority they need to change a leader or the in-sync set\.": no_majority,
-    rf"(b\d), the leader of partition (\d), considers {BROKERS} to be in sync\.": lambda t, name, partition, listed: (
+    rf"(b\d) leads partition (\d), whose in-sync replicas are {BROKERS}\.": lambda t, name, partition, listed: (
         t.up(name) and leader_of(t, partition) == name and in_sync(t, partition) == names(listed)
     ),
     r"Only the leader (b\d) counts as in sync for partition 0\.": lambda t, name: in_sync(t, 0) == [name],

@@ -93,6 +93,10 @@ def request_arrives(truth: Truth) -> bool:
 CLAIMS = {
     r"(?<!whether )(?<!No )\b(\w+) is (down|paused|offline|running|alive)\b":
         lambda t, name, word: name not in t.nodes or t.nodes[name].status == STATUS[word],
+    r"(\w+), which is (down|paused|offline)\b": lambda t, name, word: t.nodes[name].status == STATUS[word],
+    r"(\w+), which \w+ cannot reach\.": lambda t, name: not t.delivers(t.event.node, name),
+    r"(\w+), which cannot reach (\w+)\.": lambda t, a, b: not t.delivers(a, b),
+    r"(\w+) is already running": Truth.up,
     rf"{NAMES} are (?:down|not running)": lambda t, names: not any(map(t.up, named(t, names))),
     rf"(\w+) cannot reach {ANY_OF}":
         lambda t, a, names: a not in t.nodes or not any(t.delivers(a, b) and t.delivers(b, a) for b in named(t, names)),
@@ -125,7 +129,7 @@ CLAIMS = {
         lambda t, others: {t.event.node, *named(t, others)} == set(t.reach(t.event.node)),
     r"/ It cannot reach any other server":
         lambda t: not any(t.delivers(t.event.node, name) for name in t.servers if name != t.event.node),
-    rf"(?:know|yet) that it cannot reach {ANY_OF}":
+    rf"(?:(?:know|yet) that it|(?:others|markers|the message), but it|the reply, but) cannot reach {ANY_OF}":
         lambda t, names: not any(t.delivers(t.event.node, name) for name in named(t, names)),
     r"(\w+) is a candidate.* so the votes may be split":
         lambda t, rival: True in majority(t, rival) & majority(t, t.event.node),

@@ -266,7 +266,7 @@ CLAIMS = {
         for m in ended(t, "Line", "dropped")
     ),
     rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer is above its question\.": orders_differ,
-    r"All windows show the (?:same order|messages in (timestamp|position) order), and no "
+    r"All windows show the (?:same order|messages sorted by (timestamp|position)), and no "
     r"answer is above its question\.": windows_agree,
     rf"(\w+) did not hold back {TEXT}, whose timestamp covers a message that \1 lacked\.": showed_early,
     rf"(\w+) holds back {TEXT}(?: while waiting for {TEXT}, which (\w+) had seen|, despite "

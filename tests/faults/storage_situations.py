@@ -8,7 +8,7 @@ from .network_claims import NUMBERS, STATUS
 WHY = r"(\w+ is (?:down|paused|offline)|\w+ cannot reach \w+)"
 SERVERS = r"n\d+(?:(?:, | and )n\d+)*"
 VALUES = rf"(.* at (?:all running replicas|{SERVERS}))"
-CHAIN = r"The chain is (\w+(?: → \w+)*)"
+CHAIN = r"The chain is (?:just )?(\w+(?: → \w+)*)"
 PAIR = r"The primary is (\w+), with (?:backup (\w+)|no backup)"
 
 
@@ -57,7 +57,7 @@ def are_held(text, values):
     if text == "not the same at all running replicas":
         return len({str(value) for value in values.values()}) > 1
     text = text.replace("all running replicas", ", ".join(values))
-    groups = re.findall(rf"(.*?) at ({SERVERS})(?:, but |; |$)", text)
+    groups = re.findall(rf"(.*?) at ({SERVERS})(?:, but |, and |, |$)", text)
     told = {name: value for value, names in groups for name in named(names)}
     return told.keys() == values.keys() and all(spells(told[name], values[name]) for name in told)
 
@@ -334,7 +334,7 @@ CLAIMS = {
     r"A write was reported as failed\.": lambda t: any(call["state"] == "failed" for call in calls_so_far(t, "writes")),
     r"A read quorum of (\d+) (?:(can miss a)|overlaps every) write quorum of (\d+)\.": quorums_overlap,
     r"(\w+) is writing (.*) back before it answers a read\.": writes_back,
-    r"(?:By (XOR) distance|On the ring), (\w+) at (\d+) is the \w+ running server "
+    r"(?:By (XOR) distance|On the ring), (\w+) \(position (\d+)\) is the \w+ running server "
     r"(?:to|at or after) key (\d+)\.": lambda t, xor, name, at, key: (
         (t.get(name, "metric") == "xor") == bool(xor)
         and nearest(t, int(key)) == name
@@ -363,7 +363,7 @@ CLAIMS = {
     r"Key (\d+) is available on (.*)\.": lambda t, key, who: (
         named(who) == {n for n, has in available(t).items() if int(key) in has}
     ),
-    rf"({SERVERS}) (?:(share) a host|are on different hosts)\.": are_on_hosts,
+    rf"Its replicas ({SERVERS}) (?:(share) a host|are on different hosts)\.": are_on_hosts,
     r"Since (\w+) joined, (?:(\d+) of (\d+) )?keys have moved, "
     r"(?:(all) to \1|some to servers that were already there)\.": have_moved,
     r"The running servers hold between (\d+) and (\d+) keys\.": loads_are,
@@ -377,7 +377,7 @@ CLAIMS = {
     rf"Despite identical updates, the value is {VALUES}\.": lambda t, text: (
         alike(shown(t, "seen")) and not alike(shown(t, "value")) and are_held(text, shown(t, "value"))
     ),
-    rf"Key (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
+    rf"The entry for (\S+) is {VALUES}\.": lambda t, key, text: are_held(text, entries(t, key)),
     r"The running replicas differ in several keys\.": lambda t: len(disputed(t)) > 1,
     r"The running replicas agree on every key\.": lambda t: not disputed(t),
     r"The rumour has reached every running peer\.": lambda t: not unaware(t),
@@ -397,10 +397,16 @@ CLAIMS = {
     rf"{PAIR}, but (\w+) still believes that it is the primary\.": lambda t, primary, backup, name: (
         pair_is(t, primary, backup) and shown(t, "role")[name] == "primary"
     ),
+    rf"{PAIR}, but {WHY} and {WHY}\.": lambda t, primary, backup, *whys: (
+        pair_is(t, primary, backup) and all(is_so(t, why) for why in whys)
+    ),
+    r"The primary (\w+) and its backup (\w+) are both (\w+)\.": lambda t, primary, backup, how: (
+        pair_is(t, primary, backup) and all(is_so(t, f"{name} is {how}") for name in (primary, backup))
+    ),
     r"This view is not confirmed\.": lambda t: at_master(t, "at_work") < at_master(t, "view")[0],
     r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
     r"(\w+) is in the commit wait for timestamp (\S+) and still holds its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),
-    r"The timestamps of the last two commits (do not )?increase: (\S+), then (\S+)\.": commits_rise,
+    r"The last two commit timestamps are (?:in|(out of)) order: (\S+), then (\S+)\.": commits_rise,
     r"The commit timestamp (\S+) is below the prepare timestamp (\S+)\.": commits_too_low,
 }

@@ -54,7 +54,13 @@ RUNS = {
         ["n1 is leader."],
         ["n1 is leader and can reach all the other servers."],
     ),
-    "gap": (multi_paxos.cluster(3, clients=3), multi_paxos.cases.HOLE.schedule, 400, ["does not execute it yet"], []),
+    "gap": (
+        multi_paxos.cluster(3, clients=3),
+        multi_paxos.cases.HOLE.schedule,
+        400,
+        ["does not execute the command yet"],
+        [],
+    ),
     "overlapping read": (
         local_reads.cluster(3, latency=10),
         [
@@ -63,14 +69,14 @@ RUNS = {
             at(30, "request", command="x", to="n3", client="c2"),
         ],
         100,
-        ["linearizability allows that"],
+        ["Linearizability allows it"],
         [],
     ),
     "deceived replica": (
         pbft.cluster(4, clients=2),
         pbft.cases.HALF_AND_HALF.schedule,
         250,
-        ["The primary n1 sent", "No quorum for number 1", "n4 has fallen behind"],
+        ["The primary n1 sent", "for sequence number 1 from only 2 of 4", "n4 has fallen behind"],
         ["n3 has fallen behind, but is the only one asking for a new view."],
     ),
     "stuck change": (
@@ -102,7 +108,7 @@ RUNS = {
         bully.cluster(3, starters=("n1", "n3")),
         [at(0, "partition", groups=[["n3"]])],
         500,
-        ["no higher server replies in time", "n2 and n3 both believe they are leader."],
+        ["no higher-ranked server has replied", "n2 and n3 both believe they are leader."],
         ["n3 is leader, and all running servers know it."],
     ),
     "duel": (
@@ -116,7 +122,7 @@ RUNS = {
         pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2),
         pbft.cases.ONE_MORE_NODE.schedule,
         100,
-        ["n1 is Byzantine.", "executed different requests as number 1."],
+        ["n1 is Byzantine.", "executed different requests at sequence number 1."],
         ["Correct replicas agree on what they have executed.", "n2 is Byzantine."],
     ),
     "lying lieutenant": (

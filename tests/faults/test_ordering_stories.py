@@ -215,7 +215,7 @@ def test_story_is_true_throughout_and_ends_on_its_lesson(system, schedule, until
 @pytest.mark.parametrize(
     ("system", "schedule", "cause"),
     [
-        (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the smaller name, n1, has priority"),
+        (mutual_exclusion.cluster(starts=(10, 10, None)), [], "the lower ID, n1, has priority"),
         (total_order.cluster(), [lose("n1", "n2")], "The wait ends, but n1's “+50” has not arrived"),
         (
             mutual_exclusion.cluster(starts=(10, 10, None), server=IgnoresNames),

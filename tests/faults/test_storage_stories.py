@@ -29,27 +29,32 @@ LESSONS = [  # the lab, a part of a turning point, a situation, and a change tha
     (
         "kademlia-predict",
         "n4 owns key 8",
-        "By XOR distance, n4 at 10 is the nearest running server to key 8.",
+        "By XOR distance, n4 (position 10) is the nearest running server to key 8.",
         ("n4", "n3"),
     ),
-    ("ring-copies-play", "n1 and n2 are down", "n1 and n2 share a host.", ("n2", "n3")),
+    ("ring-copies-play", "n1 and n2 are down", "Its replicas n1 and n2 share a host.", ("n2", "n3")),
     ("merging-predict-operation", "twice", "Despite identical updates, the value is 3 at n1, but 6 at n2.", ("6", "3")),
-    ("repair-predict-deleted", "back from", "Key tea is missing at n1, but 1 at n2 and n3.", ("missing", "2")),
+    (
+        "repair-predict-deleted",
+        "back from",
+        "The entry for tea is missing at n1, but 1 at n2 and n3.",
+        ("missing", "2"),
+    ),
     ("primary-predict", "n3 was not the backup", "The primary is n3, with no backup.", ("no backup", "backup n2")),
     ("write-back-own", "writes it back", "The write of x=1 is not complete: only n1 has it.", ("n1", "n2")),
     ("killed-predict", "A retry makes", "x is 2 at n1, but 1 at n2 and n3.", ("1 at", "3 at")),
     (
         "kademlia-own",
         "stops waiting for n16",
-        "By XOR distance, n15 at 230 is the nearest running server to key 200.",
+        "By XOR distance, n15 (position 230) is the nearest running server to key 200.",
         ("n15", "n16"),
     ),
     ("spanner-play", "Its clock reads 301", "A transaction has committed with timestamp 200.", ("200", "1")),
     (
         "spanner-predict",
         "no commit wait",
-        "The timestamps of the last two commits do not increase: 210, then 70.",
-        ("do not ", ""),
+        "The last two commit timestamps are out of order: 210, then 70.",
+        ("out of", "in"),
     ),
 ]
 
@@ -100,13 +105,13 @@ def test_no_read_is_allowed_to_miss_a_write_that_a_waiting_read_has_returned():
     story = "\n".join(story_lines(lab, lab._tree[lab.branch]))
     lab.close()
     assert "n2 delays the read" in story
-    assert "It misses a write that a client knew about" in story, story
+    assert "The result ignores a write that a client saw" in story, story
 
 
 def test_a_group_that_has_lost_its_log_decides_again():
     schedule = [at(20, "request", command="photo=party"), at(40, "leave", node="us1"), at(45, "join", node="us1")]
     lab = Lab(spanner.database(), schedule=schedule, until=2_000)
-    assert "last two commits increase: 130, then 730" in lab.branches[0]["story"]["situations"][-1][1]
+    assert "last two commit timestamps are in order: 130, then 730" in lab.branches[0]["story"]["situations"][-1][1]
 
 
 def test_a_number_that_a_new_view_uses_again_is_a_disagreement_at_once():

@@ -107,7 +107,7 @@ def test_a_lost_token_is_told_although_timers_still_tick(words):
         (
             "link",
             [{"source": "n1", "target": name, "loss": 0.5} for name in ("n3", "n4")],
-            "Links from n1 to n3 and n4 lose 50%",
+            "Links from n1 to n3 and n4 now lose 50%",
             "Links from n1 to n3 and n4 lose messages.",
         ),
     ],
@@ -126,7 +126,7 @@ def test_a_step_of_a_stopped_sender_says_so(monkeypatch):
 
     monkeypatch.setattr(Clients, "tell_turn", tell_turn)
     lab = Lab(ECHO, schedule=[at(10, "request", command="a"), at(25, "crash", node="n1")])
-    assert "n1 answers / n1 sent this before it crashed." in told(lab)
+    assert "n1 answers / The message was sent before n1 crashed." in told(lab)
 
 
 def test_of_a_load_the_first_and_the_isolated_requests_are_told_with_their_replies():
@@ -183,7 +183,7 @@ def test_a_storm_falls_quiet_but_the_readers_acts_are_told():
     click(lab, 3_010, "skew", node="n3", offset=7)
     click(lab, 3_055, "request", command="mine=1")
     click(lab, 3_060, "resume", node="n3")
-    for words in ("n3's clock is 7 ms ahead", "to run mine=1", "Nothing happens"):
+    for words in ("n3's clock is 7 ms ahead", "to run mine=1", "The attempt to resume n3 has no effect"):
         assert any(words in text for text in told(lab)), words
 
 

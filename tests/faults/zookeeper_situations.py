@@ -1,5 +1,8 @@
 """What the situations claim about ZooKeeper's lock. Its owner is worked out from the log, and not from a tree."""
 
+import re
+
+from .general_situations import CLAIMS as GENERAL
 from .network_claims import NAMES, majority, named
 from .truth import Truth
 
@@ -46,7 +49,16 @@ def has_lost_touch(t, name, other):
     return other in (t.get(name, "server"), t.get(name, "leader")) and other not in t.reach(name)
 
 
+def holds_despite(t, client, obstacle):
+    claims = [*GENERAL.items(), *CLAIMS.items()]
+    return all(
+        any((found := re.fullmatch(pattern, sentence)) and holds(t, *found.groups()) for pattern, holds in claims)
+        for sentence in (f"{client} {obstacle}.", f"{client} holds the lock.")
+    )
+
+
 CLAIMS = {
+    r"(\w+) (.*), but still holds the lock\.": holds_despite,
     r"(\w+) does not know that its session has ended\.": lambda t, c: t.get(c, "holding") and has_expired(t, c),
     r"There is no active leader, so no session can expire\.": lambda t: not any(at_work(t, name) for name in t.servers),
     r"(\w+) still acts as leader, but without a majority\.": lambda t, z: at_work(t, z) and majority(t, z) == {False},

@@ -100,7 +100,8 @@ def test_a_smaller_number_may_be_concurrent():
 def test_less_than_is_right_until_a_message_is_late():
     system = vector_clocks.cluster(before=operator.lt)
     assert complaints(run(system)) == []
-    assert complaints(delayed(system, "Ben", "Cem", 200))[0].startswith("[1, 0, 2] counts as earlier than [1, 2, 0]")
+    assert complaints(delayed(system, "Ben", "Cem", 200))[0].startswith(
+        "the stamp [1, 0, 2] counts as earlier than [1, 2, 0]")
     own = vector_clocks.steps.own_chat(lambda clock, me, stamp: clock, vector_clocks.earlier)
     assert "does not count as earlier" in complaints(run(own))[0]
 
@@ -110,7 +111,7 @@ def test_an_answer_waits_for_its_question():
     assert window(run(causal_delivery.cluster(causal_delivery.variants.ByAuthor), *slow), "Cem")[-1] == "Lunch?"
     trace = run(causal_delivery.cluster(), *slow)
     assert window(trace, "Cem") == ["Lunch?", "Yes!", "Where?"]
-    assert told(trace)["Cem holds back “Yes!”"] == "It depends on 1 message from Ada, but Cem has delivered 0."
+    assert told(trace)["Cem holds back “Yes!”"] == "It depends on 1 message from Ada, but Cem has delivered none."
     assert window(run(causal_delivery.cluster(), *slow, at(120, "drop", message=1)), "Cem") == []
 
 

@@ -36,7 +36,7 @@ def test_two_phase_commit_blocks_only_without_a_majority(crashed, step):
     assert trace.state_at(len(trace) - 1)["us1"]["ledger"]["c1/1"]["step"] == step
     assert (trace.history[0]["result"] is not None) == (step == "applied")
     told = {trace.events[event].time_us: said[0] for event, said in narrate(read(trace)).items()}
-    assert told[90_000] == "Group us locks its keys and votes yes"
+    assert told[90_000] == "Group `us` locks its keys and votes yes"
 
 
 def test_without_commit_wait_the_boss_sees_the_party_although_the_clocks_keep_their_bound():

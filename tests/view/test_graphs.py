@@ -35,10 +35,10 @@ def test_servers_stand_apart_and_each_link_is_drawn_once(graph):
 
 @pytest.mark.parametrize(("graph", "action", "words"), [
     (LINE, at(99, "crash", node="n2"), "n3 and n4 are cut off"),
-    (RING, at(99, "crash", node="n2"), "There is a path"),
+    (RING, at(99, "crash", node="n2"), "All running servers are connected"),
     (LINE, at(99, "partition", groups=[["n2"], ["n0", "n1", "n3", "n4"]]), "split into three groups"),
     (LINE, CUT, "There is no path from n0 to n2"),
-    (RING, CUT, "There is a path"),
+    (RING, CUT, "All running servers are connected"),
     (nx.path_graph(3, nx.DiGraph), at(99, "heal"), "There is no path from n1 to n0"),
 ])
 def test_a_fault_is_told_by_what_it_does_to_the_graph(graph, action, words):

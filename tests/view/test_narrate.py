@@ -237,11 +237,11 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
     wanted = [
         "n1 lies only to n4",
         "n1 assigns sequence number 1 to `c1.1 x=1`",
-        "n4 accepts `c2.1 y=2` as number 1",
-        "n4 contradicts n3 about number 1",
+        "n4 accepts `y=2` at sequence number 1",
+        "n4 contradicts n3 about sequence number 1",
         "n3 is prepared for sequence number 1",
-        "n3 executes `c1.1 x=1` as number 1",
-        "n4 executes `c2.1 y=2` as number 1",
+        "n3 executes `x=1` at sequence number 1",
+        "n4 executes `y=2` at sequence number 1",
     ]
     places = [told.index(headline) for headline in wanted]
     assert places == sorted(places)
@@ -268,13 +268,13 @@ def test_a_queued_request_for_another_server_is_no_redirect() -> None:
 
 @pytest.mark.parametrize(("how", "words", "reason"), [
     ({"latency": 80}, "now takes 80 ms", "This applies to messages that n1 sends to n2 from now on."),
-    ({"loss": 1}, "now loses everything", "This applies to"),
-    ({"loss": 0}, "now loses nothing", "This applies to"),
-    ({"duplicate": 1}, "duplicates everything", "This applies to"),
-    ({"latency": [5, 60], "loss": 0.2}, "now loses 20%", "From now on it loses 20% and takes 5 to 60 ms."),
+    ({"loss": 1}, "now loses all messages", "This applies to"),
+    ({"loss": 0}, "now loses no messages", "This applies to"),
+    ({"duplicate": 1}, "duplicates all messages", "This applies to"),
+    ({"latency": [5, 60], "loss": 0.2}, "now loses 20%", "Now it also takes 5 to 60 ms."),
     ({"latency": [5, 60], "loss": 0, "duplicate": 0, "fifo": True}, "now takes 5 to 60 ms", "and preserves order."),
     ({}, "stays the same", "None of its settings has changed."),
 ])
 def test_the_headline_says_how_a_link_changes(how: dict, words: str, reason: str) -> None:
     said = dict(told([{"at": 500, "do": "link", "source": "n1", "target": "n2", **how}]))
-    assert reason in said[f"The link from n1 to n2 {words}"]
+    assert reason in said[f"{'Link n1 → n2' if how.get('duplicate') else 'The link from n1 to n2'} {words}"]

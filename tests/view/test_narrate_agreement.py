@@ -48,7 +48,7 @@ def test_every_sentence_fits_and_names_no_term_that_is_not_there(name: str) -> N
         ("ben-or", ["starts out preferring", "proposes ", "decides on "]),
         ("bully", ["starts an election", "n4 becomes leader", "gives up: n4 is leader"]),
         ("ring", ["n5 becomes leader"]),
-        ("highest id", ["hears `3` from n3", "n4 becomes leader"]),
+        ("highest id", ["hears the value `3` from n3", "n4 becomes leader"]),
         ("generals", ["tells n4 that n1 said `attack`", "n2 decides on `attack`"]),
     ],
 )

@@ -76,4 +76,4 @@ def test_a_restart_names_its_snapshot_and_a_changed_link_its_cut():
     system = raft.snapshots.cluster(case.nodes, clients=case.clients)
     said = dict(narrate(read(simulate(system, seed=case.seed, schedule=schedule, until=3004))).values())
     assert "a snapshot" in said["n1 restarts"]
-    assert "But n2 cannot reach n3." in said.values()
+    assert "For now, n2 cannot reach n3." in said.values()

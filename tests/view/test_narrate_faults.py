@@ -40,13 +40,13 @@ def split(time, *sides):
     ("kademlia-break", split(101, "n1 n6") + hit(101, "pause", "n5"), "ends its search", "Lookup done: n6"),
     ("ring-copies-play", [], "n1 and n2 are down", "replicas of"),
     ("rack-break", split(1, "n1 n4"), "know that it cannot reach n2 or n3", "that n4 cannot"),
-    ("churn-break", [], "splits: n1 n2 | n4 n5 | Messages", "points .*whole again"),
+    ("churn-break", [], "splits: n1 n2 | n4 n5 | Messages", "sets .*whole again"),
     ("chord-never-mends-play", hit(451, "restart", "n2"), "n2 is told that n3 is its successor", "n3 owns key 30"),
     ("cache-search", hit(61, "crash", "cache"), "arrives now | But cache is down",
-     "[Ff]ill to cache.*next message"),
-    ("placement-own", [], "write key1=value1 is acknowledged", "receives the result"),
+     "[Ff]ill to cache.*this message next"),
+    ("placement-own", [], "write key1=value1 is acknowledged", "receives the result|'s result is"),
     ("chain-own", hit(681, "crash", "n1"), "n3 is now the only server", "n3 is now the head"),
-    ("lease-without", hit(1, "leave", "store"), "earlier, but store is offline", "last messages"),
+    ("lease-without", hit(1, "leave", "store"), "is sent, but store is offline", "last messages"),
     ("shards-predict", split(222, "a2 b1"), "2 groups are split", "four groups"),
     ("quorum-predict-half-written", [at(671, "request", command="x=0", to="n1", client="c3")],
      "n2 stores x=0", "repairs n2: x=0"),
@@ -61,7 +61,7 @@ def test_actions_are_told_in_plain_words():
     text = told(raft.cluster(3), [at(1, "skew", node="n1", rate=2), at(2, "skew", node="n1", offset=-200),
                                   at(3, "timeout", node="n1", timer="heartbeat"),
                                   *hit(4, "crash", "n2"), *hit(5, "pause", "n2")], until=10)
-    assert "normal speed" in text and "no heartbeat timer running" in text and "happens | n2 is down." in text
+    assert "normal speed" in text and "no heartbeat timer running" in text and "has no effect | n2 is down." in text
 
 
 @pytest.mark.parametrize(("status", "reason"), [("OK", "But its page has not been printed"),

@@ -40,5 +40,5 @@ def test_a_hash_table_names_buckets_and_counts_the_keys_that_move():
     hashes = [identifier(key, hash_table.BITS) for key in "abcdefgh"]
     moved = number_word(sum(value % 4 != value % 8 for value in hashes))
     assert f"n1 puts a=1 into bucket {hashes[0] % 4} | The table has one key in four buckets." in text
-    assert f"from 4 to 8 buckets | It had eight keys, and it moves {moved} key" in text
+    assert f"from 4 to 8 buckets | It has to move {moved} keys out of eight" in text
     assert f"n1 deletes a from bucket {hashes[0] % 8}" in text

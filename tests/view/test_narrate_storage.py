@@ -37,9 +37,9 @@ def test_a_write_a_read_and_a_repair_in_words():
     headlines = [headline for headline, _ in said]
     story = [
         "n1 starts the write x=1",
-        "n1 gives x=1 version [1, 'n1']",
+        "n1 assigns version [1, 'n1'] to x=1",
         "n1 completes the write x=1",
-        "n1 gives x=2 version [2, 'n1']",
+        "n1 assigns version [2, 'n1'] to x=2",
         "n2 asks three replicas for x",
         "n2 reads 2 for x",
         "n2's read repairs n3: x=2",
@@ -145,8 +145,8 @@ def test_a_request_that_fails_says_how_many_were_missing():
             {"reads": {"r": {**call, "acks": [], "state": "failed"}}},
         )
     )
-    assert said["n2 gives up writing x=1"] == "One of two has stored it; the quorum is two. The write is not undone."
-    assert said["n2 gives up reading x"] == "None of two have replied; the quorum is two."
+    assert said["n2 gives up writing x=1"] == "One of two replicas has it; the quorum is two. Nothing is undone."
+    assert said["n2 gives up reading x"] == "None of two replicas have replied; the quorum is two."
 
 
 @pytest.mark.parametrize(
@@ -201,11 +201,11 @@ def test_a_primary_its_backup_and_the_view_service_in_words():
     schedule = [act(120, "request", client="c1", command="x=1"), act(300, "crash", node="n1")]
     headlines = [headline for headline, _ in told(primary_backup.cluster(3), schedule, 1, 900)]
     story = [
-        "v makes n1 the primary",
-        "v makes n2 the backup",
+        "The view service makes n1 the primary",
+        "The view service makes n2 the backup",
         "n2 copies n1's data",
         "n1 confirms view 2",
-        "v makes n2 the primary",
+        "The view service makes n2 the primary",
         "n2 is the primary in view 3",
         "n3 now has n2's data",
         "n3 runs operation 1 as backup",
@@ -221,12 +221,12 @@ def test_a_chain_in_words():
     said = told(chain.cluster(3), schedule, 1, 1100)
     headlines = [headline for headline, _ in said]
     story = [
-        "m forms the chain n1 → n2 → n3",
+        "The master forms the chain n1 → n2 → n3",
         "n1, the head server, applies x=1",
         "n2, the middle server, applies x=1",
         "n3, the tail server, applies x=1",
         "n2 learns that update 1 reached the tail",
-        "m forms the chain n1 → n3",
+        "The master forms the chain n1 → n3",
         "n3 remains the tail of the new chain",
     ]
     places = [headlines.index(line) for line in story]

@@ -24,7 +24,7 @@ def test_a_delivery_says_whether_all_were_heard_from():
 
 def test_a_lock_is_told_with_the_requests_that_were_compared_and_the_replies_that_are_missing():
     told = said(mutual_exclusion.cluster(2))
-    assert ("n1 defers its reply to n2", "Its own request is (1, n1), and the other is (1, n2).") in told
+    assert ("n1 defers its reply to n2", "Its own request has timestamp 1, and n2's has timestamp 1.") in told
     assert ("n1 releases lock A", "It sends `Reply` to n2.") in told
     hasty = mutual_exclusion.cluster(server=mutual_exclusion.variants.MajorityIsEnough)
     assert ("n1 acquires lock A", "It has not received a reply from n3.") in said(hasty, N3_DOWN)

@@ -86,10 +86,10 @@ def test_upkeep_that_changes_nothing_is_not_told(says):
 
 
 @pytest.mark.parametrize(("fault", "sentence"), [
-    (at(0, "crash", node="n7"), "n2 asks n5 for key 54 / No reply came from n7: n7 is down."),
+    (at(0, "crash", node="n7"), "n2 asks n5 for key 54 / No reply came from n7, which is down."),
     (at(0, "crash", node="n9"), "Lookup done: n10 owns key 54 / With 9 running servers, it took 2 hops"),
-    (at(0, "crash", node="n10"), "c1 receives the result n10 / But n10 is down"),
-    (at(0, "partition", groups=[["n2"]]), "n2 believes that it owns key 54 / But 54 belongs to n10"),
+    (at(0, "crash", node="n10"), "c1 receives the result n10 / The lookup did not detect that n10 is down"),
+    (at(0, "partition", groups=[["n2"]]), "n2 believes that it owns key 54 / But position 54 belongs to n10"),
 ])
 def test_a_lookup_under_a_fault_tells_belief_from_truth(fault, sentence):
     trace = simulate(chord.steps.routed(10), seed=1, schedule=[fault, *chord.steps.FAR.schedule], until=2_000)

@@ -46,10 +46,10 @@ def test_a_bar_spans_each_kind_of_treason() -> None:
     [
         (traitor(1, "n4", "silent"), "n4 sends nothing", "looks like a crash"),
         (traitor(1, "n4", "silent", to=["n2", "n3"]), "n4 sends nothing to n2 and n3", "looks like a crash"),
-        (traitor(1, "n4", "corrupt", **LIE), "n4 lies to everyone", "now carry value = `retreat`"),
-        (traitor(1, "n4", "equivocate", to=["n2"], **LIE), "n4 lies only to n2", "value = `retreat` to n2"),
+        (traitor(1, "n4", "corrupt", **LIE), "n4 lies to everyone", "now carry `value = retreat`"),
+        (traitor(1, "n4", "equivocate", to=["n2"], **LIE), "n4 lies only to n2", "`value = retreat` to n2"),
         (traitor(1, "n4", "delay", by=7.5), "n4 delays its messages", "is sent 7.5 ms late"),
-        ({"at": 1, "do": "turn_loyal", "node": "n4"}, "Nothing happens", "n4 is not faulty"),
+        ({"at": 1, "do": "turn_loyal", "node": "n4"}, "The action has no effect", "n4 is not faulty"),
     ],
 )
 def test_each_behaviour_has_its_words(action: dict[str, Any], headline: str, reason: str) -> None:

@@ -30,7 +30,7 @@ def test_a_write_is_appended_acknowledged_committed_and_applied():
         "n2 appends and acknowledges x=1",
         "n1 commits and applies x=1 / It has heard only from n2. With its own copy, that is a majority.",
         "n2 applies x=1",
-        "n3 catches up with y=2",
+        "n3 catches up on y=2",
         "applies x=1 and y=2",
     )
 

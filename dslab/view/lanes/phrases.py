@@ -116,5 +116,6 @@ def network_fault(event: Event, scene: Scene) -> str:
         return "healed"
     link = " → ".join("all" if event.detail[end] == "*" else event.detail[end] for end in ("source", "target"))
     if event.kind == "link":
-        return f"{link} {', '.join(link_changes(event.detail)) or 'stays the same'}"
+        changes = ", ".join(link_changes(event.detail)) or "stays the same"
+        return f"{link} {changes.replace('all messages', 'everything').replace('no messages', 'nothing')}"  # shorter
     return f"cut {link}" if event.kind == "cut" else f"mended {link}"

@@ -10,7 +10,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, NodeScene, Scene, changed_state
-from ..words import Said, number_word, say
+from ..words import Said, number_word, say, with_pronoun
 from .leaders import out_of_reach
 from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
@@ -27,19 +27,19 @@ class ViewChanges(Teller):
             return None
         me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
         if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
-            late = "A request has waited too long, so it wants a new primary."
+            late = f"A request has waited too long, so {me} wants a new primary."
             others = "So many replicas want a new view that they cannot all be faulty."
             heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
             if 3 * heard <= 2 * len(self.scene.servers):
                 late = f"A request has timed out. {me} can hear from {_of(self.scene, heard)}."
             if self.facts.hurried(event):
-                late = "A scheduled action made its timer expire early."
+                late = "Its timer was forced to expire early."
             said = say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
             return turning(said, "asks for view", view, why=was != CHANGING, times=2)
         if was == CHANGING and now != CHANGING:
             if now in LEADING:
                 said = say(f"{me} starts view {view}",
-                           "A quorum asked for the new view and reported their prepared requests.")
+                           "Enough replicas asked for the view and reported their prepared requests.")
                 return turning(said, "begins view", view, major=True, why=True)
             sender = self.facts.sender(event)
             return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
@@ -113,23 +113,23 @@ class Agreement(Teller):
         number = state["last_executed"] + 1
         slot = state["slots"].get(str(number))
         if not slot or slot["digest"] is None:
-            return f"A request is waiting, but number {number} has not arrived from the primary {state['primary']}."
+            return f"A request is waiting, but sequence number {number} has not arrived from {state['primary']}."
         is_prepared = slot["state"] != "pre-prepared"
         count = len(_backers(slot, "commits")) if is_prepared else len(_backers(slot, "prepares")) + 1
         what = "Commit" if is_prepared else slot["digest"]
-        return f"No quorum for number {number}: it has `{what}` from only {count} of {len(self.nodes)} replicas."
+        return f"It has `{what}` for sequence number {number} from only {count} of {len(self.nodes)} replicas."
 
     def _advances(self, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
         same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
         if state == "executed":
-            headline = (f"{me} executes `{digest}` as number {number}", f"{me} executes number {number}")
+            headline = _numbered(f"{me} executes", digest, number)
             does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"
             said = say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
             is_first = str(number) == "1"
             return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
         if state == "committed":
-            return say(f"{me} marks number {number} as committed",
+            return say(f"{me} marks sequence number {number} as committed",
                        "It has to execute the lower sequence numbers first.")
         if state == "prepared":
             said = say(
@@ -138,13 +138,13 @@ class Agreement(Teller):
             )
             return turning(said, "prepared", number, digest, why=True, times=2)
         why = self.facts.unreached(me, self.scene.servers)
-        in_vain = why and f"It tells the others, but {why}."
+        in_vain = why and f"It tells the others, but {with_pronoun(me, why)}."
         if node.role in LEADING:
             headline = (f"{me} assigns sequence number {number} to "
                         f"`{digest}`", f"{me} assigns sequence number {number}")
             said = say(headline, in_vain or "It tells the other replicas, which then compare what they received.")
             return turning(said, "gives number", node.term, why=True)
-        headline = (f"{me} accepts `{digest}` as number {number}", f"{me} accepts number {number}")
+        headline = _numbered(f"{me} accepts", digest, number)
         return say(headline, in_vain or "It tells the others so that they can check they received the same request.")
 
     def _hears(
@@ -156,20 +156,20 @@ class Agreement(Teller):
             return None
         me, digest, said = node.id, slot["digest"], slot[phase][sender]
         if digest is None:
-            return say(f"{me} hears from {sender} about number {number}",
+            return say(f"{me} hears from {sender} about sequence number {number}",
                        "It is still waiting for the primary's message.")
         if said != digest:
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
             told = say(
-                f"{sender} contradicts {me} about number {number}",
+                f"{sender} contradicts {me} about sequence number {number}",
                 (f"{sender} says `{said}`, but {me} received `{digest}`. {why}", why),
             )
             return told if node.traitor else turning(told, "contradicts", major=True, why=True)
         same = len(_backers(slot, phase))
         if phase == "prepares":
             reason = f"{me} has this request from {_of(self.scene, same + 1)}, including the primary."
-            return say(f"{sender} agrees with {me} about number {number}", reason)
-        return say(f"{sender} tells {me} that it is prepared for number {number}",
+            return say(f"{sender} agrees with {me} about sequence number {number}", reason)
+        return say(f"{sender} sends {me} `Commit` for sequence number {number}",
                    f"{me} has `Commit` from {_of(self.scene, same)}.")
 
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
@@ -201,7 +201,7 @@ class Orders(Teller):
                 first, digest = self.executed.setdefault(number, (node.id, slot["digest"]))
                 if digest != slot["digest"]:
                     who = f"{first} has" if first == node.id else f"{first} and {node.id} have"
-                    self.disagreement = f"{who} executed different requests as number {number}."
+                    self.disagreement = f"{who} executed different requests at sequence number {number}."
 
     def tell_situation(self) -> str | None:
         running = [self.scene.nodes[name] for name in self.nodes if self.scene.is_up(name)]
@@ -231,12 +231,19 @@ def faulty_servers(scene: Scene) -> str:
     return f"{names[0]} is Byzantine. " if names else ""
 
 
+def _numbered(does: str, digest: Any, number: str) -> tuple[str, str]:
+    request = REQUEST_ID.sub("", f"`{digest}`").replace("`null`", "`no-op`")
+    return f"{does} {request} at sequence number {number}", f"{does} sequence number {number}"
+
+
 def _backers(slot: dict[str, Any], phase: str) -> list[str]:
     """The replicas whose message of this phase names the slot's own request."""
     return sorted(name for name, digest in slot[phase].items() if digest == slot["digest"])
 
 
 def _of(scene: Scene, count: int) -> str:
+    if count == len(scene.servers) > 2:
+        return f"all {number_word(count)} replicas"
     return f"{number_word(count) if count else 'none'} of {number_word(len(scene.servers))} replicas"
 
 

@@ -190,6 +190,7 @@ def _why_this_value(proposer: NodeScene, earlier: Any, last: MessageRecord, head
     commonest, rule = max(values, key=values.count), f"{witness} reported `{brief(highest)}` with the highest ballot."
     if value != highest:
         headline = f"{proposer.id} proposes `{brief(value)}`, ignoring `{brief(highest)}`"
+        wish = None
     if values.count(commonest) > values.count(highest):
         return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
     return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))

@@ -163,7 +163,7 @@ class Brokers(Teller):
             partition, offset, _, value = new["acked"][-1]
             order = me, m.fields["number"]  # two orders may have the same value
             holders = [name for name in self._brokers if self._order_at(name, partition, offset) == order]
-            reason = f"In partition {partition}, it is stored on {listed(holders) if holders else 'no broker'}."
+            reason = f"It is stored in partition {partition} on {listed(holders) if holders else 'no broker'}."
             is_alone = len(holders) == 1
             said = say(
                 f"{me}'s {_orders([value])} is acknowledged",
@@ -220,7 +220,7 @@ class Brokers(Teller):
         leader = views["0"]["leaders"]["0"]
         if views["0"]["in_sync"]["0"] == [leader]:
             return f"Only the leader {leader} counts as in sync for partition 0."
-        return f"{leader}, the leader of partition 0, considers {listed(views['0']['in_sync']['0'])} to be in sync."
+        return f"{leader} leads partition 0, whose in-sync replicas are {listed(views['0']['in_sync']['0'])}."
 
     def _newest_view(self, partition: str) -> State:
         def rank(state: State) -> tuple[int, bool, bool]:

@@ -104,7 +104,7 @@ class Calls(Teller):
         if heard and heard.type == "Request":
             status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
             if status and isinstance(table, dict) and (saved := table.get(_number(heard))):
-                said = say(said[0], f"This id is recorded as {saved}, so it replies {_code(status)} without printing.")
+                said = say(said[0], f"It finds this id marked {saved} and replies {_code(status)} without printing.")
             return turning(said, "gets request", _number(heard), status, why=True)
         if heard is None and sent and sent.type in ("Request", "Reply"):
             if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):
@@ -135,7 +135,7 @@ class Calls(Teller):
         if heard and heard.type == "Reply":
             return say(f"The stub receives {_code(heard.fields['status'])}",
                        f"This is the reply to request {_id(heard)}. "
-                       f"{'The stub ends the call' if ends else 'It does not end a call'}.")
+                       f"{'The stub ends the call' if ends else 'The stub does not pass it on'}.")
         why = "It does not wait for a reply." if heard else "One of its timers has expired."
         return say("The stub ends the call", why) if ends else None
 
@@ -144,7 +144,7 @@ class Calls(Teller):
             return say(f"{event.node} receives request {_id(heard)}",
                        f"It replies {_code(sent.fields.get('status'))}." if sent else
                        "It records the request as started and will try to print next." if changed_state(event) else
-                       "The request id is not on its disk, so it will try to print.")
+                       "It has no record of this request on disk, so it will try to print.")
         if sent and sent.type == "Reply":
             return say(f"{event.node} records request {_id(sent)} as done", "It replies `OK`.")
         if sent and (why := self.scene.obstacle(sent.source, sent.target)):

@@ -59,7 +59,7 @@ class Chains(Teller):
         if gone:
             reason = f"It believes that {gone[0]} has failed. {self.facts.really(node.id, gone[0])}"
         elif backup and successor == primary and backup != _view(node.fields)[2]:
-            reason = f"It has given up on the backup {backup}. {self.facts.really(node.id, backup)}"
+            reason = f"The view service has given up on {backup}. {self.facts.really(node.id, backup)}"
         elif primary is None or successor in (None, primary):
             return None
         elif successor != backup:
@@ -115,7 +115,7 @@ class Chains(Teller):
         if master is None:
             return None
         if chain := _members(master.fields.get("chain")):
-            text = f"The chain is {' → '.join(chain)}"
+            text = f"The chain is {'' if chain[1:] else 'just '}{' → '.join(chain)}"
             for node in servers:
                 if node.role in CHAIN and node.id not in chain:
                     return f"{text}, but {node.id} still believes that it is the {node.role}."
@@ -131,7 +131,9 @@ class Chains(Teller):
         if why := self.scene.condition(str(primary)):
             unconfirmed = "" if master.fields.get("at_work") == number else " This view is not confirmed."
             stopped = self.scene.condition(str(backup))
-            return f"{text}, but {why}.{f' {stopped}.' if stopped else unconfirmed}"
+            if stopped and self.scene.nodes[primary].status == self.scene.nodes[backup].status:
+                return f"The primary {primary} and its backup {backup} are both {why.split()[-1]}."
+            return f"{text}, but {why} and {stopped}." if stopped else f"{text}, but {why}.{unconfirmed}"
         why = self.scene.silence(str(primary), str(backup)) if backup else None
         return f"{text}, but {why}." if why else f"{text}."
 
@@ -159,11 +161,12 @@ class Chains(Teller):
         if "view" in changed and number:
             pair = f"View {number} has primary {primary} and {f'backup {backup}' if backup else 'no backup'}."
             if before[1] is None:
-                return turning(say(f"{node.id} makes {primary} the primary", pair), "first primary")
+                return turning(say(f"The view service makes {primary} the primary", pair), "first primary")
             if before[1] != primary:
-                return say(f"{node.id} makes {primary} the primary",
+                return say(f"The view service makes {primary} the primary",
                            f"It believes that {before[1]} has failed. {self.facts.really(node.id, before[1])}")
-            said = say(f"{node.id} makes {backup} the backup" if backup else f"{primary} now has no backup", pair)
+            said = say(f"The view service makes {backup} the backup" if backup else f"{primary} now has no backup",
+                       pair)
             return turning(said, "changes backup", backup, major=True)
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
@@ -218,26 +221,27 @@ class Chains(Teller):
         if "chain" in changed and chain:
             first = (f"{chain[0]} is the head and {chain[-1]} is the "
                      "tail.") if chain[1:] else f"{chain[0]} is its only server."
-            said = say((f"{node.id} forms the chain {' → '.join(chain)}", f"{node.id} forms a new chain"), first)
+            what = f"the chain {' → '.join(chain)}" if chain[1:] else f"a chain of just {chain[0]}"
+            said = say((f"The master forms {what}", "The master forms a new chain"), first)
             return turning(said, "makes chain", chain)
         return self._silence(event, node, changed)
 
     def _silence(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         """Who watches counts how long each server has been silent."""
-        silent = node.fields.get("silent")
+        silent, me = node.fields.get("silent"), "The master" if "chain" in node.fields else "The view service"
         if why := self.scene.condition(self.facts.sender(event) or ""):
-            return say(f"{node.id} hears from {self.facts.sender(event)}",
+            return say(f"{me} hears from {self.facts.sender(event)}",
                        f"The message was sent earlier, and {why} now.")
         if "silent" not in changed or not isinstance(silent, dict):
             return None
         if event.kind == "deliver":
             reason = "A server that is silent for too long loses its role."
-            return say(f"{node.id} hears that {self.facts.sender(event)} is alive", reason)
+            return say(f"{me} hears that {self.facts.sender(event)} is alive", reason)
         longest = max((ticks for ticks in silent.values() if isinstance(ticks, int)), default=0)
         if longest < 2:
-            return say(f"{node.id} checks for silent servers", "None of the servers that it monitors is overdue yet.")
+            return say(f"{me} checks for silent servers", "None of the servers that it monitors is overdue yet.")
         who = [server for server, ticks in silent.items() if ticks == longest]
-        return say(f"{node.id} checks for silent servers",
+        return say(f"{me} checks for silent servers",
                    f"{who[0]} has been silent for {longest} checks. {self.facts.really(node.id, who[0])}")
 
     def _link(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:

@@ -174,7 +174,7 @@ class Chats(Teller):
         stamps = [line.get("stamp", "") for line in lines_of(peers[0].fields)]
         is_sorted = set(map(type, stamps)) in ({int}, {str}) and all(stamps) and stamps == sorted(stamps)
         key = "position" if len(peers) < len(self.nodes) else "timestamp"
-        order = f"the messages in {key} order" if is_sorted else "the same order"
+        order = f"the messages sorted by {key}" if is_sorted else "the same order"
         return f"All windows show {order}, and no answer is above its question."
 
 

@@ -3,7 +3,7 @@
 from dslab.sim import Event
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, say, with_pronoun
+from ..words import Said, say, with_cause
 from .plain import tell_plainly
 from .teller import SILENT, Teller, turning
 
@@ -43,7 +43,7 @@ class Clients(Teller):
         if event.kind == "timer":
             if why := self.scene.silence(me, str(previous)):
                 does = "resends its request" if contact == previous else f"tries {contact} instead"
-                return say(f"{me} {does}", f"It has no result yet and does not know that {with_pronoun(me, why)}.")
+                return say(f"{me} {does}", with_cause(f"It has no result from {previous}", me, why))
             if contact == previous:
                 return say(f"{me} resends its request", "It has no result yet. The retry uses the same request number.")
             return say(
@@ -61,5 +61,5 @@ class Clients(Teller):
         if "quorum" in server.shown_as:
             return f"Too few replicas replied to {server.id} in time."
         if "leader" in server.fields:
-            return f"{server.id} did not know of a leader. {client} will retry when its timer expires."
-        return f"{server.id} could not run the request."
+            return f"{server.id} replied without naming a leader. {client} will retry after a timeout."
+        return f"{server.id} has replied with an error."

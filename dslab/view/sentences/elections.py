@@ -44,7 +44,7 @@ class Elections(Teller):
         if was in LEADING and now not in LEADING and not term_grew:
             return turning(say(f"{node.id} steps down", self._why_down(event, node)), "steps down", node.id, why=True)
         if was in LEADING and now not in LEADING:
-            headline = (f"{node.id} steps down: {term_words(node)} is newer", f"{node.id} steps down")
+            headline = (f"{node.id} steps down on seeing {term_words(node)}", f"{node.id} steps down")
             by_candidate = not node.fields.get("leader") and not self.scene.leaders()
             said = say(headline, self._newer_term(event, node))
             return turning(said, "steps down", node.id, major=True, why=by_candidate)
@@ -124,7 +124,7 @@ class Elections(Teller):
         within = period(node)
         headline = (f"{me} starts an election{within}", f"{me} starts an election")
         if self.facts.hurried(event):
-            return say(headline, "A scheduled action made its timer expire early.")
+            return say(headline, "Its timer was forced to expire early.")
         if old.get("role") in STANDING and term:
             if uses_majorities(scene) and not scene.reaches_majority(me):
                 return say(f"{me} tries again{within}", (f"It {_reaches(scene, me)}, so it cannot get a majority.",
@@ -160,7 +160,7 @@ class Elections(Teller):
 
     def _gives_up(self, event: Event, node: Any, term_grew: bool) -> Said:
         if term_grew:
-            return say(f"{node.id} gives up: {term_words(node)} is newer", self._newer_term(event, node))
+            return say(f"{node.id} gives up on seeing {term_words(node)}", self._newer_term(event, node))
         gives_up = f"{node.id} abandons its election"
         leader = node.fields.get("leader") or self.facts.sender(event)
         if leader in self.scene.nodes and not self.scene.nodes[leader].leads:
@@ -288,7 +288,7 @@ class Elections(Teller):
             return say(headline,
                        f"{me} has heard from every server, and its own number is the highest.") if is_highest else None
         if event.kind == "timer" and event.detail == "answer":
-            return say(f"{me} wins: no higher server replies in time", "")
+            return say(f"{me} wins: no higher-ranked server has replied", "")
         number = self._ring_number(event)
         if number is None or number != node.state.get("number"):
             return None

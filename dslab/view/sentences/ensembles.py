@@ -18,8 +18,8 @@ State = dict[str, Any]
 def _change(txn: State) -> str:
     client = txn["session"][0]
     return {
-        "open": f"a session for {client}",
-        "close": f"the end of {client}'s session",
+        "open": f"{client}'s session request",
+        "close": f"the closing of {client}'s session",
         "set": f"{client}'s write",
         "delete": f"{client}'s `delete` request",
     }.get(txn["op"], f"{client}'s `create` request")
@@ -103,7 +103,11 @@ class Ensembles(Teller):
         if leads and (txn := next((txn for txn in committed if txn["op"] == "close"), None)):
             client = txn["session"][0]
             gone = [path for path in deleted if self.facts.state_before[me]["tree"][path]["owner"] == client]
-            why = f"Its ephemeral node `{gone[0]}` is deleted." if gone else "It had no ephemeral node."
+            why = (
+                f"The session's ephemeral node `{gone[0]}` is deleted."
+                if gone
+                else "The session had no ephemeral node."
+            )
             said = say(f"{me} ends {client}'s session", why)
             return turning(said, "expires", txn["zxid"], major=bool(gone), why=bool(gone))
         why = "A majority has logged it." if leads else "The leader has committed it."

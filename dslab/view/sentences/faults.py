@@ -36,7 +36,13 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
         why = why.replace("is not in flight", "is not in transit, or is bound to be lost")    # it is still drawn then
         if event.kind == "restart":
             why = scene.condition(event.node or "") or why      # the trace calls a paused node running
-        return say("Nothing happens", f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}.")
+            why = why.replace("is running", "is already running")
+        headline = "No timer expires" if event.kind == "timeout" else "The action has no effect"
+        if event.kind in ("crash", "restart", "pause", "resume"):
+            headline = fit(HEADLINE, f"The attempt to {event.kind} {event.node} has no effect", headline)
+        elif event.kind in ("drop", "delay", "duplicate", "hold", "release", "deliver", "deliver_now"):
+            headline = f"There is no message to {event.kind.removesuffix('_now')}"
+        return say(headline, f"{why if why.split()[0] in scene.nodes else why[0].upper() + why[1:]}.")
     tell = TELL.get(event.kind)
     return tell(event, scene, reading) if tell else None
 
@@ -169,7 +175,7 @@ def _turn_traitor(event: Event, scene: Scene, reading: Reading) -> Said:
     node, detail = event.node, event.detail
     some = f" to {listed(detail['to'])}" if "to" in detail else ""
     told = detail.get("fields", {}).items()
-    lies = listed([f"{field.replace('_', ' ')} = `{shorten(in_words(lie), 16)}`" for field, lie in told])
+    lies = listed([f"`{field} = {shorten(in_words(lie), 16)}`" for field, lie in told])
     does, why = {
         "silent": (f"sends nothing{some}", "It still receives messages, but its silence looks like a crash."),
         "delay": (f"delays its messages{some}", f"Every message is sent {detail.get('by', 0):g} ms late."),
@@ -278,15 +284,15 @@ def _link(event: Event, scene: Scene, reading: Reading) -> Said:
     link = link[0].upper() + link[1:]
     if not changes:
         return say(f"{link} stays the same", "None of its settings has changed.")
-    also = f"It also {listed(changes[1:])}. " if changes[1:] else ""
+    also = f"Now it also {listed(changes[1:])}. " if changes[1:] else ""
     if "*" in (source, target):
         return say((f"{link} now {changes[0]}", f"{link} {changes[0]}", f"{link} changes"),
                    also.strip() or "This applies to messages sent from now on.")
     return say(
-        (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"Link {source} → {target} {changes[0]}"),
-        (f"{also}But {why}.", f"But {why}.") if (why := scene.obstacle(source, target)) else
-        (f"From now on it {listed(changes)}.", f"It also {listed(changes[1:])}.") if changes[1:]
-        else f"This applies to messages that {source} sends to {target} from now on.",
+        (f"{link} now {changes[0]}", f"{link} {changes[0]}", f"Link {source} → {target} {changes[0]}",
+         f"{source} → {target} {changes[0]}"),
+        (f"{also}For now, {why}.", f"For now, {why}.") if (why := scene.obstacle(source, target)) else
+        also.strip() or f"This applies to messages that {source} sends to {target} from now on.",
     )
 
 
@@ -298,9 +304,9 @@ def link_changes(detail: dict[str, Any]) -> list[str]:
         others.append(f"takes {low:g} ms" if low == high else f"takes {low:g} to {high:g} ms")
     for verb, share in ("loses", detail.get("loss")), ("duplicates", detail.get("duplicate")):
         if share:
-            faults.append(f"{verb} everything" if share == 1 else f"{verb} {100 * share:g}%")
+            faults.append(f"{verb} all messages" if share == 1 else f"{verb} {100 * share:g}%")
         elif share is not None:
-            others.append(f"{verb} nothing")
+            others.append(f"{verb} no messages")
     if detail.get("fifo") is not None:
         others.append("preserves order" if detail["fifo"] else "may reorder")
     return faults + others
@@ -332,7 +338,7 @@ def _message(event: Event, scene: Scene, reading: Reading) -> Said:
             f"It arrives {event.detail.get('by', 0):g} ms later; other messages may overtake it.",
         ),
         "duplicate": ("is duplicated", "Two copies of the message are now in transit."),
-        "deliver_now": ("arrives now", "It is the next message to arrive."),
+        "deliver_now": ("arrives now", "The schedule delivers this message next."),
     }[event.kind]
     if event.kind in ("release", "deliver_now", "delay") and (why := scene.condition(record.target)):
         reason = f"But {why}."
@@ -350,8 +356,9 @@ def _delay_next(event: Event, scene: Scene, reading: Reading) -> Said:
 def _request(event: Event, scene: Scene, reading: Reading) -> Said | None:
     if event.id + 1 < len(reading.events) and reading.events[event.id + 1].kind == "invoke":
         return None
+    command = payload(event.detail["command"])
     return say(
-        f"{event.node} queues the request `{payload(event.detail['command'])}`",
+        f"{event.node} queues {'another request' if command.endswith('…') else f'the request `{command}`'}",
         "It sends one request at a time and is still waiting for a reply.",
     )
 
@@ -372,7 +379,8 @@ def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
         return say(headline, f"{to} is paused, so it cannot handle the request until it resumes.")
     why = scene.obstacle(event.node or "", to)
     if server is None or server.role is None or "shop" in server.shown_as:
-        return say(headline, f"Now {event.node} waits for the reply{f', but {why}' if why else ''}.")
+        but = f", but {why.removeprefix(f'{event.node} ')}" if why else ""
+        return say(headline, f"Now {event.node} waits for the reply{but}.")
     if why:
         return say(headline, f"{why}, so {event.node} will have to try another server.")
     if doubt := _doubt(server, scene):

@@ -62,7 +62,7 @@ class Graphs(Teller):
                 return f"There is no path from {source} to {target}, not even through other servers."
         if why := next(filter(None, map(self.scene.condition, links)), None):
             return f"The links still connect all remaining servers, but {why}."
-        return "There is a path from each running server to every other one."
+        return "All running servers are connected, directly or through others."
 
 
 class Trees(Teller):
@@ -79,9 +79,10 @@ class Trees(Teller):
         servers, parent = self.scene.servers, node.fields.get("parent")
         outside = [name for name in servers if self.scene.nodes[name].fields.get("parent") is None]
         inside = len(servers) - len(outside)
-        count = f"The tree contains {inside} of the {len(servers)} servers."
+        share = "all" if inside == len(servers) > 2 else f"{inside} of the"
+        count = f"The tree contains {share} {len(servers)} servers."
         if why := next(filter(None, (self.scene.condition(name) for name in servers if name not in outside)), None):
-            count = f"The tree contains {inside} of the {len(servers)} servers, but {why}."
+            count = f"The tree contains {share} {len(servers)} servers, but {why}."
         if "done" in changed and node.fields["done"] and parent == node.id:
             said = say(f"{node.id} declares the tree complete",
                        (f"But {listed(outside)} {_are(outside)} not in the tree.", count) if outside else count)

@@ -79,7 +79,7 @@ class HealthChecks(SoleTeller):
             return f"{me} has marked every server as down, so it rejects all requests."
         for server in used:
             if self.scene.silence(me, server):
-                return f"{me} is still using {server}, although it can no longer get replies from it."
+                return f"{me} is still using {server}, whose replies can no longer arrive."
         if len(used) == 1:
             return f"{me} forwards all requests to {used[0]}."
         return f"{me} forwards requests to {listed(used)} in turn."

@@ -86,7 +86,7 @@ class Tasks(Teller):
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
         reason = f"{file} already existed, and it {'stays the same' if old == new else 'changes'}." if old else said[1]
-        said = say(f"{m.source} renames its temporary file to output {file}", reason)
+        said = say(f"{m.source} renames its temporary file to `{file}`", reason)
         return turning(said, "renames", m.source, file, major=bool(old), why=bool(old))
 
     def _hand_out(self, task: str, worker: str) -> Said:

@@ -148,7 +148,7 @@ def _coordinator(m: MessageRecord | None, sent: list[MessageRecord]) -> Said:
 def _store(m: MessageRecord, changed: bool) -> Said:
     if m.type == "Write":
         return say(f"{m.source} writes {_code(m.fields['line'])}", f"The line goes into the file `{m.fields['file']}`.")
-    return say(f"{m.source} renames its file to {m.fields['to']}",
+    return say(f"{m.source} asks to rename its file to `{m.fields['to']}`",
                f"`{m.fields['file']}` replaces any file of that name." if changed else "This does not change any file.")
 
 
@@ -162,7 +162,7 @@ def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) 
     if timer == "fetch" and sent and sent[0].type == "Missing":
         return say(f"{me} gives up on {sent[0].fields['task']}",
                    f"It cannot fetch the pairs from {sent[0].fields['worker']}.")
-    return say(f"{me} asks again", "It has not received a reply.") if timer in ("fetch", "write") else None
+    return say(f"{me} resends its request", "It has not received a reply.") if timer in ("fetch", "write") else None
 
 
 def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) -> Said | None:

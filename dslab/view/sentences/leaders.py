@@ -124,6 +124,8 @@ def out_of_reach(scene: Scene, among: list[str], asker: str | None = None) -> st
     conditions = {words[scene.nodes[name].status] for name in names}
     how = conditions.pop() if len(conditions) == 1 else "unreachable"
     who = listed(names) if len(names) <= 2 else f"{len(names)} of {len(among)} servers"
+    if len(names) == len(among) > 2:
+        who = f"All {len(among)} servers"
     return f"{who} {'are' if names[1:] else 'is'} {how}"
 
 

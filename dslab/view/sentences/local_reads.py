@@ -95,9 +95,9 @@ class LocalReads(SoleTeller):
         if (client, number) not in self.stale:
             return None
         if place < self.seen_before[client]:
-            reason = "It misses a write that a client knew about before this request began."
+            reason = "The result ignores a write that a client saw before this request began."
         else:
-            reason = "The request misses a concurrent write, but linearizability allows that."
+            reason = "The result does not reflect a concurrent write. Linearizability allows it."
         return turning(say(headline, reason), "stale reply", client, number, major=True, why=True)
 
     def _orders(self, me: str, got: MessageRecord, is_applied: bool) -> Said | None:
@@ -108,7 +108,10 @@ class LocalReads(SoleTeller):
             return turning(said, "late copy", command, major=True, why=True)
         self.ordered.add(_request(got))
         self.places[_request(got)] = self._applied(me)
-        return turning(say(f"{me} puts `{command}` next in the total order", ""), "orders", command)
+        what = f"a read of `{command}`" if command.isidentifier() else f"`{command}`"
+        return turning(
+            say((f"{me} puts {what} next in the total order", f"{me} puts {what} next"), ""), "orders", command
+        )
 
     def tell_situation(self) -> str | None:
         who = listed(self.lagging) if len(self.lagging) <= 3 else f"{len(self.lagging)} replicas"

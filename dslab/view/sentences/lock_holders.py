@@ -56,7 +56,9 @@ class LockHolders(Teller):
                 say(f"{me} no longer wants the lock", "It will not write any more lines."), "unlocks", event.id
             )
         if command in ("lock", "unlock"):
-            return turning(say("Nothing changes", f"{me} is already {old['job']}."), "as before", event.id, why=True)
+            return turning(
+                say(f"`{command}` has no effect", f"{me} is already {old['job']}."), "as before", event.id, why=True
+            )
         return None
 
     def _connection(self, event: Event, me: str, new: State, old: State) -> Said:
@@ -110,7 +112,11 @@ class LockHolders(Teller):
                 f"The file rejects {text} from {client}", f"Its token is {token}, and the file has seen {highest}."
             )
             return turning(said, "refuses", client, token, major=True, why=True)
-        why = "It carries no fencing token." if token is None else f"The file has not seen a token higher than {token}."
+        why = (
+            "The write carries no fencing token."
+            if token is None
+            else f"The file has not seen a token higher than {token}."
+        )
         return say(f"The file stores {text} from {client}", why)
 
     def tell_situation(self) -> str | None:
@@ -127,6 +133,8 @@ class LockHolders(Teller):
         if owner is None:
             return "The lock is free."
         if obstacle := self._obstacle(owner):
+            if obstacle.startswith(f"{owner} "):
+                return f"{obstacle.removesuffix('.')}, but still holds the lock."
             return f"{owner} still holds the lock. {obstacle}"
         waiting = [client.id for client in clients if client.state["job"] == "waiting" and client.id != owner]
         others = f" {listed(waiting)} {'are' if waiting[1:] else 'is'} waiting for it." if 0 < len(waiting) < 7 else ""

@@ -72,7 +72,7 @@ class LogTurns(Teller):
         if lost := [parts[name] for name in had if not node.fields.get(name)]:
             return _major(
                 (f"{me} restarts without its {listed(lost)}", f"{me} restarts without its {lost[-1]}"),
-                f"It could not recover its {listed(lost)} from disk.",
+                f"Its {listed(lost)} could not be recovered from disk.",
                 "fault",
             )
         if node.base and node.log and node.log[0] == self.committed.get(1):
@@ -172,11 +172,11 @@ class LogTurns(Teller):
         if sender and not node.log[same:]:
             headline = (f"A shorter message makes {node.id} delete {what}", *headline)
         if lost[0] == self.committed.get(node.base + same + 1):
-            said = say(headline, f"But {_command(lost[0])} had been committed, so this must never happen.")
+            said = say(headline, f"That violates safety: {_command(lost[0])} had been committed.")
         elif old.get("role") in LEADING and node.role not in LEADING:
             said = say(f"{node.id} steps down", f"It discards {what}, which {was} never committed.")
         else:
-            instead = f", and {sender} has {_command(node.log[same])} there" if sender and node.log[same:] else ""
+            instead = f", and {sender} has {_command(node.log[same])} instead" if sender and node.log[same:] else ""
             said = say(headline, f"{'They' if lost[1:] else 'It'} {was} never committed{instead}.")
         return turning(said, "loses entries", what, major=True, why=True, times=2)
 
@@ -193,8 +193,8 @@ class LogTurns(Teller):
             self.mismatched.remove(me)
             new = node.log[common_prefix(event, old["log"], node.log) :]
             return _minor(
-                (f"{me} catches up with {list_commands(new)}", f"{me} catches up"),
-                f"This message from {got.source} starts at a point where their logs match.",
+                (f"{me} catches up by appending {list_commands(new)}", f"{me} catches up"),
+                f"Its log matches {got.source}'s up to the preceding entry.",
                 "catches up",
             )
         request = got.source, index_of(got.fields.get("number"))
@@ -234,7 +234,7 @@ class LogTurns(Teller):
 
     def _confirms(self, leader: NodeScene) -> Said:
         has_expired = self.has_leases and term_of(leader.entry_at(leader.committed)) == leader.term
-        waits = "With no valid lease, the read waits" if has_expired else "The read waits"
+        waits = "It has no valid lease, so it waits" if has_expired else "It makes the read wait"
         whom = "replies from a majority" if self.scene.reaches_majority(leader.id) else "a majority it cannot reach"
         return _minor(
             f"{leader.id} first checks that it is still leader", f"{waits} for {whom}.", "confirms", leader.id
@@ -272,19 +272,19 @@ class LogTurns(Teller):
             self.mismatched.add(me)
             matched = self.scene.nodes[sender].fields.get("match_index")
             if isinstance(matched, dict) and index_of(matched.get(me)) > node.last_index:
-                mismatch = f"It lacks entry {matched[me]}, but {sender} believes that {me} already has it."
+                mismatch = f"{me} lacks entry {matched[me]}, although {sender} believes otherwise."
             return _minor(f"{me} rejects {sender}'s {what}", mismatch, "refuses entries")
         if event.time_us - got.sent_us > LATE_US and node.log and 0 < _last_index(got) < node.last_index:
             what = "snapshot" if got.type == "InstallSnapshot" else "message"
             return _minor(
-                f"{me} gets a late {what} up to entry {_last_index(got)}",
+                f"{me} gets a late {what} ending at entry {_last_index(got)}",
                 f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.",
                 "late",
             )
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
             return _minor(
                 f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
-                f"{sender}'s commit index is higher, but only covers entries known to match.",
+                f"It commits only entries that are known to match {sender}'s log.",
                 "holds back",
             )
         return None
@@ -350,7 +350,7 @@ def _command(entry: Any) -> str:
     command = entry.get("command") if isinstance(entry, dict) else None
     if isinstance(command, str) and command.isidentifier() and entry.get("client"):
         return f"a read of `{payload(entry)}`"
-    return "the new members" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
+    return "the new membership" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
 
 
 def list_commands(entries: list[Any]) -> str:

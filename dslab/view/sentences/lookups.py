@@ -10,7 +10,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import STATUS, NodeScene
-from ..words import Said, counted, say, shorten, unaware
+from ..words import Said, counted, say, shorten, unaware, with_cause
 from .rings import Rings, distance_text, key_text, lookups_of, names_in, numbers_in, pairs_in, positions_of, stored_of
 from .teller import Facts, turning
 
@@ -66,7 +66,9 @@ class Lookups(Rings):
             return None
         silence = self.facts.unanswered(node.id, targets)
         whom = listed(["itself" if target == node.id else target for target in targets])
-        said = say((f"{node.id} forwards `{shorten(command, 16)}` to {whom}", f"{node.id} forwards the request"),
+        what = f"`{shorten(command, 16)}`"
+        does = f"handles {what} itself" if targets == [node.id] else f"forwards {what} to {whom}"
+        said = say((f"{node.id} {does}", f"{node.id} forwards the request"),
                    unaware(node.id, silence) if silence
                    else "The key's hash tells it where the key belongs.")
         return turning(said, "passes on", bool(silence), major=bool(silence), why=True, times=1)
@@ -138,7 +140,7 @@ class Lookups(Rings):
         sender = self.facts.sender(event)
         teller = sender if sender != me and sender in [*search.hops, *waiting] else None
         if asked:
-            others = f"{asked[0]} and {len(asked) - 1} more" if len(asked) > 2 else " and ".join(asked)
+            others = f"{asked[0]} and {len(asked) - 1} others" if len(asked) > 2 else " and ".join(asked)
             source = f"{teller} suggested {'them' if len(asked) > 1 else 'it'}." if teller else "It uses its own table."
             if not teller and search.joins:
                 return say(f"{me} asks {others} for key {key}", why or "It looks up its own position in order to join.")
@@ -176,7 +178,7 @@ class Lookups(Rings):
             if silent:
                 return f"It stops waiting for {listed(silent)}, and {owner} is the nearest to have replied."
             if is_right and not search.reads:
-                return "The nearest servers it knows of have all replied or timed out."
+                return "The nearest known servers have all replied or timed out."
         elif last in search.hops and names_in(self.scene.nodes[str(last)].fields.get("successors"))[:1] == [owner]:
             if is_right:
                 hops = counted(len(search.hops), "hop")
@@ -190,14 +192,15 @@ class Lookups(Rings):
             return None
         text, at = (key_text(place, node.fields) for place in (key, positions_of(self.scene.nodes[owner].fields)[0]))
         if node.fields.get("metric") == "xor":
-            return f"By XOR distance, {owner} at {at} is the nearest running server to key {text}."
-        return f"On the ring, {owner} at {at} is the first running server at or after key {text}."
+            return f"By XOR distance, {owner} (position {at}) is the nearest running server to key {text}."
+        return f"On the ring, {owner} (position {at}) is the first running server at or after key {text}."
 
     def _why_silent(self, me: str, names: list[str]) -> tuple[str, ...]:
         silence, fact = self.facts.unanswered(me, names), f"No reply came from {listed(names)}"
         if silence == f"{listed(names)} are down":
             return (f"{fact}, which are down.",)
-        return (f"{fact}: {silence}.", f"{fact}.") if silence else (f"{fact} in time.",)
+        return (f"{fact}: {silence}." if names[1:] else with_cause(fact, me, silence),
+                f"{fact}.") if silence else (f"{fact} in time.",)
 
     def _distance_left(self, teller: str, key: int, asked: list[str]) -> str:
         """Says how far from the key the nearest of those is that are asked, and how far it was before."""
@@ -231,8 +234,8 @@ class Lookups(Rings):
         hops, members = len(search.hops), len(self._members())
         word = ("answer", "answers") if xor else ("hop", "hops")
         return say(f"Lookup done: {owner} owns key {text}",
-                   f"With {members} running servers, it took {hops} {word[hops != 1]}. For comparison, log2({members}) "
-                   f"= {math.log2(max(1, members)):.1f}.")
+                   f"With {members} running servers, it took {hops} {word[hops != 1]}. For comparison, "
+                   f"log₂ {members} = {round(math.log2(max(1, members)), 1):g}.")
 
     def _holders(self, key: int) -> list[str]:
         return [name for name in self.on_ring

@@ -15,7 +15,7 @@ from .teller import SILENT, Facts, Teller, turning
 MOST_FOLLOWED = 40      # updates; after more, single ones are no longer named
 DOES = {"inc": "adds {all}", "dec": "subtracts {all}", "add": "adds `{all}`", "remove": "removes `{all}`",
         "write": "writes `{all}`", "give": "gives {rest} the right to subtract {first}",
-        "insert": "inserts `{rest}` at position {first}", "delete": "deletes position {first}"}
+        "insert": "inserts `{rest}` at position {first}", "delete": "deletes the letter at position {first}"}
 
 
 class Merges(Teller):
@@ -36,7 +36,7 @@ class Merges(Teller):
         if event.kind == "timer" and "state" not in changed:
             why = self.facts.unreached(me, [record.target for record in self.facts.sent_in.get(event.id, [])])
             return say(f"{me} tells the others what it has",
-                       f"Its value is `{value}`{f', but {why}' if why else ''}.")
+                       f"It sends the message, but {with_pronoun(me, why)}." if why else f"Its value is `{value}`.")
         if sender is None or sender not in self.scene.servers:
             if event.kind == "deliver" and "state" in changed:
                 why = self.facts.unreached(me, self.scene.servers)
@@ -103,7 +103,7 @@ class Merges(Teller):
             return turning(said, "no effect", command, major=True, why=argument in state.get("removed", ()), times=1)
         first, _, rest = argument.partition(" ")
         does = DOES.get(verb, "runs `{command}`").format(all=argument, first=first, rest=rest, command=command)
-        said = say(f"{me} {does}", f"{me} does not ask other replicas. Its value is now `{self.values[event.id]}`.")
+        said = say(f"{me} {does}", f"It consults no other replica. Its value is now `{self.values[event.id]}`.")
         return turning(said, "update", event.id, why=True, times=4)
 
     def _operation(self, record: MessageRecord, fields: dict[str, Any], old: dict[str, Any]) -> Said | None:
@@ -121,8 +121,7 @@ class Merges(Teller):
         if isinstance(state, str):
             headline = f"{me} applies {origin}'s edit at index {effect[0]} to `{_short(old.get('value'))}`"
             if had.get(me, 0) > record.fields["after"].get(me, 0):
-                rule = (f"{origin} chose the index without seeing {me}'s edit. The result is "
-                        f"`{_short(fields.get('value'))}`.")
+                rule = f"{origin} had not seen {me}'s edit. The result is `{_short(fields.get('value'))}`."
         elif isinstance(state, dict) and len(effect) == 4:      # a tag, the tag before it, a letter, is it deleted
             unseen = fields["issued"][record.fields["after"].get(me, 0):]
             rivals = (state.get(f"{tag[0]}.{me}") for _, _, tag, _ in unseen)
@@ -143,9 +142,9 @@ class Merges(Teller):
             return None
         theirs, sent = _counts(record.fields.get("seen")), self.values.get(record.sent_event)
         if now == sent and fields.get("seen") == theirs != old.get("seen"):
-            said = say(f"{sender} sends its state, and {me} merges it", _effect(fields, old))
+            said = say(f"{me} merges the state that {sender} sent", _effect(fields, old))
             return turning(said, "catches up", sum(theirs.values()), why=True)
-        headlines = f"{me} merges `{was}` and {sender}'s `{sent}` into `{now}`", f"{me}'s merge produces `{now}`"
+        headlines = f"{me} merges `{was}` with {sender}'s `{sent}` into `{now}`", f"{me}'s merge produces `{now}`"
         rule = self._removal(fields) or self._merge_rule(record, fields, old)
         values = f"It had `{was}`, and {sender} had `{sent}`."
         return turning(say(headlines, (rule or values, values)), "merges", was, now, major=True, why=True, times=2)

@@ -58,7 +58,7 @@ class Pings(Teller):
             return said.retold(say(f"{me} has no ack from {waited} {asks}", said[1]))
         if self.scene.nodes[me].fields.get("waits_for") == waited:
             return None
-        return said.retold(say(said[0], f"An ack on any path counts, so it has no reason to suspect {waited}."))
+        return said.retold(say(said[0], f"An ack on any path counts, so there is no reason to suspect {waited}."))
 
     def tell_situation(self) -> str | None:
         for me in filter(self.scene.is_up, self.nodes):

@@ -31,6 +31,7 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
     else:
         record = facts.reading.messages[event.message or 0]
         headline = (
+            f"{node.id} receives its own `{message_name(record)}`" if record.source == node.id else
             f"{node.id} receives `{message_name(record)}` from {record.source}",
             f"{node.id} receives `{message_name(record)}`",
             f"{node.id} hears from {record.source}",
@@ -47,6 +48,8 @@ def tell_plainly(facts: Facts, event: Event, node: NodeScene, values: bool = Tru
         if "election" in node.shown_as and record.fields.get("entries") == []:
             return say(headline, "It is a heartbeat, which carries no entries.")
         template = SERIAL.sub("", facts.templates.get(record.type, ""))
+        if record.source == node.id:
+            template = template.replace("{source} asks {target} ", "{source} asks itself ")
         return say(headline, gloss(record, template, record.source in facts.plain_senders))
     sends = facts.sends(event, node.id)
     return say(headline, sends) if sends else None

@@ -89,7 +89,8 @@ class Queues(SoleTeller):
         load, other = nodes[chosen].fields.get("load"), nodes[due].fields.get("load", 0)
         if isinstance(load, int) and load < other:
             self._limit = self._limit or f"{event.node} has skipped {due} for a server with a shorter queue."
-            reason = f"It is {due}'s turn, but {due} has {counted(other, 'request')} and {chosen} has fewer."
+            reason = (f"It is {due}'s turn, but {due} has {counted(other, 'request')} and {chosen} has "
+                      f"{'fewer' if load else 'none'}.")
             return turning(say(said[0], reason), "skips", due, major=True, why=True)
         reason = f"It arrived {gap} ms after the previous request. It is {due}'s turn."
         return turning(say(said[0], reason), "balances", chosen, why=due == chosen and bool(self._received))

@@ -199,10 +199,12 @@ class Quorums(Teller):
     def _read_turn(self, event: Event, said: Said, call: dict[str, Any], was: dict[str, Any]) -> Said:
         """Explains whose answers a read has used, what it has missed, and how it has chosen."""
         answers, version, value = _answers(call), call.get("version"), _held(call.get("value"))
-        sources = listed(["itself" if name == event.node else name for name in answers])
+        sources = f"replicas {listed(sorted(answers))}"
         if len(answers) == 1:
-            sources = "its own replica" if event.node in answers else f"{sources} only"
+            sources = "its own replica" if event.node in answers else f"{listed([*answers])} only"
         headlines: tuple[str, ...] = (f"{event.node} reads {value} from {sources}", said[0])
+        if value == "nothing":
+            headlines = (f"{event.node} finds no value at {sources.removesuffix(' only')}", said[0])
         older = [name for name in answers if _is_newer(version, answers[name][0])]
         if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
             reason = self._why_missed(event, call, *newer)
@@ -212,14 +214,14 @@ class Quorums(Teller):
         elif value.endswith("siblings"):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
-            headlines = (f"{event.node} hears from {sources} and picks {value}", *headlines)
-            reason = f"{older[0]} returned {_held(answers[older[0]][1])}, but the newer version wins."
+            who = "Its own replica" if older[0] == event.node else f"Replica {older[0]}"
+            reason = f"{who} had {_held(answers[older[0]][1])}, but another had a newer version."
         else:
             return turning(say(headlines, ""), "reads", event.node, value, times=2)
         return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
 
     def _why_missed(self, event: Event, call: dict[str, Any], holder: str, version: Any, value: str) -> str:
-        returned, misses = self.returned.get(str(call.get("key")), {}), f"It misses {holder}'s copy of {value}"
+        returned, misses = self.returned.get(str(call.get("key")), {}), f"It does not see {value} at {holder}"
         if isinstance(version, list) and not _is_newer(returned.get("version"), call.get("version")):
             return f"{misses}. That is allowed: the write is not complete."
         if returned.get("version") == version and any(v == version for v, _ in _answers(returned).values()):
@@ -237,19 +239,20 @@ class Quorums(Teller):
         acks, asked, own = _names(call.get("acks")), _names(call.get("asked")), call.get("version")
         if isinstance(own, list) and (newer := self._newer_copy(call, acks)):
             holder, version, value = newer
-            why = "wins the tie by server name" if _pair(version)[0] == _pair(own)[0] else "is higher"
-            said = say(said[0], f"But {holder} keeps {value}, whose version {why}.")
+            is_tie = _pair(version)[0] == _pair(own)[0]
+            why = ": the counters tie, so the server name decides" if is_tie else ", whose version is higher"
+            said = say(said[0], f"But {holder} keeps {value}{why}.")
             return turning(said, "lost write", major=True, why=True)
         if stand_ins := [name for name in acks if name not in asked]:
-            said = say(f"The write counts the stand-in {listed(stand_ins)}",
-                       f"It is complete, although the key's replicas are {listed(asked)}.")
+            said = say(f"The write quorum includes {listed(stand_ins)}",
+                       f"Stand-ins count too, although the key's replicas are {listed(asked)}.")
         elif acks:
             said = say(said[0],
                        f"It waited for {number_word(len(acks))} of {counted(len(asked), 'replica')}: {listed(acks)}.")
         return turning(said, "completes", call.get("value"), major=bool(stand_ins) or len(acks) == 1, why=True, times=2)
 
     def _read(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
-        key, answers = _short(call.get("key")), table_in(call.get("answers"))
+        key, answers = f"`{_short(call.get('key'))}`", table_in(call.get("answers"))
         need, value = call.get("need"), _held(call.get("value"))
         repairs = [name for name in _names(call.get("repairs")) if name not in _names(was.get("repairs"))]
         if call.get("state") != was.get("state") and call.get("state") == "done":
@@ -286,7 +289,8 @@ class Quorums(Teller):
         if heard:
             version, held = _pair(answers[heard[-1]])
             headline, have = f"{heard[-1]} replies to {me}", _have(answers, call, "replied")
-            return say((f"{headline}: {_held(held)}", headline), (f"{_its(version)} {have}", have))
+            return say((f"{headline} with {'no value' if held in (None, []) else _held(held)}", headline),
+                       (f"{_its(version)} {have}", f"{_its(version)} {have.replace(' replicas', '')}", have))
         if call.get("acks") != was.get("acks"):
             replica = self.facts.sender(event) or "A replica"
             return say(f"{replica} has stored what {me} sent it", f"It acknowledges storing {value} for {key}.")
@@ -304,13 +308,14 @@ class Quorums(Teller):
             still = f" {me} does not wait for {listed(rest)}." if rest else ""
             return say(f"{me} completes the write {what}", (have + still, have))
         if call.get("state") != was.get("state") and call.get("state") == "failed":
-            said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'stored it')} The write is not undone.")
+            said = say(f"{me} gives up writing {what}", f"{_have(acks, call, 'it')} Nothing is undone.")
             reason = said[1] if call.get("version") else _have(_answers(call), call, "replied")
             self.retold[event.id] = turning(say(said[0], reason), "gives up", what, major=True, why=True, times=2)
             return said
         if call.get("version") is not None and was.get("version") is None:
             waits = f" and waits for {counted(need, 'ack')}" if isinstance(need, int) else ""
-            headlines = f"{me} gives {what} version {version_words(call['version'])}", f"{me} gives {what} a version"
+            headlines = (f"{me} assigns version {version_words(call['version'])} to {what}",
+                         f"{me} assigns a version to {what}")
             said = say(headlines, f"It sends the write to {counted(len(asked), 'replica')}{waits}.")
             turn = turning(said, "gives version", what, call["version"], times=2)
             self.retold.setdefault(event.id, turn.retold(say(said[0], _why_version(call))))
@@ -327,7 +332,7 @@ class Quorums(Teller):
             return None
         tells, (version, _) = f"{heard[-1]} tells {me} its version", _answers(call)[heard[-1]]
         if was.get("version") is None:
-            return say(f"{tells} of {key}", f"{_its(version)} The write needs a newer one.")
+            return say(f"{tells} of `{key}`", f"{_its(version)} The write needs a newer one.")
         return say(f"{tells} too late", "The write already has its version, so this reply changes nothing.")
 
     # ---- what replicas hold
@@ -366,14 +371,15 @@ class Quorums(Teller):
         had = before[key] if isinstance(before.get(key), list) else []
         values = [f"`{_short(_pair(item)[1])}`" for item in held]
         if len(held) > 1 and len(held) > len(had):
-            keeps = f"{node.id} keeps {number_word(len(held))} siblings of {_short(key)}"
+            keeps = f"{node.id} keeps {number_word(len(held))} siblings of `{_short(key)}`"
             if any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(held, 2)):
                 said = say(keeps, "One sibling's vector dominates another's.")
             else:
                 said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
             return turning(said, "siblings", len(held), major=True, why=True, times=2)
         if len(held) == 1 and len(had) > 1:
-            headlines = f"{node.id}'s siblings of {_short(key)} become {values[0]}", f"{node.id}'s siblings become one"
+            headlines = (f"{node.id}'s siblings of `{_short(key)}` become {values[0]}",
+                         f"{node.id}'s siblings become one")
             said = say(headlines, "The new version replaces all of them.")
             return turning(said, "resolves siblings", values, major=True, why=True)
         if had and len(held) == 1 and _loses(had[0], held[0]):
@@ -382,7 +388,8 @@ class Quorums(Teller):
                         f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
         stores = f"{node.id} stores"
-        return say((f"{stores} {values[-1]} for {_short(key)}", f"{stores} {_short(key)}"), _its(_pair(held[-1])[0]))
+        return say((f"{stores} {values[-1]} for `{_short(key)}`", f"{stores} `{_short(key)}`"),
+                   _its(_pair(held[-1])[0]))
 
     def _hints(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         now, before = table_in(node.fields.get("hints")), table_in(old.get("hints"))
@@ -464,11 +471,12 @@ def _pair(item: Any) -> tuple[Any, Any]:
 
 
 def _have(items: Any, call: dict[str, Any], done: str) -> str:
-    """ "Two of three have replied; the quorum is two." """
+    """ "Two of three replicas have replied; the quorum is two." """
     need, asked = call.get("need"), len(_names(call.get("asked")))
     verb = "has" if len(items) == 1 else "have"
     number = number_word(len(items)).capitalize() if items else "None"
-    have = f"{number} of {number_word(max(asked, len(items)))} {verb} {done}"
+    share = "All" if len(items) >= max(asked, 3) else f"{number} of"
+    have = f"{share} {counted(max(asked, len(items)), 'replica')} {verb} {done}"
     return f"{have}; the quorum is {number_word(need)}." if isinstance(need, int) else f"{have}."
 
 

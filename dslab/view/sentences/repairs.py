@@ -102,7 +102,8 @@ class Repairs(SoleTeller):
             reason = (f"The stores {'are equal, yet' if are_equal else 'differ, so'} it asks for the children of "
                       f"{which}.")
         elif leaves := answer.get("leaves"):
-            reason = f"It sends only the entries of {counted(len(leaves), 'differing leaf', 'differing leaves')}."
+            reason = ("It sends only the entries in the "
+                      f"{counted(len(leaves), 'leaf that differs', 'leaves that differ')}.")
         elif not level and self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store"):
             reason = "The stores are equal, so this one hash ends the comparison."
         else:
@@ -149,7 +150,7 @@ class Repairs(SoleTeller):
             self.disputed = min(keys) if len(keys) == 1 else None
         if self.disputed is not None:
             values = {name: _value_in(store, self.disputed) for name, store in stores.items()}
-            text = f"Key `{shorten(self.disputed, 14)}` is {values_at(values)}."
+            text = f"The entry for `{shorten(self.disputed, 14)}` is {values_at(values)}."
         else:
             text = f"The running replicas {'differ in several keys' if keys else 'agree on every key'}."
         return f"{text} {separation(self.scene, self.nodes)}".strip()

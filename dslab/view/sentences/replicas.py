@@ -19,8 +19,8 @@ def values_at(values: dict[str, str]) -> str:
         holders.setdefault(value, []).append(replica)
     if len(holders) == 1:
         return f"{next(iter(holders))} at all running replicas"
-    separator = ", but " if len(holders) == 2 else "; "
-    text = separator.join(f"{value} at {listed(replicas)}" for value, replicas in holders.items())
+    parts = [f"{value} at {listed(replicas)}" for value, replicas in holders.items()]
+    text = ", but ".join(parts) if len(parts) <= 2 else f"{', '.join(parts[:-1])}, and {parts[-1]}"
     return text if len(text) <= 60 else "not the same at all running replicas"
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import LEADING, NodeScene, index_of, term_of
-from ..words import Said, counted, number_word, payload, say
+from ..words import Said, counted, number_word, payload, say, span
 from .teller import Facts, Teller, is_majority, turning
 
 
@@ -38,11 +38,11 @@ class Replication(Teller):
         index, entry, several = base + len(log), log[-1], len(log) > same + 1
         first = base + same + 1
         if node.role in LEADING:
-            what = f"entries {first} to {index}" if several else f"`{payload(entry)}` at index {index}"
+            what = f"entries {span(first, index)}" if several else f"`{payload(entry)}` at index {index}"
             return say((f"{node.id} appends {what}", f"{node.id} appends entry {index}"),
                        _about_last(self._needs(node.id), index, several))
         term = f" of term {{term:{term_of(entry)}}}" if term_of(entry) else ""
-        what = f"entries {first} to {index}" if several else f"entry {index}{term}"
+        what = f"entries {span(first, index)}" if several else f"entry {index}{term}"
         return say(f"{node.id} appends {what}", _about_last(self._how_safe(index, entry, node.term), index, several))
 
     def _compacts(self, event: Event, node: NodeScene) -> Said:
@@ -75,26 +75,26 @@ class Replication(Teller):
     def _how_safe(self, index: int, entry: Any, term: int) -> str:
         held, total = len(self.scene.holders(index, entry)), len(self.scene.voters)
         if self._changing():
-            return "It needs a majority of the old servers and a majority of the new ones."
+            return "Committing it takes majorities of both the old and the new servers."
         if not is_majority(held, self.scene):
-            return f"{held_by(held, total)}, which is not a majority."
+            return f"{held_by(held, total)}. That is not a majority."
         if 0 < term_of(entry) < term and index > len(self.committed):
             # section 5.4.2 of the Raft paper: counting copies commits entries of the current term only
             return "A majority holds it, but as an old-term entry it is not yet safe."
-        return f"{held_by(held, total)}{'' if held == total else ', which is a majority'}."
+        return f"{held_by(held, total)}{'' if held == total else '. That is a majority'}."
 
     def _truncates(self, event: Event, node: NodeScene, before: list[Any], same: int) -> Said:
         several, base = len(before) > same + 1, node.base
-        gone = f"entries {base + same + 1} to {base + len(before)}" if several else f"entry {base + same + 1}"
+        gone = f"entries {span(base + same + 1, base + len(before))}" if several else f"entry {base + same + 1}"
         term = term_of(before[same])
         of_term = f" of term {{term:{term}}}" if term and not several else ""
         headline = f"{node.id} discards {gone}{of_term}"
         if before[same] == (self.committed[base + same] if 0 <= base + same < len(self.committed) else None):
-            return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, "
-                                 "so this must never happen.")
+            return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this "
+                                 "violates safety.")
         they, sender = "They were" if several else "It was", self.facts.sender(event)
         if sender and len(node.log) > same:
-            return say(headline, f"{they} never committed, and {sender} has a different entry there.")
+            return say(headline, f"{they} never committed, and {sender} has a different entry at that index.")
         return say(headline, f"{they} never committed.")
 
     def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -102,7 +102,7 @@ class Replication(Teller):
         if index <= before:
             return None
         several = index > before + 1
-        what = f"entries {before + 1} to {index}" if several else f"entry {index}"
+        what = f"entries {span(before + 1, index)}" if several else f"entry {index}"
         entry = node.entry_at(index)
         self.committed += [node.entry_at(i) for i in range(len(self.committed) + 1, min(index, node.last_index) + 1)]
         if node.role in LEADING:

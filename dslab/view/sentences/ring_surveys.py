@@ -98,7 +98,8 @@ class Placements(Teller):
         if len(replicas) < 2 or len({*hosts.values()}) == len(hosts):
             return ""
         shared = max(([name for name in replicas if hosts[name] == hosts[one]] for one in replicas), key=len)
-        return f" {listed(shared)} share a host." if shared[1:] else f" {listed(replicas)} are on different hosts."
+        where = f"{listed(shared)} share a host" if shared[1:] else f"{listed(replicas)} are on different hosts"
+        return f" Its replicas {where}."
 
 
 class Successors(Teller):

@@ -112,15 +112,15 @@ class Rings(Teller):
     def _doubt(self, asker: str, named: str, key: int) -> str | None:
         """Says what is wrong with a server's belief that `named` owns a key; None if it is right."""
         if silence := self.scene.silence(asker, named):
-            return f"But {silence}, which the lookup did not detect."
+            return f"The lookup did not detect that {silence}."
         owner = self._true_owner(key)
         if owner is None or owner == named:
             return None
         fields = self.scene.nodes[owner].fields
         if silence := self.scene.silence(asker, owner):
-            return f"But {key_text(key, fields)} belongs to {owner}, and {silence}."
+            return f"But position {key_text(key, fields)} belongs to {owner}, and {silence}."
         rule = "nearest running server to" if fields.get("metric") == "xor" else "first running server at or after"
-        return f"But {owner} is the {rule} {key_text(key, fields)}."
+        return f"In fact, {owner} is the {rule} position {key_text(key, fields)}."
 
     def _closed_rings(self) -> list[list[str]]:
         """Returns the rings that the servers form; none unless all agree with their neighbours and reach them."""
@@ -175,7 +175,7 @@ class Rings(Teller):
             return None
         holders = [other for other in self._members() if name in stored_of(self.scene.nodes[other].fields)]
         what = f"`{shorten(name, 16)}`"
-        where = f"It is now on {self._listed(holders)}." if holders else "No running server has it now."
+        where = f"The key is now on {self._listed(holders)}." if holders else "No running server has it now."
         if paused := [other.id for other in self.scene.nodes.values()
                       if other.status == "paused" and name in stored_of(other.fields)]:
             where += f" There is also a replica on {self._listed(paused)} (paused)."
@@ -205,7 +205,7 @@ class Rings(Teller):
         keys, has = new or lost, f"{me} now has {counted(len(now), 'key')}."
         if not keys:
             return None
-        what = f"key {key_text(keys[0], node.fields)}" if len(keys) == 1 else f"{len(keys)} keys"
+        what = f"key {key_text(keys[0], node.fields)}" if len(keys) == 1 else counted(len(keys), "key")
         if not new:
             return say(f"{me} drops {what}", has)
         stuck, sender = self._stuck_replica(event), self.facts.sender(event)
@@ -265,7 +265,7 @@ class Rings(Teller):
         self.reasons[event.id] = self._why_successor(event, node, was, now[0])
         if self.scene.condition(now[0]) and (sender := self.facts.sender(event)) not in (None, now[0]):
             if (me, now[0]) in self.misled:
-                self.reasons[event.id] = f"{me} keeps going back to {now[0]}, because {sender} still points to it."
+                self.reasons[event.id] = f"{me} adopts {now[0]} again, because {sender} still lists it as a neighbour."
                 return turning(said, "goes back to successor", major=True, why=True, times=1)
             self.misled.add((me, now[0]))
         return turning(said, "changes successor", me, now[0], major=True, why=True, times=4)
@@ -297,14 +297,16 @@ class Rings(Teller):
         if isinstance(now, str):
             fact = f"{node.id}'s predecessor is now {now}"
             if silence := self.scene.silence(node.id, now):
-                return say(fact, f"It claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
-            said = say(fact, f"{shape}." if shape else f"It claims the keys after {now}'s position, up to its own.")
+                return say(fact,
+                           f"{node.id} claims the keys after {now}'s position, but {with_pronoun(node.id, silence)}.")
+            said = say(fact, f"{shape}." if shape else
+                       f"{node.id} claims the keys after {now}'s position, up to its own.")
             if not shape and event.message is not None and self.reading.messages[event.message].type == "Notify":
-                instead = f"takes over from {was}" if was else f"{node.id} had no predecessor"
-                self.reasons[event.id] = f"{now} has notified it, and {instead}."
+                instead = f" and replaced {was}" if was else ", which had no predecessor"
+                self.reasons[event.id] = f"{now} has notified {node.id}{instead}."
             return turning(said, "closes ring" if shape else "changes predecessor", why=bool(shape), times=1)
         if isinstance(was, str):
-            why = self.scene.silence(node.id, was) or f"It has had no reply from {was}"
+            why = self.scene.silence(node.id, was) or f"{was} has not replied"
             outlook = shape or f"{node.id} waits for a new predecessor"
             said = say(f"{node.id} drops its predecessor {was}", f"{why}. {outlook}.")
             if event.kind == "timer":
@@ -335,7 +337,7 @@ class Rings(Teller):
                         f"{key_text(start, node.fields)}."), self._ring_shape()
         starts = [now[i][0] for i in reversed(new) if isinstance(now[i][0], int)]
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
-        said = say((f"{node.id} points {what} at {name}", f"{node.id} changes {what}"),
+        said = say((f"{node.id} sets {what} to {'itself' if name == node.id else name}", f"{node.id} changes {what}"),
                    (f"{why} {shape}.", why) if shape and shape != WHOLE else why)
         self.reasons[event.id] = "Fingers are shortcuts for lookups. Each server refreshes its own in turn."
         return turning(said, "changes finger", why=True, times=1) if why == right else said

@@ -9,7 +9,7 @@ from dslab.sim import Event
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene
-from ..words import Said, counted, say
+from ..words import Said, say
 from .agreement import faulty_servers
 from .ballots import brief
 from .leaders import out_of_reach
@@ -51,7 +51,8 @@ class Rounds(Teller):
                 what = "proposes nothing" if sent is None else f"proposes `{brief(sent)}`"
             else:
                 what = f"prefers `{brief(sent)}`"
-            return say(f"{me} hears that {record.source} {what}", f"This is for round {record.fields.get('round')}.")
+            return say(f"{me} hears that {record.source} {what}",
+                       f"The message belongs to round {record.fields.get('round')}.")
         if "heard" in changed and isinstance(fields.get("heard"), dict):
             return self._hears_of(event, node, old)
         if "proposals" in fields and event.message is not None:
@@ -89,7 +90,8 @@ class Rounds(Teller):
                 headline = f"{node.id} follows the majority: `{decision}`"
             elif 2 * max(counts.values(), default=0) <= len(heard):
                 headline = f"{node.id} sees a tie and defaults to `{decision}`"
-        values = [f"`{value}` in {counted(count, 'message')}" for value, count in counts.items()]
+        values = [f"`{value}` "
+                  f"{({1: 'once', 2: 'twice'}).get(count, f'{count} times')}" for value, count in counts.items()]
         return say(headline, f"It has received {listed(values) or 'nothing'}.")
 
     def tell_situation(self) -> str | None:
@@ -123,7 +125,8 @@ class Rounds(Teller):
         sender, said = self.facts.sender(event), brief(node.fields["heard"][new[0]])
         if len(path) == 1:
             others = [key for key in node.fields["heard"] if key != node.id]
-            return say(f"{node.id} hears `{said}` from {sender}", f"It has heard from {listed(others)} so far.")
+            return say(f"{node.id} hears the value `{said}` from "
+                       f"{sender}", f"So far, it has heard from {listed(others)}.")
         return say(
             f"{sender} tells {node.id} that {path[-2]} said `{said}`",
             f"{node.id} has only {sender}'s word for this.",

@@ -71,7 +71,7 @@ class Shards(Teller):
                 self.waiting[name], self.writes[name] = node.id, entry["writes"]
                 choice = self.choices.get((name, timestamp), "")
                 hurries = "There is no commit wait." if name in node.state.get("waited", ()) else ""
-                said = say((f"{node.id} gives {_code(entry['writes'])} timestamp {timestamp}", said[0]),
+                said = say((f"{node.id} assigns timestamp {timestamp} to {_code(entry['writes'])}", said[0]),
                            (f"{choice} {hurries}".strip(), hurries))
                 return turning(said, "decides", name, major=True, why=True)
             if step == "applied" and name in self.prepared and entry != self.facts.before[node.id]["ledger"].get(name):
@@ -120,8 +120,8 @@ class Shards(Teller):
     def _note_decision(self, name: str, timestamp: float) -> None:
         if self.decided:
             earlier = next(reversed(self.decided.values()))
-            verb = "increase" if timestamp > earlier else "do not increase"
-            self.order = f"The timestamps of the last two commits {verb}: {earlier}, then {timestamp}."
+            how = "in order" if timestamp > earlier else "out of order"
+            self.order = f"The last two commit timestamps are {how}: {earlier}, then {timestamp}."
         else:
             self.order = f"A transaction has committed with timestamp {timestamp}."
         if timestamp < self.prepared.get(name, timestamp):
@@ -131,7 +131,7 @@ class Shards(Teller):
 
     def tell_situation(self) -> str | None:
         if self.stopped:
-            return f"Group {self.stopped[0]} has no working majority, so new writes to its keys must wait."
+            return f"Group `{self.stopped[0]}` has no working majority, so new writes to its keys must wait."
         for name, leader in list(self.waiting.items()):
             node = self.scene.nodes[leader]
             if not node.leads or name in node.state.get("waited", ()):
@@ -165,7 +165,7 @@ class Shards(Teller):
             return say(f"{me}'s transaction has ended after {(event.time_us - began) / 1000:.0f} ms",
                        f"{_code(result['wrote'])} has timestamp {result['timestamp']}.")
         if me in self.scene.clients:
-            return say(f"{me} asks again", self._why_no_result()) if event.kind == "timer" else None
+            return say(f"{me} resends its request", self._why_no_result()) if event.kind == "timer" else None
         told = self._shard_step(event, me) or self._shard_paxos(event, me)
         if told or event.kind != "deliver":
             return told
@@ -187,7 +187,8 @@ class Shards(Teller):
         group = _group_of(event.node or "")
         if group not in self._stopped_groups():
             return None
-        return say(f"{event.node} crashes", f"Group {group} has no working majority, so writes to its keys must wait.")
+        return say(f"{event.node} crashes",
+                   f"Group `{group}` has no working majority, so writes to its keys must wait.")
 
     def _stopped_groups(self) -> list[str]:
         working = {_group_of(server) for server in self.scene.running() if not self._group_shortfall(server)}
@@ -198,7 +199,7 @@ class Shards(Teller):
         if len(stopped) > 1:
             return "It has no result yet. Neither group has a working majority."
         if stopped:
-            return f"It has no result yet. Group {stopped[0]} has no working majority."
+            return f"It has no result yet. Group `{stopped[0]}` has no working majority."
         return "It has no result yet."
 
     def _shard_step(self, event: Event, me: str) -> Said | None:
@@ -212,9 +213,9 @@ class Shards(Teller):
                 continue
             does, reason = LOGGED[entry["step"]]
             words = {"writes": _code(entry["writes"]), "timestamp": entry["timestamp"]}
-            return say(f"Group {group} {does.format(**words)}", reason.format(**words))
+            return say(f"Group `{group}` {does.format(**words)}", reason.format(**words))
         if now["highest"] != before.get("highest"):
-            return say(f"Group {group} records timestamp {now['highest']}", "A read has asked for this timestamp.")
+            return say(f"Group `{group}` records timestamp {now['highest']}", "A read has asked for this timestamp.")
         if "proposal" in changed_state(event) and now["proposal"]:
             return say(f"{me} proposes {PROPOSED[now['proposal'][0]]}",
                        self._group_shortfall(me) or "The proposal takes effect once a majority has accepted it.")

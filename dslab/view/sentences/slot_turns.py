@@ -42,7 +42,7 @@ class SlotTurns(Teller):
             return _chooses(node, got.fields["slot"])
         if has_changed and got.source in self.scene.clients:
             reason = (
-                "Its promises cover all slots, so it skips phase 1 and sends only `Accept`."
+                "It holds promises for all slots, so it skips phase 1 and sends `Accept`."
                 if self.scene.reaches_majority(node.id)
                 else "It cannot get replies to its `Accept` from a majority at the moment."
             )
@@ -60,10 +60,10 @@ def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
     kept = [f"`{value}`" for value in again.values() if value != "no-op"]
     gaps = [str(number) for number, value in again.items() if value == "no-op"]
     if kept:
-        rest = f", and fills empty slot {listed(gaps)} with a no-op" if gaps else " again, which may already be chosen"
+        rest = f", and a no-op for empty slot {listed(gaps)}" if gaps else ", since it may already be chosen"
         if len(leader.fields["slots"]) < max(map(int, again)):
             rest = ", but leaves an earlier slot empty"
-        return f"It proposes the reported {listed(kept)}{rest}.", "It proposes what was reported."
+        return f"It proposes {listed(kept)} as reported{rest}.", "It proposes what was reported."
     if promise.fields.get("accepted") and not gaps:
         return (f"It proposes none of the commands that {promise.source} has reported.",)
     return ("It has enough promises, and they cover all later slots.",)
@@ -73,7 +73,7 @@ def _chooses(leader: NodeScene, number: int) -> Said:
     """Tells that a slot is chosen, and what the leader executes because of that."""
     slots, executed = leader.fields["slots"], leader.state["executed"]
     if number > 1 and number - 1 not in executed:
-        does = "executes it although" if number in executed else "does not execute it yet, because"
+        does = "executes the command although" if number in executed else "does not execute the command yet, as"
         reason = f"It {does} an earlier slot is still open."
     elif number + 1 in executed and executed[-1] != number:
         reason = f"That closes the gap, so it also executes `{payload(slots[str(number + 1)]['value'])}`."

@@ -8,7 +8,7 @@ from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
-from ..words import Said, say
+from ..words import Said, say, with_pronoun
 from .teller import Facts, Teller, turning
 
 
@@ -30,10 +30,10 @@ class Snapshots(Teller):
                        _booked(got.source, fields, old, begun))
         markers = [m.target for m in sent if m.type == "Marker"]
         if fields.get("recorded") != old.get("recorded"):
-            why = f"{got.source}'s marker has arrived." if got else f"{me} starts the snapshot."
+            why = f"{got.source}'s marker has arrived." if got else "This starts the snapshot."
             sends = f"{me} sends a marker to {listed(markers)}." if markers else f"{me} does not send any markers now."
             if stopped := self.facts.unreached(me, markers):
-                sends = f"It sends markers, but {stopped}."
+                sends = f"It sends markers, but {with_pronoun(me, stopped)}."
             return say(f"{me} records its balance: {fields.get('recorded')}", (f"{why} {sends}", why))
         if got is not None and got.type == "Marker":
             return self._marker(node, got.source)
@@ -142,5 +142,5 @@ def _booked(sender: str, fields: dict[str, Any], old: dict[str, Any], begun: boo
     if fields.get("recorded") is None:
         return f"{has}, and it has not recorded its balance yet."
     if isinstance(waiting, list) and sender not in waiting:
-        return f"{has}. {sender}'s marker came first, so it records nothing."
+        return f"{has}. {sender}'s marker came first, so this money is not recorded."
     return f"{has}, but it does not record this money."

@@ -7,7 +7,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import NodeScene
-from ..words import Said, as_written, counted, say, shorten
+from ..words import Said, as_written, counted, number_word, say, shorten
 from .teller import Teller, turning
 
 
@@ -22,8 +22,7 @@ class Tables(Teller):
         if len(now) > len(was):
             moved = sum(key in after and after[key][0] != bucket for key, (bucket, _) in before.items())
             said = say(f"The table grows from {len(was)} to {len(now)} buckets",
-                       f"It had {counted(len(before), 'key')}, and it moves {counted(moved, 'key')} to a different "
-                       "bucket.")
+                       f"It has to move {counted(moved, 'key')} out of {number_word(len(before))}.")
             return turning(said, "grows", len(now), major=True, why=True)
         size = f"The table has {counted(len(after), 'key')} in {counted(len(now), 'bucket')}."
         for key, (bucket, value) in (before | after).items():

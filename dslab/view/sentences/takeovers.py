@@ -18,7 +18,7 @@ class Takeovers(SoleTeller):
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
             return say(f"{node.id} takes over as the primary",
-                       "A scheduled action made its timer expire early." if self.facts.hurried(event) else
+                       "Its timer was forced to expire early." if self.facts.hurried(event) else
                        "No heartbeat arrived in time. It cannot tell if the other server crashed.")
         if event.message is None:
             return None
@@ -79,7 +79,7 @@ class Takeovers(SoleTeller):
         before, now = _waiting(self.facts.state_before.get(node.id, {})), _waiting(node.state)
         orders = [order for client, (_, order) in before.items() if client not in now]
         if not orders:
-            return say(f"{node.id} gets an acknowledgement", "It does not cover any pending order.")
+            return say(f"{node.id} gets an acknowledgement", "No pending order is waiting for it.")
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
         said = say(f"{node.id} confirms {what}", f"It now knows that {backup} has a copy.")
         return turning(said, f"{node.id} confirms", orders, why=True, times=5)

@@ -140,7 +140,7 @@ class Facts:
         """Says what is true of a server that another has not heard from."""
         suspect = str(suspect)
         if why := self.scene.condition(suspect):
-            return f"In fact, {why}."
+            return f"Indeed, {why}." if self.scene.nodes[suspect].status == "crashed" else f"In fact, {why}."
         if self.scene.silence(watcher, suspect):
             return f"{suspect} is running, but a link is cut."
         return f"In fact, {suspect} is running."
@@ -154,8 +154,9 @@ class Facts:
         stopped = self.scene.nodes[sender].status.replace("absent", "left")
         if not any(text.startswith(f"{sender} ") for text in said) or condition in reason or stopped in reason:
             return said
-        note = f"{sender} sent this before it {stopped}."
-        return say(headline, (f"{reason} {note}".lstrip(), f"{reason} {condition} now.",
+        note = f"The message was sent before {sender} {stopped}."
+        since = f"{reason} {sender} has since {stopped}."
+        return say(headline, (f"{reason} {note}".lstrip(), since, f"{reason} {condition} now.",
                               note if headline.startswith(f"{sender} ") else reason))
 
     def hurried(self, event: Event) -> bool:

@@ -140,10 +140,10 @@ def _is_interval(display: Any) -> bool:
 
 def _interval(display: Any, time: float) -> Said:
     if not _is_interval(display):
-        return say("The client has no interval", f"It tried to compute one at true time {time:.0f}.")
+        return say("The client has no interval", f"It tried to compute one at true time {time:.0f} ms.")
     earliest, latest = display
     width = f"The interval is {latest - earliest} ms wide" if earliest <= latest else "The interval is empty"
-    return say((f"The interval at {time:.0f} is [{earliest}, {latest}]", "The client computes its interval"),
+    return say((f"The interval at {time:.0f} ms is [{earliest}, {latest}]", "The client computes its interval"),
                f"{width}. The true time lies {'inside' if earliest <= time <= latest else 'outside'} it.")
 
 

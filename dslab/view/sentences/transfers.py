@@ -81,7 +81,7 @@ class Transfers(SoleTeller):
         elif (vote := got.get("yes")) is not None:
             said = say(
                 said[0],
-                "All the votes that it waited for are yes."
+                "Every account that it waited for voted yes."
                 if vote
                 else f"{sender} voted no, and a single no is enough to abort.",
             )

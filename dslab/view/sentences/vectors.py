@@ -59,7 +59,7 @@ class Vectors(Teller):
         if not _is_vector(old):
             return None
         merged = [max(counts) + (peer == me) for peer, *counts in zip(self.scene.servers, old, stamp)]
-        rule = f": the maximum of each entry, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
+        rule = f": the entrywise maximum, plus 1 for {me}" if clock == merged else f", but merging gives {merged}"
         return said.retold(say(said[0], (f"The clock becomes {clock}{rule}.", said[1])))
 
     def tell_situation(self) -> str | None:
@@ -91,7 +91,8 @@ class Vectors(Teller):
     def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str | None:
         for peer, counted, has in zip(self.scene.servers, line["stamp"], clock):
             if (needed := counted - (peer == line.get("author"))) > has:
-                return f"It depends on {needed} message{'s' * (needed != 1)} from {peer}, but {me} has delivered {has}."
+                return (f"It depends on {needed} message{'s' * (needed != 1)} from {peer}, but {me} has delivered "
+                        f"{has or 'none'}.")
         return None
 
 

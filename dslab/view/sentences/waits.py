@@ -74,7 +74,7 @@ class TotalOrders(Teller):
             reason = f"The wait ends, but {m.source}'s {quoted(skipped[0][2])} has not arrived."
         elif not is_first and done[1:] and done[-2][0] == stamp:
             rule = "lower" if str(sender) > str(done[-2][1]) else "higher"
-            tie = f"The timestamps are equal. The sender with the {rule} ID, {done[-2][1]}, goes first."
+            tie = f"Two updates have the same timestamp. The {rule} sender ID, {done[-2][1]}, goes first."
             if tie != self._tie:
                 reason = self._tie = tie
         return turning(say(said[0], reason), "delivers", m.target, text, major=is_first, why=True, times=6)
@@ -138,8 +138,8 @@ class Mutexes(Teller):
         lock = str(record.fields.get("lock"))
         reason = f"It holds lock {lock}." if lock in held else f"It does not want lock {lock} now."
         if lock in wanted:
-            reason = (f"Its own request is ({request_stamp(fields, lock)}, {me}), "
-                      f"and the other is ({record.fields.get('time')}, {sender}).")
+            reason = (f"Its own request has timestamp {request_stamp(fields, lock)}, and {sender}'s has timestamp "
+                      f"{record.fields.get('time')}.")
         if "deferred" in changed:
             return turning(say(f"{me} defers its reply to {sender}", reason), "defers", me, why=True)
         if event.id not in self.facts.sent_in:
@@ -210,10 +210,10 @@ def _priority(request: MessageRecord, own: Any, replies: bool) -> str | None:
         return None
     (low, first), (high, _) = sorted([(own, request.target), (request.fields["time"], request.source)])
     if replies == (first == request.target):
-        rule = "name" if low == high else "timestamp"
-        return f"It ignores the fact that {first} has priority because of its smaller {rule}."
+        rule = "ID" if low == high else "timestamp"
+        return f"It ignores the fact that {first} has priority because of its lower {rule}."
     if low == high:
-        return f"Both requests have timestamp {low}, and the smaller name, {first}, has priority."
+        return f"Both requests have timestamp {low}, and the lower ID, {first}, has priority."
     return f"Both want the lock. {first} has priority: its timestamp {low} is lower than {high}."
 
 

@@ -151,4 +151,6 @@ class Chapters:
             is_late = event.time_us - request.time_us >= LONG_WAIT_US
             if not is_late or not self._is_new("late reply", str(event.node), MOST_LATE_REPLIES):
                 return None
+        if any(f"{word} `{request.detail['command']}`" in turn[0] for word in ("write", "for")):
+            return turn  # the headline names the request
         return turn.retold(say(turn[0], recall_request(self._facts, request)))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from dslab.sim import Event, MessageRecord
 from dslab.sim.topology import link_words
 from dslab.sim.wording import listed
@@ -83,7 +85,7 @@ def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
     targets: dict[str, dict[str, None]] = {}
     for record in sent:
         what = "a reply" if record.type == "ClientReply" else f"`{record.type}`"
-        targets.setdefault(what, {})[record.target] = None
+        targets.setdefault(what, {})["itself" if record.target == event.node else record.target] = None
     sends = listed([f"{what} to {listed(list(names))}" for what, names in targets.items()]) or "nothing"
     choices = [f"It sends {sends}."]
     if sender in facts.scene.clients and facts.reading.messages[event.message or 0].type == "ClientRequest":
@@ -93,7 +95,8 @@ def tell_step(facts: Facts, event: Event, step: TurningPoint) -> Said:
                 f"It sends {sends}, but does not reply yet.",
                 f"It sends `{sent[0].type}`, but does not reply yet.",
             ]
-    reasons = [f"{change} {choice}".lstrip() for choice in choices]
+    subjects = (f"{change} The node", f"{change} It") if change else ("It",)
+    reasons = [subject + choice.removeprefix("It") for choice in choices for subject in subjects]
     return say(headline, (*reasons, step.told[1]))
 
 
@@ -169,15 +172,15 @@ def _links(events: list[Event]) -> Said | None:
         does = "are cut" if events[0].kind == "cut" else "are restored"
     elif changes and all(other == changes for other in settings.values()):
         verb, _, rest = changes[0].partition(" ")
-        does = f"{verb.removesuffix('s')} {rest}"
+        does = f"now {verb.removesuffix('s')} {rest}"
     else:
-        each = [
-            f"{link_words(*link).removeprefix('the link from ')} {changed[0]}"
-            for link, changed in settings.items()
-            if changed
-        ]
-        return say((f"{links} change", "Several links change"), (f"Now {listed(each)}.", "") if each else "")
-    headline = fit(HEADLINE, f"{links} {does}", f"Several links {does}")
+        each = [f"{link_words(*link)} {changed[0]}" for link, changed in settings.items() if changed]
+        arrows = re.sub(r"the link from (\S+) to ", r"\1 → ", listed(each))
+        return say(
+            (f"{links} get new settings", f"{links} are changed", "Several links get new settings"),
+            (f"Now {arrows}.", "") if each else "",
+        )
+    headline = fit(HEADLINE, f"{links} {does}", f"{links} {does.removeprefix('now ')}", f"Several links {does}")
     if any(end == "*" or end in headline.split() for link in settings for end in link):
         return headline, ""
     return say(headline, (f"They go {listed([f'from {source} to {target}' for source, target in settings])}.", ""))

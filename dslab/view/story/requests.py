@@ -45,7 +45,7 @@ def tell_request(facts: Facts, request: Event) -> Said:
 
 def recall_request(facts: Facts, request: Event) -> str:
     """The reason of a reply whose request is out of sight."""
-    return f"Its request was {_task(facts, request.detail['to'], request.detail['command'])}."
+    return f"The request was {_task(facts, request.detail['to'], request.detail['command'])}."
 
 
 def tell_retry(facts: Facts, client: str, said: Said) -> Said:

@@ -96,7 +96,7 @@ class Waits:
         if len(clients) < 2:
             self._sentence = f"{clients[0]} still has no result." if clients else ""
         else:
-            self._sentence = f"{listed(clients) if len(clients) <= 3 else 'Many clients'} still have no result."
+            self._sentence = f"{listed(sorted(clients)) if len(clients) <= 3 else 'Many clients'} still have no result."
 
 
 class Silence:
