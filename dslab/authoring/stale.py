@@ -38,8 +38,8 @@ def _reason(folder: Path, source: Source) -> str | None:
         if _from_source(stored) == _from_source(fresh):
             return None
         stored["cells"] = [cell for cell in stored["cells"] if "".join(cell["source"]).strip()]
-        return ("contains an extra empty "
-                "cell") if _from_source(stored) == _from_source(fresh) else "is older than its source"
+        return ("contains an extra empty cell" if _from_source(stored) == _from_source(fresh)
+                else "is older than its source")
     except (ValueError, KeyError, TypeError, AttributeError):
         return "has changed since it was built"
 

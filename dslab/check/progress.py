@@ -111,8 +111,8 @@ def _leaders(trace: Trace) -> str:
     if not any(states[name].get("role") in ("follower", "candidate", "leader") for name in trace.servers):
         return ""
     leading = [name for name in states if states[name].get("role") == "leader" and status_in(states[name]) == "up"]
-    return (f", and {listed(leading)} "
-            f"{'is leader' if len(leading) == 1 else 'are leaders'}") if leading else ", and there is no leader"
+    return (f", and {listed(leading)} {'is leader' if len(leading) == 1 else 'are leaders'}" if leading
+            else ", and there is no leader")
 
 
 def settled(schedule: Sequence[dict[str, Any]], system: System, at: float) -> list[dict[str, Any]]:

@@ -34,8 +34,9 @@ def build_parser() -> Parser:
                                                            "(default: detected from the file)")
     parser.add_argument("--consistency", metavar="NAME", help="the consistency model to check (default: linearizable, "
                                                               "or the usual one for MODEL)")
-    parser.add_argument("--independent", action=argparse.BooleanOptionalAction, help="treat values as [key value] "
-        "pairs for independent objects (default: on if every value is a pair)")
+    parser.add_argument("--independent", action=argparse.BooleanOptionalAction,
+                        help="treat values as [key value] pairs for independent objects (default: on if every value "
+                             "is a pair)")
     parser.add_argument("--steps", type=whole_number(1), metavar="N",
                         help="maximum number of steps in each search for a valid order")
     parser.add_argument("--picture", metavar="FILE.svg", help="draw the operations that contradict each other")

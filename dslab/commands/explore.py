@@ -129,8 +129,8 @@ def report(found: Any) -> str:
         + (f"; c1 requests {', '.join(asks)}" if asks else "")
         + ("; a message can arrive any number of times" if bounds["network"] == "any number" else ""),
         f"seen        {found.states:,} states, {found.transitions:,} steps, maximum depth {found.depth}"
-        + (f" ({found.histories:,} states if the history recorded by properties is "
-           "included)" if found.histories > found.states else ""),
+        + (f" ({found.histories:,} states if the history recorded by properties is included)"
+           if found.histories > found.states else ""),
         f"took        {found.cpu_seconds:.1f} s, about {found.memory_bytes / 1e6:,.0f} MB; "
         f"{found.handler_runs:,} handler runs",
     ]

@@ -168,8 +168,8 @@ def reason_of(output: str) -> str:
             return reason + (proxies() if reason.startswith(NO_INDEX) else "")
     lines = [line.strip() for line in output.splitlines() if line.strip()]
     told = next((line for line in lines if "error" in line.lower()), lines[-1] if lines else "")
-    return f"the installer failed with “{told}”: fix that problem" if told else ("the installer failed without "
-        "any output")
+    return (f"the installer failed with “{told}”: fix that problem" if told
+            else "the installer failed without any output")
 
 
 def proxies() -> str:

@@ -70,8 +70,8 @@ def topics_named(texts: Sequence[str], option: str, syllabus: Syllabus | None = 
                              "lists them all")
         usable = [topic for topic in found if topic in allowed and (named or topic not in by_workshop)]
         if syllabus and not usable:
-            reason = syllabus.why_not_topic(found[0]) or ("it refers to "
-                                                          f"{syllabus.why_not_part(topic_of(found[0]).part)}")
+            reason = (syllabus.why_not_topic(found[0])
+                      or f"it refers to {syllabus.why_not_part(topic_of(found[0]).part)}")
             raise ValueError(f"{option}: {reason}; leave it out, or change course.toml")
         chosen += usable
     if texts and not chosen:

@@ -91,12 +91,12 @@ def _parser() -> Parser:
     kinds = parser.add_subparsers(dest="kind", required=True, metavar="KIND")
     for kind, plan in PLANS.items():
         exam = kinds.add_parser(kind, help=f"generate the {kind} from the sections that it covers")
-        exam.add_argument("--students", type=Path, metavar="CLASS.csv", help="the class list from your learning "
-            "platform; optional with --versions")
+        exam.add_argument("--students", type=Path, metavar="CLASS.csv",
+                          help="the class list from your learning platform; optional with --versions")
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
         exam.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the output folder for the exams")
-        exam.add_argument("--minutes", type=_whole, metavar="N", help="duration of the exam in minutes (the default is "
-                                                                      f"normally {plan.minutes})")
+        exam.add_argument("--minutes", type=_whole, metavar="N",
+                          help=f"duration of the exam in minutes (the default is normally {plan.minutes})")
         exam.add_argument("--written", type=_percent, nargs="?", const=50, metavar="PERCENT",
                           help="use the seed to draw written problems worth this percentage of the points (default: "
                                "50)")

@@ -117,8 +117,8 @@ def coverage(exam: Mapping[str, Any], record: Record, syllabus: Syllabus,
     for row in sums:
         if not row.points:
             parts = ", ".join(part for part in covered if str(syllabus.outcome_of_problem(part)) == row.outcome)
-            advice = ("To examine it, generate the exam in a new folder with --problems and one of "
-                      f"{parts}." if parts else
+            advice = (f"To examine it, generate the exam in a new folder with --problems and one of {parts}."
+                      if parts else
                       "None of the reserved problems available for this exam covers it; assess it elsewhere, or add "
                       "your own problem.")
             yield f'Outcome {row.outcome} has no points: "{row.text}". {advice}'

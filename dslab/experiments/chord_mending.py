@@ -42,8 +42,8 @@ class Mending:
     search: Exploration
 
     def __str__(self) -> str:
-        words = {True: "the ring is repaired in some "
-                       "of", False: "the ring is not repaired in any of", None: "undecided after"}
+        words = {True: "the ring is repaired in some of", False: "the ring is not repaired in any of",
+                 None: "undecided after"}
         return f"{words[self.possible]} {self.search.states:,} states"
 
 

@@ -237,8 +237,8 @@ EXPERIMENTS = {
     "pbs": Experiment(
         "Bailis et al. 2012, table 4: staleness of partial quorums",
         {
-            "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",), about="latency "
-                "distribution: "),
+            "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",),
+                             about="latency distribution: "),
             "n": Option(whole_number(1, 100), (3,), "number of replicas"),
             "r": Option(whole_number(1, 100), (1,), "number of replies that a read waits for"),
             "w": Option(whole_number(1, 100), (1,), "number of acknowledgements that a write waits for"),

@@ -34,8 +34,8 @@ def add_parsers(experiments: Any) -> None:
         number_of, what = experiment.trials
         what = f"{what} (default: {number_of})"
         parser.add_argument("--trials", type=whole_number(1, 10 * MILLION), default=number_of, metavar="N", help=what)
-        parser.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="random seed (default: "
-            "1)")
+        parser.add_argument("--seed", type=whole_number(0, 2**63), default=1, metavar="S",
+                            help="random seed (default: 1)")
         output = parser.add_mutually_exclusive_group()
         output.add_argument("--json", action="store_true", help="print one JSON object and do not draw a plot")
         if experiment.figure:

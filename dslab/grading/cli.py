@@ -86,11 +86,11 @@ def _parser() -> Parser:
         prog="python -m dslab grade",
         description="Check your own notebook or, with --assignment, grade hand-ins and write reports.",
     )
-    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER", help="notebooks, folders or zip "
-        "files")
+    parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER",
+                        help="notebooks, folders or zip files")
     parser.add_argument(
-        "--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebook from build --instructor, or an "
-                                                                    "nbgrader source notebook"
+        "--assignment", type=Path, metavar="INSTRUCTOR.ipynb",
+        help="the notebook from build --instructor, or an nbgrader source notebook"
     )
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="the folder for the reports")
     add_grading_options(parser)

@@ -253,8 +253,8 @@ def main(argv: Sequence[str] | None = None) -> int:
                     description="Create the student version of a dslab or nbgrader assignment.")
     parser.epilog = ("`release --course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]` creates the "
                      "whole course as students receive it.")
-    parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb", help="the notebooks with the "
-        "solutions")
+    parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb",
+                        help="the notebooks with the solutions")
     parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the folder for the student version")
     options: argparse.Namespace = parser.parse_args(sys.argv[1:] if argv is None else list(argv))
     names = [path.name for path in options.notebooks]

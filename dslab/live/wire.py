@@ -65,8 +65,8 @@ class Wire:
         self._clean_up()
         with self.news:
             if self.ended_us is None and self.failure is None:
-                self.failure = LiveError("the process that ran the nodes has exited; start the run "
-                                         "again" + self._said())
+                self.failure = LiveError("the process that ran the nodes has exited; start the run again"
+                                         + self._said())
             self.sock.close()
             self.errors.close()
             self._answer_none(self.failure or LiveError("the run was stopped before the reply arrived"))

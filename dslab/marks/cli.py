@@ -157,11 +157,11 @@ def _parser(files_per_option: int | str = "+") -> Parser:
         epilog="The rules for an export are saved with the reports, so next time you need to pass only what is new.",
     )
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
-    parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv", help="the gradebook, as exported from your "
-        "platform")
+    parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv",
+                        help="the gradebook, as exported from your platform")
     parser.add_argument("--column", required=True, metavar="NAME", help="the column for the points")
-    parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv", help="where to write the filled "
-        "gradebook")
+    parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv",
+                        help="where to write the filled gradebook")
     add_rule_options(parser, files_per_option)
     parser.set_defaults(semester=None, is_weekly=False, notes=())
     return parser
@@ -173,10 +173,10 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
                         help='files of saved marks, or tables of students with a "bonus", "deduction" or "new total"')
     parser.add_argument("--attempt", choices=("last", "best"), help="which attempt counts (default: last)")
     parser.add_argument("--due", type=_time, metavar="TIME", help='the deadline, such as "2026-03-31 23:59"')
-    parser.add_argument("--time-zone", type=_zone, metavar="ZONE", help="the zone for times that do not specify one, "
-                                                                        "such as America/New_York")
-    parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT", help="percentage of the maximum deducted "
-        "per day or part of a day")
+    parser.add_argument("--time-zone", type=_zone, metavar="ZONE",
+                        help="the zone for times that do not specify one, such as America/New_York")
+    parser.add_argument("--late-penalty", type=_percent, metavar="PERCENT",
+                        help="percentage of the maximum deducted per day or part of a day")
     parser.add_argument("--grace", type=_minutes, metavar="MINUTES", help="grace period added to every deadline")
     parser.add_argument("--extensions", type=Path, action="extend", nargs=files_per_option, default=[],
                         metavar="FILE.csv", help='tables of students with an "until" time or "extra days"')

@@ -115,8 +115,8 @@ def first_thing(result: Entry) -> Data:
     if not failed and result.get("warnings"):
         return {"heading": "What to do first", "text": "No check has failed, but read the warning above.", "check": ""}
     if not failed and "run_counts" in result:  # a project can always be faster, and may have a rarer bug
-        return {"heading": "No stated guarantee was violated", "text": "Your design's measurements and the points they "
-                                                                       "earn are below.", "check": ""}
+        return {"heading": "No stated guarantee was violated",
+                "text": "Your design's measurements and the points they earn are below.", "check": ""}
     if not failed:
         rest = " The rest is marked by hand." if any(map(by_hand, result["checks"])) else ""
         text = "Every check has passed."
@@ -169,8 +169,8 @@ def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
     said = f"This exercise builds on {earlier}, where a check fails, so we also graded it on top of our own solution."
     if not any(check["carried_forward"] for check in again):
         return f"{said} It still failed, so it contains a mistake of its own."
-    rest = "" if all(check["status"] == "passed" for check in again) else (" The remaining failures come from this "
-                                                                           "exercise itself.")
+    rest = ("" if all(check["status"] == "passed" for check in again)
+            else " The remaining failures come from this exercise itself.")
     return f"{said} It earned more points that way, and the higher score counts.{rest}"
 
 

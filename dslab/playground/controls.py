@@ -48,14 +48,14 @@ def describe(setups: list[Setup], own: dict[str, offers.Offer]) -> Iterator[Cont
     delay = first.delay or min(max(1, round((shortest + spread / 2) / 1000)), RANGES["delay"][1])
     yield Control("loss", "number", "Loss", "network", first.loss, *RANGES["loss"], step=0.01)
     yield Control("delay", "number", "Delay", "network", delay, *RANGES["delay"], unit="ms", help="Mean one-way delay.")
-    yield Control("seed", "number", "Seed", "network", first.seed, *RANGES["seed"], help="Determines all random "
-        "choices.")
+    yield Control("seed", "number", "Seed", "network", first.seed, *RANGES["seed"],
+                  help="Determines all random choices.")
     if any(setup.offer.requests for setup in setups):
         yield Control("load", "switch", "Clients keep working", "requests", first.load)
     yield Control("beside", "choice", "Compare with", "compare", [*chosen, ""][1], options=(("", "Nothing"), *options))
     yield Control("random_faults", "button", "Random faults", "faults", help="Adds faults to the next three seconds.")
-    yield Control("find_failure", "button", "Find a failure", "faults", help="Looks for a run that violates a "
-        "property.")
+    yield Control("find_failure", "button", "Find a failure", "faults",
+                  help="Looks for a run that violates a property.")
     yield Control("start_over", "button", "Clear", "faults", help="Removes your faults and requests.")
     yield Control("back", "button", "Previous run", "faults", help="Opens the run that you had before this one.")
 

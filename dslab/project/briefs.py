@@ -167,8 +167,8 @@ class Stock(Poll):
         if one["result"]:
             sold = sum(take["result"] is True and take["completed"] <= one["completed"] for take in takes)
             return f"sells piece {sold} of {_about(one)}, but there are only {IN_STOCK}" * (sold > IN_STOCK)
-        return ("says that the product is sold out, but a piece is still in "
-                "stock") * (sum(take["result"] is not False for take in takes) < IN_STOCK)
+        return ("says that the product is sold out, but a piece is still in stock"
+                * (sum(take["result"] is not False for take in takes) < IN_STOCK))
 
     def missed(self, read: Operation, earlier: Sequence[Operation], history: Sequence[Operation]) -> str:
         if why := super().missed(read, earlier, history):

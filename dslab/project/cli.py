@@ -61,10 +61,9 @@ def _parser() -> Parser:
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
                         help="the lecturer's own service; its code runs without a sandbox")
     parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
-    parser.add_argument("--marking", type=int, choices=list(MARKINGS), help="version of the marking rules (default: "
-                                                                            "the one in claims.toml, or 1; with "
-                                                                            "--teams, 3 if most teams specify 3, "
-                                                                            f"otherwise {DEFAULT.number})")
+    parser.add_argument("--marking", type=int, choices=list(MARKINGS),
+                        help="version of the marking rules (default: the one in claims.toml, or 1; with --teams, 3 "
+                             f"if most teams specify 3, otherwise {DEFAULT.number})")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true", help="with --teams: name consenting teams in class.html")
@@ -221,8 +220,8 @@ def _class(options: argparse.Namespace) -> int:
               "implement. Do you want to allow this?",
               file=sys.stderr)
     if unmarked:
-        print("Fix the problem on this machine, then rerun the command to judge "
-              f"{', '.join(unmarked)}.", file=sys.stderr)
+        print(f"Fix the problem on this machine, then rerun the command to judge {', '.join(unmarked)}.",
+              file=sys.stderr)
     return int(bool(unmarked))
 
 

@@ -23,8 +23,8 @@ OVERTIME_MS = 20_000  # after the last fault of a measured run, by which a waiti
 WORDS = {
     "crash": "{} is down", "partition": "{} and its two clients are cut off", "pause": "{} is paused",
     "mute": "{}'s messages to the other servers are lost", "power": "all servers are down",
-    "links": "messages to and from {} are lost, delayed or "
-             "duplicated", "cluster": "the cluster replaces its crashed leader",
+    "links": "messages to and from {} are lost, delayed or duplicated",
+    "cluster": "the cluster replaces its crashed leader",
 }
 
 

@@ -109,8 +109,8 @@ def design_of(folder: Place) -> tuple[str, tuple[str, ...]]:
         return _lines(data.decode("utf-8-sig")), ()
     except UnicodeDecodeError:
         encoding = "utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "cp1252"
-        return _lines(data.decode(encoding, "replace")), ("design.md is not UTF-8 text, so some characters may look "
-                                                          "odd.",)
+        return (_lines(data.decode(encoding, "replace")),
+                ("design.md is not UTF-8 text, so some characters may look odd.",))
 
 
 def _chosen(form: dict[str, Any], field: str, choices: Sequence[Any]) -> Any:

@@ -33,8 +33,8 @@ def one_leader(world):
         return None
     for other in electors(world):
         if other is not server and other.role == "leader" and other.status == "up":
-            return violation(f"{other.id} and {server.id} are both leader at the same "
-                             "time", nodes=[other.id, server.id],
+            return violation(f"{other.id} and {server.id} are both leader at the same time",
+                             nodes=[other.id, server.id],
                              expected="one leader", found=f"{other.id} and {server.id}")
     return None
 

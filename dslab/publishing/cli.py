@@ -53,10 +53,10 @@ def _parser() -> Parser:
                         help="publish only these parts or sections, such as 2.4 3 (default: all those in course.toml)")
     parser.add_argument("--notebooks", type=Path, default=NOTEBOOKS, metavar="FOLDER",
                         help="another course's notebooks folder, which must contain source/")
-    parser.add_argument("--course", type=_name, default="", metavar="NAME", help="the course title (default: "
-        "Distributed Systems)")
-    parser.add_argument("--lecturer", type=_name, default="", metavar="NAME", help="the name to show on the title "
-        "pages")
+    parser.add_argument("--course", type=_name, default="", metavar="NAME",
+                        help="the course title (default: Distributed Systems)")
+    parser.add_argument("--lecturer", type=_name, default="", metavar="NAME",
+                        help="the name to show on the title pages")
     parser.add_argument("--no-lab", dest="lab", action="store_false", help="omit the notebooks and the playground")
     return parser
 

@@ -36,8 +36,8 @@ def _parser() -> Parser:
     parser.add_argument("file", type=Path, nargs="?", default=Path("semester.toml"), metavar="FILE.toml",
                         help="the file that defines the class, the work and its weights (default: semester.toml)")
     what = parser.add_mutually_exclusive_group(required=True)
-    what.add_argument("--out", type=Path, metavar="FOLDER", help="the folder for the marks, the gradebook and the "
-                                                                 "pages")
+    what.add_argument("--out", type=Path, metavar="FOLDER",
+                      help="the folder for the marks, the gradebook and the pages")
     what.add_argument("--new", action="store_true", help="create a commented semester file with the course's work and "
                                                          "weights")
     parser.add_argument("--notebooks", type=Path, metavar="FOLDER", help="with --new: use another course's notebooks")

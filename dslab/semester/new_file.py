@@ -69,8 +69,8 @@ def _kind_of_work(kind: str, weight: float, pieces: list[dict[str, Any]], minimu
         lines.append(f'group = "{title}"' if kind in _GROUPS else f"weight = {weight:g}")
         lines += _reports(work)
         if minimum:
-            lines.append(_commented(f"minimum = {minimum:g}", "per cent; a student below this fails, as the plan "
-                                                              "states"))
+            lines.append(_commented(f"minimum = {minimum:g}",
+                                    "per cent; a student below this fails, as the plan states"))
         elif kind == "final":
             lines.append(_commented("# minimum = 40", "per cent; without it, students might pass on coursework alone"))
         if work is pieces[0]:

@@ -454,8 +454,8 @@ def _scale(top: Section) -> list[tuple[str, Fraction]]:
     if "pass" in top or len(grades) == 2 or any("fail" in key(name) for name in grades):
         keys.remove("pass")  # in such a scale it is the name of a grade
     if misplaced := [name for name in grades if name in keys]:
-        place = ("above the first header in square "
-                 "brackets") if misplaced[0] in KEYS[""] else "to the work that it applies to"
+        place = ("above the first header in square brackets" if misplaced[0] in KEYS[""]
+                 else "to the work that it applies to")
         raise section.error(f"`{misplaced[0]}` is not a grade; move it {place}")
     scale = sorted(((name, section.as_number(name, value, 0, 100)) for name, value in grades.items()),
                    key=lambda one: -one[1])

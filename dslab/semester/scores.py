@@ -102,12 +102,13 @@ def read_scores(plan: Plan, course: Class) -> Scores:
             for row, later in sittings[resit].items():
                 if later.state in (GRADED, OPEN):
                     if results[row].state == EXCUSED and "cap" in resit.section:
-                        odd["excused from the earlier sitting, so this is a first attempt and `cap` does not "
-                            "apply"].append(course.shown(row))
+                        odd["excused from the earlier sitting, "
+                            "so this is a first attempt and `cap` does not apply"].append(course.shown(row))
                     results[row] = _with_resit(results[row], later, resit)
                 elif results[row].state == EXCUSED and not resit.resit:
-                    odd[f"excused from {work.name} and did not take the resit, so neither "
-                        "counts"].append(course.shown(row))
+                    odd[f"excused from {work.name} and did not take the resit, so neither counts"].append(
+                        course.shown(row)
+                    )
             scores.notes += [f"{resit.name}: {some(who, 40)}: {words}." for words, who in odd.items()]
     return scores
 
@@ -186,8 +187,9 @@ def _read_work(plan: Plan, work: Work, course: Class, scores: Scores,
         if "resit_of" in work.section and not _may_have_sat(work, parts, theirs, row in registered):
             results[row] = Score(ABSENT)
             if row in registered or any(decision.kind == "points" for decision in theirs):
-                odd["named in the file, but with no result for this sitting, so the earlier result "
-                    "stands"].append(course.shown(row))
+                odd["named in the file, but with no result for this sitting, so the earlier result stands"].append(
+                    course.shown(row)
+                )
             continue
         results[row] = score = _score(work, parts, theirs)
         for words in _oddities(work, score, parts, theirs):
@@ -197,8 +199,9 @@ def _read_work(plan: Plan, work: Work, course: Class, scores: Scores,
         if score.state == ABSENT and any(read.is_exam for read in reads):
             odd["no exam was received, which counts as 0; make sure that none was lost"].append(course.shown(row))
         if teams and row not in teams and score.state == ABSENT:
-            odd["not in any of the `teams`, and there is no hand-in, so this work counts as "
-                "0"].append(course.shown(row))
+            odd["not in any of the `teams`, and there is no hand-in, so this work counts as 0"].append(
+                course.shown(row)
+            )
     for row in sorted(course.excused(course.book, work.name)):
         is_compared = any(read.comparison and read.comparison.uploads.platform == "canvas" for read in reads)
         if results[row].state != EXCUSED and not is_compared:
@@ -258,8 +261,8 @@ def _by_student(decisions: Sequence[Decision], course: Class, reads: Sequence[Re
                 if one.kind == other.kind == "new_total" or one.kind in ("points", "percent") and (
                         (one.kind, one.amount, one.reason) == (other.kind, other.amount, other.reason)):
                     raise one.section.error(f"{quoted(course.shown(row))} already has such an entry in "
-                                            f"{other.section.where}; keep "
-                                            "one" + ", or give different reasons" * (one.kind != "new_total"))
+                                            f"{other.section.where}; keep one"
+                                            + ", or give different reasons" * (one.kind != "new_total"))
             found[row].append(one)
     return dict(found)
 
@@ -328,8 +331,8 @@ def _oddities(work: Work, score: Score, parts: Sequence[Points], decisions: Sequ
         "excused, so the minimum does not apply": is_excused and work.minimum is not None and not work.resit,
         "no hand-in, and not in the platform's table for this work; unless you excuse them for joining late, it counts "
         "as 0": not is_excused and any(part.state == ABSENT and part.is_unlisted for part in parts),
-        "an extension was granted, but there is no hand-in, so this work counts as "
-        "0": score.state == ABSENT and bool(kinds & {"until", "days"}),
+        "an extension was granted, but there is no hand-in, so this work counts as 0":
+            score.state == ABSENT and bool(kinds & {"until", "days"}),
         _TWICE: not is_excused and any(
             one.kind == "points" and one.amount in changes for one in decisions),
         "points were awarded without a hand-in, and they count": score.state == GRADED and score.points > 0

@@ -70,8 +70,8 @@ WORDS = {
                  "complete",
                  "parent done"),
     "pings": Word("servers send `Ping`, `Ack` and `PingRequest`, as in SWIM", "suspects waits_for"),
-    "shop": Word("it replies from its own replica, asks a majority, or rejects the request, as in "
-                 "`shop`", "asking replied"),
+    "shop": Word("it replies from its own replica, asks a majority, or rejects the request, as in `shop`",
+                 "asking replied"),
     "client": Word("it sends numbered requests and retries them, as `Client` does", "number command contact"),
     "counter_client": Word("it asks a server to add to its `counter`, as in `lost_requests`", "number command"),
     "caller": Word("it calls a stub, which asks a server to print, as in `rpc`", "number command"),

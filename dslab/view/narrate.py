@@ -166,8 +166,8 @@ class Narrator:
         asked = self.facts.invoked.get((event.node, detail["number"]))
         took = "" if asked is None else f" after {(event.time_us - asked) / 1000:.0f} ms"
         if detail["result"] is None:
-            return say(f"{event.node} receives an empty "
-                       f"result{took}", "The operation is complete and returns no value.")
+            return say(f"{event.node} receives an empty result{took}",
+                       "The operation is complete and returns no value.")
         result = str(detail["result"]) if isinstance(detail["result"], bool) else in_words(detail["result"])
         gets = f"{event.node} receives the result `{result}`"
         timed = gets + took if len(gets + took) <= HEADLINE else f"{event.node}'s result is `{result}`{took}"

@@ -49,8 +49,8 @@ class Found:
         """The run in words."""
         for number, (side, other, m, (sent, accepted)) in enumerate(self.run.turns, start=1):
             source = f"{self.names[-1]} posing as {other}" if self.attacked and other != self.names[-1] else other
-            yield f"  {number}. {side.name} " + (f"calls {other}" if m is None else f"receives {written(m)} from "
-                f"{source}")
+            yield f"  {number}. {side.name} " + (f"calls {other}" if m is None
+                                                 else f"receives {written(m)} from {source}")
             yield from (f"       and sends {written(reply)} to {to}" for to, reply in sent)
             if accepted:
                 yield f"       and accepts {accepted[0]}"

@@ -140,8 +140,8 @@ def set_full(operations: Sequence[Operation], model: str = "set-full") -> Histor
         stale += any(not there for _, _, there in later)
     details = {"elements": len(known), "stale": stale}
     if not checked:
-        return HistoryVerdict(UNKNOWN, model, model, why="no read took place after an element was known to be in the "
-                                                         "set", details=details)
+        return HistoryVerdict(UNKNOWN, model, model,
+                              why="no read took place after an element was known to be in the set", details=details)
     why = "no element was lost" + (f"; {stale:,} of {len(known):,} were missed by a stale read" if stale else "")
     return HistoryVerdict(LEGAL, model, model, why=why, details=details)
 

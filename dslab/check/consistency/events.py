@@ -105,8 +105,8 @@ def in_order(events: Sequence[Event]) -> tuple[list[Event], str]:
             return _by(known), f"the lines are out of order, so they were sorted by the `{name}` field"
         (before, _), (after, event) = back
         doubt = doubt or (f"line {event.line}: the `{name}` field decreases from {before} to {after}, and "
-                          + ("some events lack this "
-                             "field" if len(known) < len(events) else "some events share a number")
+                          + ("some events lack this field" if len(known) < len(events)
+                             else "some events share a number")
                           + ", so their order is unknown: sort the lines, or give every event a time")
     if doubt:
         raise HistoryError(doubt)

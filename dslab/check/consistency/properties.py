@@ -78,9 +78,9 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
                 found = found or _whole(world.history, model, consistency, options)
         return found
 
-    property_.__doc__ = (f"The results that clients receive are {consistency} "
-                         f"({model}).") if consistency == "linearizable" else \
-        f"The results that clients receive satisfy {consistency} consistency ({model})."
+    property_.__doc__ = (f"The results that clients receive are {consistency} ({model})."
+                         if consistency == "linearizable" else
+                         f"The results that clients receive satisfy {consistency} consistency ({model}).")
     given = [repr(model)] if model != "register" else []
     given += [f"{name}={value!r}" for name, value in options.items()]
     given += [f"consistency={consistency!r}"] if consistency != "linearizable" else []

@@ -122,8 +122,8 @@ def _answered(verdict: HistoryVerdict, operations: Sequence[Operation]) -> Histo
         return verdict
     if any(one.status == OK for one in operations):
         why = never_succeeded(tally(operations))
-        return verdict._replace(verdict=UNKNOWN, witness=None, why=f"{why}, so the history is "
-                                                                   "inconclusive") if why else verdict
+        return (verdict._replace(verdict=UNKNOWN, witness=None, why=f"{why}, so the history is inconclusive")
+                if why else verdict)
     failed = sum(one.status == FAILED for one in operations)
     why = (f"no operation succeeded, so there is nothing to judge: {failed:,} failed, {len(operations) - failed:,} "
            "pending")
@@ -162,9 +162,9 @@ def _of_transactions(found: Recording, operations: Sequence[Operation], kind: st
     if asked is None or found.order == "realtime":
         verdict = judged_transactions(operations, kind, name, **more)
         if asked == "process" and verdict.verdict == LEGAL and any(event.process is None for event in found.events):
-            return verdict._replace(verdict=UNKNOWN, witness=None, why="the file does not say which process did what, "
-                                                                       f"but {level} depends on the order within each "
-                                                                       "process")
+            return verdict._replace(verdict=UNKNOWN, witness=None,
+                                    why=f"the file does not say which process did what, but {level} depends on the "
+                                        "order within each process")
         return verdict
     # the strongest that can be asked: each process's own order where it is known, else none
     weaker = level

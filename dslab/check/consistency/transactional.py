@@ -67,8 +67,8 @@ def check(operations: Sequence[Operation], model: str = "list-append", consisten
         return HistoryVerdict(UNKNOWN, consistency, model, why=why, tried=tried, details=details)
     if searched.fits:
         witness = tuple(found[t].index for t in searched.order)
-        return HistoryVerdict(LEGAL, consistency, model, witness, why="there is a version order that satisfies "
-                                                                      f"{level}",
+        return HistoryVerdict(LEGAL, consistency, model, witness,
+                              why=f"there is a version order that satisfies {level}",
                               tried=tried, details=details)
     part = part or _smallest(found, model, level, budget)
     why = f"no version order for these transactions satisfies {level}"

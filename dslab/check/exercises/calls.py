@@ -120,8 +120,9 @@ def judge_calls(
                 return not_answered(name, minutes, stub_used(found.error, answer))
             if not _matches(found, case.expected):
                 raise wrong_call(name, answer, case, found)
-    return folded(*f"{name}: right. "
-                   f"{right or 'Your function returned the correct result for every call.'}".splitlines())
+    return folded(
+        *f"{name}: right. {right or 'Your function returned the correct result for every call.'}".splitlines()
+    )
 
 
 def try_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]]) -> None:

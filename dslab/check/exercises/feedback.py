@@ -166,8 +166,8 @@ def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, referenc
     lines += _schedule(case, trace, shortened=not (case.shows or case.question))
     step = first_divergence(trace, reference, private, named, optional) if reference is not None else None
     if step:
-        lines += ["", "The first step that differs from a correct "
-                      "answer:", *(f"  {line}" for line in step.splitlines())]
+        lines += ["", "The first step that differs from a correct answer:",
+                  *(f"  {line}" for line in step.splitlines())]
     return folded(*feedback_lines(*lines, question=case.question or QUESTIONS.get(verdict.title, ANY_QUESTION)))
 
 

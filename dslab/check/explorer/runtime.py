@@ -71,8 +71,8 @@ class Dice:
     def __getattr__(self, name: str) -> Callable[..., NoReturn]:
         def refuse(*_: Any, **__: Any) -> NoReturn:
             remedy = ("set_timer(..., between=(lowest, highest)) lets the runtime draw the time" if name in (
-                "uniform", "expovariate", "gauss", "triangular") else "use choice, randrange or randint, which have "
-                                                                      "few outcomes")
+                "uniform", "expovariate", "gauss", "triangular")
+                else "use choice, randrange or randint, which have few outcomes")
             raise NodeError(f"it calls self.random.{name}(), which has too many outcomes to explore: {remedy}")
         return refuse
 

@@ -170,8 +170,8 @@ def _put(files: Files, root: Path, folder: Path) -> None:
 def main(argv: Sequence[str]) -> int:
     """The command. Returns 0, or raises CourseError."""
     parser = Parser(prog="python -m dslab release", description="Create the student version of the course.")
-    parser.add_argument("--course", required=True, type=Path, metavar="FOLDER", help="the output folder, which must be "
-        "empty or an earlier release")
+    parser.add_argument("--course", required=True, type=Path, metavar="FOLDER",
+                        help="the output folder, which must be empty or an earlier release")
     parser.add_argument(
         "--notebooks-only", action="store_true", help="omit the package and its pinned requirements, for servers that "
                                                       "already have them"

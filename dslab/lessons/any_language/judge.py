@@ -55,8 +55,8 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
         return folded(f"{name}: no mistakes found in {len(tried)} of {count(len(trials), 'run')}, but this is not a "
                       "final verdict.",
                       f"Marks are based on runs in virtual time, but these runs used real time: {why.rstrip('.')}.")
-    quiet = (" Every server received every value, and then they all stopped "
-             "sending.") * (trials[0].workload == "broadcast")
+    quiet = (" Every server received every value, and then they all stopped sending."
+             * (trials[0].workload == "broadcast"))
     return folded(f"{name}: right. In {count(len(trials), 'run')}, each request received a correct reply in "
                   f"time.{quiet}")
 

@@ -68,8 +68,8 @@ def judge_balancer(name: str, configuration: str, fault: str, server: str, *, mi
         show_outcome(name, not_checked_here(name, f"HAProxy is not installed on this computer. {error}"))
         return
     except ConfigurationError as error:
-        question = ("A duration must be a whole number. What is yours in "
-                    "`ms`?" if re.search(r"\d\.\d+m?s\b", str(error))
+        question = ("A duration must be a whole number. What is yours in `ms`?"
+                    if re.search(r"\d\.\d+m?s\b", str(error))
                     else "How does it differ from the lines in the task?")
         raise wrong_answer(name, f"{balancer_name()} cannot use this configuration.", f"  {error}",
                            question=question) from None
@@ -96,8 +96,8 @@ def _too_short(configuration: str) -> Failure | None:
                 question = ("Even a healthy server sometimes takes that long. Which longer duration would still be "
                             "short enough?"
                             if unit else "A number without a unit means milliseconds. Which unit did you mean?")
-                return Failure(line.says("This duration is too "
-                                         "short."), f"at least {SHORTEST_MS} ms", f"waits {ms:g} ms",
+                return Failure(line.says("This duration is too short."), f"at least {SHORTEST_MS} ms",
+                               f"waits {ms:g} ms",
                                question)
     return None
 

@@ -79,8 +79,8 @@ def _checks_refused(record: Record) -> Failure | None:
     asking = [*in_force(text, "option httpchk"), *in_force(text, "http-check send")]
     if ({line.section for line in in_force(text, "http-check expect")} - {"defaults"}
             and {line.section for line in asking} == {"defaults"} and any(one.check == "L7TOUT" for one in beliefs)):
-        return Failure("A healthy server received a health "
-                       "check.", "the check requests a page", "does not request a page",
+        return Failure("A healthy server received a health check.", "the check requests a page",
+                       "does not request a page",
                        "An `http-check` line in `backend` replaces the check in `defaults`. What happens if you put "
                        "all the lines of your check in one section?")
     if not (codes := {one.code for one in beliefs if one.check in ("L7STS", "L7RSP")}):

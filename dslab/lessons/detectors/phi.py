@@ -80,8 +80,8 @@ def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (
         _situation("A threshold need not be a whole number.", [60, 140] * 5, 1.5),
         _situation("The heartbeats have been very regular.", [99, 101] * 5, 3),
         _situation("All gaps so far have been equal.", [100] * 10, 3),
-        _situation("The network was busy, but the last 100 gaps were more "
-                   "regular.", [20, 380] * 10 + [90, 110] * 50, 3),
+        _situation("The network was busy, but the last 100 gaps were more regular.",
+                   [20, 380] * 10 + [90, 110] * 50, 3),
         _situation("The oldest of 100 gaps was very long.", [900] + [90, 100, 110] * 33, 12),
     ]
     return judge_calls(name, answer, [*situations, *map(_random, seeds)], right=RIGHT, minutes=minutes)

@@ -57,8 +57,8 @@ def _steps(found: Found) -> Iterator[Send | Note]:
             unchanged = parts_of(m) in map(parts_of, heard)
             posing = "" if turn.other == attacker else f" She poses as {turn.other}."
             yield from _sent(attacker, name, m, how="forwarded" if unchanged else "",
-                             reason=("She forwards it unchanged." if unchanged else "She constructed it "
-                                 "herself.") + posing)
+                             reason=("She forwards it unchanged." if unchanged else "She constructed it herself.")
+                             + posing)
         for to, sent in turn.news.sent:
             heard.append(sent)
             target = attacker if found.attacked else to

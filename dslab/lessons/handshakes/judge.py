@@ -51,8 +51,8 @@ def _searches(answer: Any, names: Sequence[str], callers: Sequence[str], answere
 
 
 def _stopped(name: str, error: DslabError) -> CheckFailed:
-    question = ("Does every loop terminate, and is every message and part "
-                "needed?" if isinstance(error, BudgetError) else
+    question = ("Does every loop terminate, and is every message and part needed?"
+                if isinstance(error, BudgetError) else
                 "Does your code unpack what was sent, and simply ignore what it does not trust?" if error.__cause__ else
                 "Where does your code differ from the calls listed in the exercise?")
     when = [f"  When: {error.place}."] if error.place else []

@@ -218,8 +218,8 @@ def _misjudged(name: str, history: list[Operation], found: Found) -> CheckFailed
     question = ("Compare this order with the start and end times. Which operation comes too early?" if accepts
                 else "Follow this order step by step. Where does your function stop the checker from taking the next "
                      "operation?")
-    return wrong_answer(name, f'the property "{ACCEPTS if accepts else REFUSES}" is '
-                              "violated.", *lines, question=question)
+    return wrong_answer(name, f'the property "{ACCEPTS if accepts else REFUSES}" is violated.', *lines,
+                        question=question)
 
 
 def _lines(history: list[Operation]) -> list[str]:

@@ -69,8 +69,8 @@ def _places(made: Puzzle, names: Iterable[Any]) -> list[int]:
 
 def _judge_word(made: Puzzle, answer: bool) -> Feedback:
     if answer == made.answer:
-        more = 'an order that proves it, such as "BAC"' if answer else ("a set of operations that cannot all have "
-                                                                        "happened")
+        more = ('an order that proves it, such as "BAC"' if answer
+                else "a set of operations that cannot all have happened")
         return Feedback(True, 0.5, f"{'Yes, it is' if answer else 'No, it is not'} linearizable. Now name {more}.")
     return Feedback(False, 0.0, f"`{answer}` is not the right verdict. Can you place each operation between its start "
                                 "and its end so that every read returns the value shown?", made.separates[-1])

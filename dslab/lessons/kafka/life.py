@@ -196,8 +196,8 @@ class Life(Listener):
     def _serve(self, kind: str, *arguments: Any) -> None:
         if kind == "raised":
             log = read_log(json.dumps(arguments[0] if arguments else None).encode())
-            raise WrongError("Your function runs without raising an "
-                             "exception.", "It stopped with an exception.", log=log)
+            raise WrongError("Your function runs without raising an exception.", "It stopped with an exception.",
+                             log=log)
         if kind == "vanished":
             raise WrongError(_GOES_ON, "Its process has exited.",
                              "Does it terminate its own process or run out of memory?")

@@ -48,8 +48,8 @@ def _wave(trial: Trial, orders: Sequence[Order], crashes: Sequence[int | Crash] 
 def _wrong(surplus: dict[str, int], orders: Sequence[Order], question: str) -> WrongError:
     product = next(one for one in surplus if surplus[one])
     ordered = sum(one == product for *_, one in orders)
-    return WrongError(f"The count for {product!r} increases by "
-                      f"{ordered}.", f"It increases by {ordered + surplus[product]}.",
+    return WrongError(f"The count for {product!r} increases by {ordered}.",
+                      f"It increases by {ordered + surplus[product]}.",
                       question)
 
 

@@ -333,8 +333,8 @@ class Stage:
                 raise ServiceError(f"the lab would wait forever for {what}, because too few brokers are running; "
                                    f"resume or restart {' or '.join(self.faults)} first")
             if waited > PATIENCE:
-                advice = ("heal the network "
-                          "first") if self.brokers and self.brokers.wires.groups else "close some programs"
+                advice = ("heal the network first" if self.brokers and self.brokers.wires.groups
+                          else "close some programs")
                 raise ServiceError(f"the lab timed out after waiting {PATIENCE} s for {what}; {advice}, then run it "
                                    "again")
 

@@ -73,8 +73,8 @@ def _new_each_time(trial: Trial, stage: Stage, parameter: str, name: str) -> Non
 
 
 def _unguessable(trial: Trial, stage: Stage, name: str) -> None:
-    trial.now("Mallory knows the shop's source code and observes many "
-              "logins.", f"a new, long random {name} for each login",
+    trial.now("Mallory knows the shop's source code and observes many logins.",
+              f"a new, long random {name} for each login",
               "Does `login` work any number of times?")
     stage.mallory.open(f"{HOME}randomness")
     for weakness, (found, question) in _WEAKNESSES.items():
@@ -93,8 +93,8 @@ def login_and_logout(trial: Trial) -> str:
     if stage.ann.text:
         trial.expected = "her session is empty"
         trial.fail(f"keeps {stage.ann.text}")
-    trial.now("Ann has logged out. A thief tries her refresh token, taken from a backup of the "
-              "shop.", f"{LOGIN} refuses it",
+    trial.now("Ann has logged out. A thief tries her refresh token, taken from a backup of the shop.",
+              f"{LOGIN} refuses it",
               "Which token does `logout` ask the server to revoke?")
     *_, token = (one.json["refresh_token"] for one in stage.requests(LOGIN, "/token") if one.status == 200)
     if stage.web.session("Mallory").post(f"https://{LOGIN}/token", auth=("prints", str(stage.secrets[LOGIN])),
@@ -160,8 +160,8 @@ def forged_callback(trial: Trial) -> str:
              "Is the state still in the session after it was used?")
     for state in "", "None", None:
         _logs_in(trial, stage, stage.ben)
-        for visitor, story in (stage.web.visitor("Ann"), "Ann has not started a "
-                                                         "login"), (stage.ben, "Ben has logged in"):
+        for visitor, story in ((stage.web.visitor("Ann"), "Ann has not started a login"),
+                               (stage.ben, "Ben has logged in")):
             _refuses(trial, stage, visitor, changed(forged, state=state),
                      f"{story} and now opens a callback with "
                      f"{'no state' if state is None else f'the state {state!r}'}.",
@@ -183,8 +183,8 @@ def mixed_up_servers(trial: Trial) -> str:
     stage = Stage(shop=trial.shop, browser=trial.browser)
     _logs_in(trial, stage, stage.ben)
     trial.now(f"Ann chooses {MALLORYS}, which redirects her to {LOGIN}. She comes back with a code from {LOGIN}.",
-              "the shop does not send the code "
-              "anywhere", "Which server made this code, and to which one do you send it?")
+              "the shop does not send the code anywhere",
+              "Which server made this code, and to which one do you send it?")
     attacks.servers_mixed_up(stage)
     if stage.requests(MALLORYS, "/token"):
         trial.fail(f"sends Ann's code to {MALLORYS}")

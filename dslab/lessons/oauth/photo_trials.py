@@ -53,8 +53,8 @@ def _asks(trial: Trial, stage: Stage) -> None:
     trial.must_read(stage.ann, "")
     asked = stage.requests(LOGIN, "/authorize")
     if not asked:
-        trial.fail("redirects her to a different "
-                   "page", "Is there a question mark between /authorize and the parameters?")
+        trial.fail("redirects her to a different page",
+                   "Is there a question mark between /authorize and the parameters?")
     if "photos:delete" in asked[0].query.get("scope", ""):
         trial.expected = "only the scope needed for printing"
         trial.fail("asks for photos:delete", "What could a thief do with the shop's token?")

@@ -62,8 +62,8 @@ SITUATIONS = [
               {(3, 1): "Only two replicas are running. How many replies does a read wait for?",
                None: "Two replicas are still running. How large may R and W be?"}),
     Situation("With spinning disks, no read may ever be stale.", (DISK, 3, 0, 0), (3, 1), {(2, 1): _UNSEEN}),
-    Situation("Across three data centres, no read may ever be stale, and one replica may be "
-              "down.", (WAN, 3, 0, 1), (2, 2),
+    Situation("Across three data centres, no read may ever be stale, and one replica may be down.",
+              (WAN, 3, 0, 1), (2, 2),
               {(1, 3): "Only two replicas are running. How many must confirm a write?", (2, 1): _UNSEEN}),
     Situation("With Yammer's delays, the store must work while two replicas are down.", (YMMR, 3, 1, 2), None,
               {(1, 1): "Only this pair works with one replica. Is it fresh enough?",

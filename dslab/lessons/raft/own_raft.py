@@ -89,8 +89,8 @@ def kill_the_leader(system: System, kills: int = 1) -> Killed:
     except live.LiveError as error:
         model = _Simulated(system)
         story = _tell(model, len(system.servers), kills)
-        return Killed(story, "This run was simulated because the processes could not be started: "
-                             f"{error}.", model.trace())
+        return Killed(story, f"This run was simulated because the processes could not be started: {error}.",
+                      model.trace())
     with running:
         processes = _Processes(running)
         story = _tell(processes, len(system.servers), kills)

@@ -88,6 +88,6 @@ def start_server(serve: Callable[..., Any], port: int = 1234) -> RunningServer:
     if log.error == "NotImplementedError":
         print("Answer the exercise first, and then run this cell again.")
     else:
-        print('Your server did not reply to "get" with a line. See the checks above for '
-              "details.", *troubles(log), sep="\n")
+        print('Your server did not reply to "get" with a line. See the checks above for details.', *troubles(log),
+              sep="\n")
     return running

@@ -86,15 +86,15 @@ class Visit:
         client = self.clients.connect(name)
         client.send(GET)
         story = f"{before} {name} connected and sent {shown(GET)}.".lstrip()
-        self.expect(client, self.value, story, question, _ONE_COUNTER if before else "Does your server start with a "
-            "new counter?")
+        self.expect(client, self.value, story, question,
+                    _ONE_COUNTER if before else "Does your server start with a new counter?")
         return client
 
     def first(self) -> Client:
         """The first client of a trial, after two plain requests."""
         if self.clients.all:
-            anna = self.arrive("anna", "Other clients had connected earlier. "
-                                       "Then", "Is your server still busy with them?")
+            anna = self.arrive("anna", "Other clients had connected earlier. Then",
+                               "Is your server still busy with them?")
         else:
             anna = self.arrive("anna", "", _STEPS)
         anna.send(request := self.add(anna))

@@ -85,8 +85,8 @@ def _order_from_shop(client: End, shop: End, attacker: str) -> list[Step]:
     if attacker == REPEATS:
         shop.take(record)
         steps.append(Send(ATTACKER, SHOP, "the same order", KEY, how="replayed", evidence=record_text(record),
-                          headline="The attacker sends the same bytes again", reason="It does not need a key to do "
-                              "that."))
+                          headline="The attacker sends the same bytes again",
+                          reason="It does not need a key to do that."))
     if shop.error:
         steps.append(Check(SHOP, "check fails", "refused", headline="The shop rejects the copy",
                            reason="Both ends count the messages, so a copy has the wrong number.",

@@ -44,8 +44,8 @@ class Visit:
         signer = Authority(authority.name) if server == FORGED else authority
         names = (other_names or (f"my{name}", f"{name}.evil.test")) if server == OTHER else (name,)
         self.identity = signer.issue(*names, expired=server == EXPIRED)
-        self.story = (f"Your client wants {name} as its server, "
-                      "and ") + _STORIES[server].format(names=" and ".join(names))
+        self.story = (f"Your client wants {name} as its server, and "
+                      + _STORIES[server].format(names=" and ".join(names)))
         self.end = End(self.identity.server_context())
         self.arrived, self.result, self.replied = b"", "", False
 

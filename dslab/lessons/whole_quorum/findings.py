@@ -16,8 +16,8 @@ from .director import Pair
 
 TIMELY_MS = 20                               # a link on which a message may take longer counts as broken
 MOST_LISTED = 8                              # requests
-VERDICTS = {"linearizable": "the history is not linearizable.", "answers": "a request that must be answered does not "
-                                                                           "receive a result.",
+VERDICTS = {"linearizable": "the history is not linearizable.",
+            "answers": "a request that must be answered does not receive a result.",
             "keeps running": "a server stops or violates the protocol.", "events": "a run has too many events.",
             "messages": "your store misses a target.", "latency": "your store misses a target."}
 
@@ -153,8 +153,8 @@ def _unanswered(trace: Trace, history: list[dict[str, Any]]) -> Finding | None:
     lacking = {entry["invoked"]: entry for entry in history
                if entry["result"] == NO_ANSWER and ended_by(entry) != "request"}
     for entry, group in _owed(trace, lacking) if lacking else ():
-        how, question = (("The server replies with an error", "Why is it "
-                                                              "rejected?") if ended_by(entry) == "deliver" else
+        how, question = (("The server replies with an error", "Why is it rejected?")
+                         if ended_by(entry) == "deliver" else
                          ("The client waits a full second", f"What is {server_of(trace, entry)} still waiting for?"))
         return Finding("answers", entry["completed_us"] / 1000, told(trace, entry),
                        (f"{how}, although {listed(list(group))} are running and can reach each other throughout.",),

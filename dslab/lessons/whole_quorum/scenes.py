@@ -137,8 +137,7 @@ def writers_apart(through: int, d: Director) -> None:
     a, b = sides[0][0], sides[1][0]
     d.tell(f"Two clients write the same key at the same moment, through {a} and {b}. Messages between these two "
            "servers are delayed. The key is then read from two different "
-           "majorities.", "How does a read choose among the replies that it "
-                                                               "receives?")
+           "majorities.", "How does a read choose among the replies that it receives?")
     key = d.key()
     d.hold(d.links([a, b], [a, b]))
     d.wait(d.write(a, key), d.write(b, key))

@@ -83,11 +83,11 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
     add("--bin", required=True, metavar="FILE", help="the program: an executable, source file, folder or quoted "
                                                      "command")
     add("--node-count", type=whole_number(1, limits.PROGRAM_NODES), metavar="N", help="number of servers (default: 5)")
-    add("-n", "--node", "--nodes", action="append", default=[], metavar="NAMES", help="server names; only their number "
-        "matters, as servers are always called n0, n1 and so on")
+    add("-n", "--node", "--nodes", action="append", default=[], metavar="NAMES",
+        help="server names; only their number matters, as servers are always called n0, n1 and so on")
     add("--nodes-file", metavar="FILE", help="like --nodes, but read from a file with one name per line")
-    add("--concurrency", type=_concurrency, default="1n", metavar="N", help="number of clients; 2n means two per "
-                                                                            "server (default: 1n)")
+    add("--concurrency", type=_concurrency, default="1n", metavar="N",
+        help="number of clients; 2n means two per server (default: 1n)")
     add("--time-limit", type=number(0.001, limits.PROGRAM_SECONDS), default=60, metavar="SECONDS",
         help="how long clients keep sending requests (default: 60)")
     add("--rate", type=number(0, limits.PROGRAM_REQUESTS), default=5, metavar="N",
@@ -102,10 +102,9 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
              "run)")
     add("--availability", type=_availability, metavar="SHARE",
         help="the fraction of requests that must be answered: a number from 0 to 1, or `total` for all of them")
-    add("--consistency-models", metavar="MODELS", default="", help="the models to check, such as read-uncommitted, "
-                                                                   "read-committed or serializable for transactions "
-                                                                   "(default: strict-serializable); lin-kv also "
-                                                                   "accepts sequential")
+    add("--consistency-models", metavar="MODELS", default="",
+        help="the models to check, such as read-uncommitted, read-committed or serializable for transactions "
+             "(default: strict-serializable); lin-kv also accepts sequential")
     add("--topology", choices=list(TOPOLOGIES), default="grid", help="the broadcast topology (default: grid)")
     add("--key-count", type=whole_number(1, 10_000), metavar="N", help="number of keys in use at a time")
     add("--max-txn-length", type=whole_number(1, LIMITS["max_txn_length"]), default=4, metavar="N",
@@ -122,8 +121,8 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
 
 
 def _add_ours(add: Callable[..., Any]) -> None:
-    add("--seed", type=whole_number(0, 2**63), default=1, metavar="S", help="the seed that determines the run "
-                                                                            "(default: 1)")
+    add("--seed", type=whole_number(0, 2**63), default=1, metavar="S",
+        help="the seed that determines the run (default: 1)")
     add("--json", action="store_true", help="print one JSON object instead of the report")
     add("--fault", type=_fault, action="append", default=[], metavar="FAULT",
         help=f"inject a specific fault instead of using --nemesis, with its start and end in ms: {EXAMPLES}; may be "

@@ -45,8 +45,8 @@ def set_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int]) -
             witness = found[known[lost[0]]]
             how = "whose add was acknowledged to" if witness.do == "add" else "which was read earlier by"
             more = f", and {len(lost) - 1:,} more" if len(lost) > 1 else ""
-            return (f"{read.process}'s final read is missing {lost[0]}, {how} "
-                    f"{witness.process}{more}"), (known[lost[0]], i)
+            return (f"{read.process}'s final read is missing {lost[0]}, {how} {witness.process}{more}",
+                    (known[lost[0]], i))
     return None
 
 
@@ -63,8 +63,8 @@ def counter_fault(found: Sequence[Operation], last: Sequence[int], late: Set[int
             lowest, sums = lowest + min(delta, 0), sums | sums << abs(delta)
         read = found[i]
         if not (0 <= (bit := read.result - lowest) < sums.bit_length() and sums >> bit & 1):
-            rest = (", and no combination of the adds that may have taken effect explains the "
-                    "difference") if sums > 1 else ""
+            rest = (", and no combination of the adds that may have taken effect explains the difference"
+                    if sums > 1 else "")
             return (f"{read.process}'s final read returns {read.result}, but the acknowledged adds sum to "
                     f"{certain}{rest}",
                     (i,))

@@ -19,8 +19,8 @@ def no_way_back(world):
             what = "restores a deleted value" if deleted else "overwrites a newer entry"
             return violation(f"{site.id} {what}: {key} is {entry[1]} with timestamp {_told(entry[0])}, but was "
                              f"{'deleted' if deleted else 'updated'} at {_told(newest)}", nodes=[site.id],
-                             expected=f"nothing older than {_told(newest)}", found=f"{entry[1]} with timestamp "
-                                 f"{_told(entry[0])}")
+                             expected=f"nothing older than {_told(newest)}",
+                             found=f"{entry[1]} with timestamp {_told(entry[0])}")
         world.memory[site.id, key] = [list(entry[0]), entry[1] is None]
     return None
 

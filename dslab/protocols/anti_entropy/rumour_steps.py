@@ -101,8 +101,8 @@ def _round(name: str, answers: list[bool] | None, k: int, sent: Sequence[Any]) -
                 "When should a peer stop, and should anything make it start again?") if sent else None
     if not sent:
         return f"{got} It does not make a call in this round.", (
-            "How many of its calls in a row were useless?" if answers else "What should a peer do once it has heard "
-                                                                           "the update?")
+            "How many of its calls in a row were useless?" if answers
+            else "What should a peer do once it has heard the update?")
     if [m.type for m in sent] != ["News"] or sent[0].target == name:
         return (f"{name} sends {', '.join(f'{m.type} to {m.target}' for m in sent)} in one round.",
                 "How many other peers should it tell in a round?")

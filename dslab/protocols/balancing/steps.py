@@ -45,8 +45,8 @@ class OldReports(NamedTuple):
         most = MEAN_WITH_SLOW_MS if self.slow else MEAN_MS
         if round(mean) <= most:
             return None
-        return (f"a mean response time of at most {most:,} "
-                "ms"), f"a mean response time of {mean:,.0f} ms", self._question(picks)
+        return (f"a mean response time of at most {most:,} ms", f"a mean response time of {mean:,.0f} ms",
+                self._question(picks))
 
     def _question(self, picks: list[tuple[str, dict[str, int]]]) -> str:
         got = {name: sum(server == name for server, _ in picks) for name in picks[0][1] if name != f"s{self.slow}"}

@@ -125,8 +125,8 @@ def _counts(world: World) -> tuple[int, int, int, int]:
 def gets_its_share(world: World) -> Violation | None:
     """s3 has received at least a third of all requests, minus one."""
     arrived, got, _, _ = _counts(world)
-    return violation(f"s3 has received only {got} of {arrived} "
-                     "requests", nodes=["s3"]) if got < arrived / 3 - 1 else None
+    return (violation(f"s3 has received only {got} of {arrived} requests", nodes=["s3"])
+            if got < arrived / 3 - 1 else None)
 
 
 @title("Step 2")
@@ -150,8 +150,8 @@ def keeps_the_rest(world: World) -> Violation | None:
 def keep_coming(world: World) -> Violation | None:
     """After t seconds, at least 90t - 2 requests have arrived."""
     arrived, due = _counts(world)[0], RATE * world.time_us / 1e6
-    return violation(f"the servers have received only {arrived} requests, not "
-                     f"{int(due)}") if arrived < due - 2 else None
+    return (violation(f"the servers have received only {arrived} requests, not {int(due)}")
+            if arrived < due - 2 else None)
 
 
 @title("The queue grows")

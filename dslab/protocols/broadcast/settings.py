@@ -120,8 +120,8 @@ SETTINGS = {
                            partial(_late, calm=0)),
     "partially synchronous": Setting("time", f"The limit of {LIMIT} ms holds from some unknown time onwards.",
                                      partial(_late, calm=CALM)),
-    "asynchronous": Setting("time", "Every message arrives, but there is no limit on the "
-                                    "delay.", partial(_late, calm=float("inf"))),
+    "asynchronous": Setting("time", "Every message arrives, but there is no limit on the delay.",
+                            partial(_late, calm=float("inf"))),
 }
 
 

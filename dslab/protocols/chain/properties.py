@@ -21,8 +21,8 @@ def update_propagation(world):
                 and a.since == joined and b.since == next_joined):
             continue
         if list(a.hist[:len(b.hist)]) != list(b.hist):
-            return violation(f"in configuration {node.number}, {b.id} has updates that its predecessor {a.id} "
-                             "lacks", nodes=[a.id, b.id],
+            return violation(f"in configuration {node.number}, {b.id} has updates that its predecessor {a.id} lacks",
+                             nodes=[a.id, b.id],
                              expected=f"a prefix of {a.id}'s {len(a.hist)} updates",
                              found=f"{len(b.hist)} updates, not all of which match")
     return None

@@ -106,8 +106,8 @@ def _wrong_replies(case: Case, trace: Trace) -> Iterator[tuple[str, str]]:
         client, command = request["client"], request["command"]
         key, is_write, value = command.partition("=")
         if request["completed_us"] is None:
-            yield (f"{client} never received a reply to its {'write' if is_write else 'read of'} "
-                   f"{command}."), case.question
+            yield (f"{client} never received a reply to its {'write' if is_write else 'read of'} {command}.",
+                   case.question)
         elif is_write:
             confirmed[key] = value
         elif request["result"] != confirmed.get(key):

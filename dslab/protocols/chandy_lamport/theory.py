@@ -33,8 +33,8 @@ def records_once(world: World) -> Violation | None:
     bank = world.changed
     if getattr(bank, "recorded", None) is None or world.memory.setdefault(bank.id, bank.recorded) == bank.recorded:
         return None
-    return violation(f"{bank.id} first recorded {world.memory[bank.id]}, but has now recorded "
-                     f"{bank.recorded}", nodes=[bank.id])
+    return violation(f"{bank.id} first recorded {world.memory[bank.id]}, but has now recorded {bank.recorded}",
+                     nodes=[bank.id])
 
 
 @title("Step 2")
@@ -44,8 +44,8 @@ def no_orphan(world: World) -> Violation | None:
     inside = _inside_cut(world)
     for _, payer, receiver, amount in protocol.Bank.payments:
         if amount in inside and -amount not in inside:
-            return violation(f"{payer} paid {amount} after recording, but {receiver} received it before "
-                             "recording", nodes=[receiver])
+            return violation(f"{payer} paid {amount} after recording, but {receiver} received it before recording",
+                             nodes=[receiver])
     return None
 
 

@@ -25,8 +25,8 @@ def receives(trace: Trace, peer: str, text: str) -> int:
         raise DslabError(f"there is no {peer!r} in this chat; choose from {', '.join(map(repr, trace.servers))}")
     arrivals = [m.end_event for m in messages if m.target == peer and m.fate == "delivered" and m.end_event is not None]
     if not arrivals:
-        own = (", because authors do not receive their own messages; use writes(trace, "
-               f"{text!r})") if messages[0].source == peer else ""
+        own = (f", because authors do not receive their own messages; use writes(trace, {text!r})"
+               if messages[0].source == peer else "")
         raise DslabError(f"{peer} does not receive {text!r} in this run{own}")
     return min(arrivals)
 

@@ -49,8 +49,8 @@ _TIE = "Both letters follow the same letter, and their tags have the same number
 _WHOLE = "Suppose that two letters follow the same letter. What must appear in the text before the second of them?"
 
 SITUATIONS = (
-    _situation('Ana has typed "at".', _merged("at"), ("ta", "Does a letter appear before or after the one it "
-                                                            "follows?")),
+    _situation('Ana has typed "at".', _merged("at"),
+               ("ta", "Does a letter appear before or after the one it follows?")),
     _situation('Ana has inserted an h after the c of "cat".', _merged("cat", ("n1", [(1, "h")])),
                ("cath", "The a and the h both follow the c. Which of them comes first?"),
                ("caht", _WHOLE), ("ch", "How many letters follow the c?"), ("cat", "How many letters follow the c?")),
@@ -69,8 +69,8 @@ SITUATIONS = (
                ("beakfastsr", "Which is higher, a tag with the number 10 or one with the number 2?")),
     _situation("Nobody has typed anything yet.", {}),
     _situation('Ana has typed " Zoë 0 ", with a space at each end.', _merged(" Zoë 0 "),
-               *((wrong, "Ana typed these spaces. Where does your function lose "
-                         "them?") for wrong in ("Zoë 0", "Zoë0"))),
+               *((wrong, "Ana typed these spaces. Where does your function lose them?")
+                 for wrong in ("Zoë 0", "Zoë0"))),
 )
 
 

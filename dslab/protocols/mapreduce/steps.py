@@ -136,8 +136,8 @@ def _malformed(told: list[MessageRecord]) -> list[str]:
     for m in told:
         if m.target == STORE:
             return feedback_lines(("Expected", "only workers write to the store"),
-                                  (YOURS, f"sends {m.type} to the store"), question="Which task creates an output "
-                                      "file?")
+                                  (YOURS, f"sends {m.type} to the store"),
+                                  question="Which task creates an output file?")
         if m.type != "Run":
             continue
         task, sources = m.fields["task"], m.fields["sources"] or {}

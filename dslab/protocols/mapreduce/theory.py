@@ -21,8 +21,8 @@ def same_pairs(world: World) -> Violation | None:
         words = " ".join(word for word, _ in pairs)
         first = world.memory.setdefault(task, words)
         if sorted(words.split()) != sorted(first.split()):
-            return violation(f'{task} previously produced pairs for "{first}", but now produces them for '
-                             f'"{words}"', nodes=[world.changed.id])
+            return violation(f'{task} previously produced pairs for "{first}", but now produces them for "{words}"',
+                             nodes=[world.changed.id])
     return None
 
 

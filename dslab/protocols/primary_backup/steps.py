@@ -51,8 +51,8 @@ SITUATIONS = (
       IndexError: "Which backup do you return if no server is idle?"}),
     ("The new backup fell silent during the state transfer.", ("n1", "n2", False, ["n1", "n3"]), ("n1", "n3"),
      {("n1", "n2"): "n1 cannot finish its transfer to n2. Will it ever confirm this view?"}),
-    ("n2 has been running without a backup. Now n1 has restarted, with old "
-     "data.", ("n2", None, True, ["n1", "n2"]), ("n2", "n1"),
+    ("n2 has been running without a backup. Now n1 has restarted, with old data.",
+     ("n2", None, True, ["n1", "n2"]), ("n2", "n1"),
      {("n2", None): "Only n2 has the data. Which server could become a second replica?",
       ("n1", "n2"): "Which writes has n1 missed?"}),
     ("The primary had no backup, and now it is silent.", ("n2", None, True, ["n1", "n3"]), ("n2", None),

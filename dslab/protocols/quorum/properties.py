@@ -78,8 +78,8 @@ def _newer_than(world, kind, what):
     if version > known:
         return None
     return violation(f"{world.changed.id}'s write of {key} has version {_say(version)}, but version {_say(known)} was "
-                     f"{what} before this write began", nodes=[world.changed.id], expected="a version newer than "
-                         f"{_say(known)}",
+                     f"{what} before this write began", nodes=[world.changed.id],
+                     expected=f"a version newer than {_say(known)}",
                      found=f"version {_say(version)}")
 
 

@@ -18,8 +18,8 @@ READS = [
      (1, 1, 1, {"n2": 1, "n3": 1}, 3), True, {False: "Both rules hold. What is your leader still waiting for?"}),
     ("n1 is cut off, and no follower has confirmed any round. The others may have elected a new leader.",
      (1, 1, 1, {}, 3), False,
-     {True: "How can n1 know that it still leads?", KeyError: "Does `confirmed` contain a follower that has never "
-                                                              "replied?"}),
+     {True: "How can n1 know that it still leads?",
+      KeyError: "Does `confirmed` contain a follower that has never replied?"}),
     ("n2 has just won term 2, and n3 has confirmed the read's round. The last entry that n2 has applied is from term "
      "1.",
      (2, 1, 1, {"n3": 1}, 3), False,
@@ -35,8 +35,8 @@ READS = [
     ("n1 is the leader of five servers. Only n2 has confirmed the read's round.",
      (3, 3, 2, {"n2": 2}, 5), False, {True: "Could n3, n4 and n5 have elected a leader without n1 and n2?"}),
     ("n1 is the leader of five servers. n2 and n4 have confirmed the read's round.",
-     (3, 3, 2, {"n2": 2, "n3": 1, "n4": 2, "n5": 1}, 5), True, {False: "In a cluster of five, how many servers form a "
-                                                                       "majority?"}),
+     (3, 3, 2, {"n2": 2, "n3": 1, "n4": 2, "n5": 1}, 5), True,
+     {False: "In a cluster of five, how many servers form a majority?"}),
     ("n1 is the leader of four servers. Only n2 has confirmed the read's round.",
      (1, 1, 1, {"n2": 1}, 4), False, {True: "Are two of four servers a majority?"}),
     *small_states.reads(),
@@ -61,11 +61,11 @@ DECISIONS = [
      {True: "How many of these two servers are in the new list?"}),
     ("n4 replaces n1. n2 and n3 vote for n2.", (["n2", "n3"], _THREE, _REPLACED), True,
      {False: "A server that is in both lists counts in both. Which list has no majority here?"}),
-    ("The cluster grows from three servers to four. n1 and n2 have stored an "
-     "entry.", (["n1", "n2"], _THREE, _FIVE[:4]), False,
+    ("The cluster grows from three servers to four. n1 and n2 have stored an entry.",
+     (["n1", "n2"], _THREE, _FIVE[:4]), False,
      {True: "Are two of four servers a majority?"}),
-    ("The cluster shrinks from four servers to three. n1 and n2 have stored an "
-     "entry.", (["n1", "n2"], _FIVE[:4], _THREE), False,
+    ("The cluster shrinks from four servers to three. n1 and n2 have stored an entry.",
+     (["n1", "n2"], _FIVE[:4], _THREE), False,
      {True: "Are two of four servers a majority?"}),
     ("No change is under way. n1 and n3 vote for n3.", (["n3", "n1"], _THREE, _THREE), True,
      {False: "In a cluster of three, how many servers form a majority?"}),

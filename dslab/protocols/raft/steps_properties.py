@@ -86,8 +86,8 @@ def elected_once(world):
     world.memory[server.id, server.term] = server.votes
     if not before or server.votes:
         return None
-    return violation(f"late votes elect {server.id} again, although it is already leader in term "
-                     f"{server.term}", nodes=[server.id],
+    return violation(f"late votes elect {server.id} again, although it is already leader in term {server.term}",
+                     nodes=[server.id],
                      expected="late votes change nothing", found=f"votes from {', '.join(before)}, counted again")
 
 

@@ -42,8 +42,8 @@ def _leader(world: World) -> Any:
 def came_back(world: World) -> Violation | None:
     """A leader has received its own identifier."""
     if (leader := _leader(world)) and leader.number not in leader.received:
-        return violation(f"{leader.id} is leader, but its identifier {leader.number} has not come "
-                         "back", nodes=[leader.id])
+        return violation(f"{leader.id} is leader, but its identifier {leader.number} has not come back",
+                         nodes=[leader.id])
     return None
 
 

@@ -119,8 +119,8 @@ def once_if_ok(world: World) -> Violation | None:
     """The page of a call that ends with OK is printed exactly once."""
     for page in _succeeded(world):
         if (count := world.nodes[PRINTER].pages.count(page)) != 1:
-            return violation(f'"print {page}" has ended with OK, but the page was printed {count} '
-                             "times", nodes=[PRINTER])
+            return violation(f'"print {page}" has ended with OK, but the page was printed {count} times',
+                             nodes=[PRINTER])
     return None
 
 

@@ -101,8 +101,8 @@ def above_highest(world: World) -> Violation | None:
             had.setdefault(server.id, before)
             for node, h in had.items():
                 if entry["timestamp"] <= h and (node == server.id or entry["step"] != "prepared"):
-                    return violation("a write's timestamp does not exceed h, which was already "
-                                     f"{h:g} at {node}", nodes=[node])
+                    return violation(f"a write's timestamp does not exceed h, which was already {h:g} at {node}",
+                                     nodes=[node])
     return None
 
 

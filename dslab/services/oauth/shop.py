@@ -123,5 +123,5 @@ def _photos(server: Server, tokens: Tokens | None) -> str:
     if reply.status_code == 401 and "refresh_token" in tokens and (fresh := server.refresh(tokens["refresh_token"])):
         tokens.update(fresh)
         reply = web.get(address, headers=bearer(tokens["access_token"]))
-    return f"Your photos: {', '.join(reply.json()['photos'])}" if reply.ok else ("The photo service rejected the "
-        "shop's request.")
+    return (f"Your photos: {', '.join(reply.json()['photos'])}" if reply.ok
+            else "The photo service rejected the shop's request.")

@@ -140,8 +140,8 @@ class Agreement(Teller):
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {with_pronoun(me, why)}."
         if node.role in LEADING:
-            headline = (f"{me} assigns sequence number {number} to "
-                        f"`{digest}`", f"{me} assigns sequence number {number}")
+            headline = (f"{me} assigns sequence number {number} to `{digest}`",
+                        f"{me} assigns sequence number {number}")
             said = say(headline, in_vain or "It tells the other replicas, which then compare what they received.")
             return turning(said, "gives number", node.term, why=True)
         headline = _numbered(f"{me} accepts", digest, number)
@@ -177,8 +177,8 @@ class Agreement(Teller):
         if not gone:
             return say(f"{node.id} resets its pending requests", "Each needs a quorum again in the new view.")
         what = f"numbers {gone[0]} to {gone[-1]}" if len(gone) > 1 else f"number {gone[0]}"
-        return say(f"{node.id} forgets sequence "
-                   f"{what}", "A quorum has saved a checkpoint, so the old messages are not needed.")
+        return say(f"{node.id} forgets sequence {what}",
+                   "A quorum has saved a checkpoint, so the old messages are not needed.")
 
 
 class Orders(Teller):

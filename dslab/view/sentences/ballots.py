@@ -152,8 +152,8 @@ class Ballots(Teller):
         if event.kind == "restart" and old.get("promised") is not None:
             lost = [what for name, what in (("promised", "its promise"), ("accepted_value", "its accepted value"))
                     if node.fields.get(name) != old.get(name)]
-            reason = f"It has forgotten {listed(lost)}." if lost else ("It remembers promising "
-                                                                       f"{named(old['promised'])}.")
+            reason = (f"It has forgotten {listed(lost)}." if lost
+                      else f"It remembers promising {named(old['promised'])}.")
             return turning(say(said[0], reason), "fault", event.id, major=True, why=True)
         if event.kind != "deliver":
             return None

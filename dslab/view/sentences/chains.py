@@ -78,8 +78,8 @@ class Chains(Teller):
         if is_repeated and node.role == "primary" and "store" in changed:
             said = say(f"{me} runs {client}'s request a second time", "The retry changes the store again.")
         elif is_repeated and node.role == "primary" and "run" in changed:
-            said = say(f"{me} replies to {client}'s "
-                       "retry", "The request has already run, so the store does not change.")
+            said = say(f"{me} replies to {client}'s retry",
+                       "The request has already run, so the store does not change.")
         elif not is_repeated and chain and chain[-1] != me:
             said = say(f"{me} replies to {client} as the {node.role}", f"It does not wait for the tail {chain[-1]}.")
         elif is_direct and node.role == "primary" and (backup := _view(node.fields)[2]):
@@ -99,9 +99,8 @@ class Chains(Teller):
         has = len(_updates(tail.fields))
         ahead = [node for node in self.scene.nodes.values() if len(_updates(node.fields)) > has]
         if node := max(ahead, key=lambda node: node.role == "tail", default=None):
-            why = (f"{node.id} has applied as the "
-                   "tail") if node.role == "tail" else ("is not committed until it reaches the "
-                "tail")
+            why = (f"{node.id} has applied as the tail" if node.role == "tail"
+                   else "is not committed until it reaches the tail")
             return f"It lacks `{_command(_updates(node.fields)[has])}`, which {why}."
         return ""
 
@@ -176,8 +175,8 @@ class Chains(Teller):
     def _pair(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, fields, view = node.id, node.fields, _view(node.fields)
         number = view[0]
-        as_primary = (f"Its backup is {view[2]}, which still needs a copy of the "
-                      "data.") if view[2] else "It has no backup."
+        as_primary = (f"Its backup is {view[2]}, which still needs a copy of the data." if view[2]
+                      else "It has no backup.")
         if "role" in changed and old.get("role") in PAIR and node.role != old["role"]:
             reason = {
                 "primary": as_primary,
@@ -219,8 +218,8 @@ class Chains(Teller):
     def _master(self, event: Event, node: NodeScene, changed: list[str]) -> Said | None:
         chain = _members(node.fields.get("chain"))
         if "chain" in changed and chain:
-            first = (f"{chain[0]} is the head and {chain[-1]} is the "
-                     "tail.") if chain[1:] else f"{chain[0]} is its only server."
+            first = (f"{chain[0]} is the head and {chain[-1]} is the tail." if chain[1:]
+                     else f"{chain[0]} is its only server.")
             what = f"the chain {' → '.join(chain)}" if chain[1:] else f"a chain of just {chain[0]}"
             said = say((f"The master forms {what}", "The master forms a new chain"), first)
             return turning(said, "makes chain", chain)
@@ -279,8 +278,8 @@ class Chains(Teller):
                 reason = f"It passes the update on, but {why}."
             elif role == "head" and (why := self._broken_link(chain)):
                 reason = f"It passes the update down the chain, but {why}."
-            said = say((f"{me}, the {role} server, applies "
-                        f"`{what}`", f"{me}, the {role} server, applies an update"), reason)
+            said = say((f"{me}, the {role} server, applies `{what}`", f"{me}, the {role} server, applies an update"),
+                       reason)
             return turning(said, f"takes as {role}", what, major=role == "tail", why=role == "tail",
                            times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")

@@ -80,8 +80,8 @@ class Chats(Teller):
             turn = self._arrival(me, line, said) if said else None
         if flaw := self._flaw(me, window):
             if line and event.kind == "drop" and said is None and flaw != self._flaws.get(me):
-                turn = turning(say(f"{quoted(line['text'])} is lost on its way to "
-                                   f"{me}", ""), "lost line", me, line["text"])
+                turn = turning(say(f"{quoted(line['text'])} is lost on its way to {me}", ""),
+                               "lost line", me, line["text"])
             self._flaws[me] = flaw
         else:
             self._flaws.pop(me, None)
@@ -221,5 +221,4 @@ def _place(text: Any, texts: list[Any]) -> str:
     place = texts.index(text)
     if place + 1 < len(texts):
         return f"It appears above {quoted(texts[place + 1])}."
-    return f"It appears below {quoted(texts[place - 1])}." if place else ("It is the first message in the "
-        "window.")
+    return f"It appears below {quoted(texts[place - 1])}." if place else "It is the first message in the window."

@@ -87,8 +87,8 @@ class Elections(Teller):
         self.elected = node
         term, servers = node.term, len(self.scene.voters_of(node.id))
         if servers == 1:
-            return say(f"{node.id} becomes "
-                       f"leader{period(node)}", "It is the only server, so its own vote is a majority.")
+            return say(f"{node.id} becomes leader{period(node)}",
+                       "It is the only server, so its own vote is a majority.")
         votes = granted(old.get("votes")) + 1 if event.message is not None else 1
         rival = next((n for n in self.scene.leaders() if n is not node and period(n) == period(node)), None)
         if rival:
@@ -238,8 +238,8 @@ class Elections(Teller):
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.id == self.facts.first_start and said:
             starters = [name for name in self.nodes if self.scene.nodes[name].role in STANDING]
-            reason = (f"{listed(starters)} {'each start' if starters[1:] else 'starts'} an "
-                      "election.", "Many servers start an election.")
+            reason = (f"{listed(starters)} {'each start' if starters[1:] else 'starts'} an election.",
+                      "Many servers start an election.")
             return turning(say(said[0], reason), "starts", why=True) if starters else None
         if event.kind not in ("deliver", "timer") or event.node not in self.nodes:
             return None

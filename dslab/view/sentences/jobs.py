@@ -94,8 +94,7 @@ def _code(value: object) -> str:
 
 def _append(me: str, m: MessageRecord, sent: list[MessageRecord]) -> Said | None:
     if m.type == "Locate":
-        return say(f"The master tells {m.source} who the primary "
-                   "is",
+        return say(f"The master tells {m.source} who the primary is",
                    "It also grants the lease. Records never pass through the master.")
     if m.type == "Lease":
         return say(f"{me} is granted the lease", "As the primary, it chooses the position of each record.")
@@ -170,9 +169,8 @@ def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) 
         return say(f"{me} learns that the job is finished", "It may read the output files now.")
     if m.type == "Run":
         return say(f"{me} starts task {_code(m.fields['task'])}",
-                   "A map task turns one line of input into key-value "
-                   "pairs." if str(m.fields["task"]).startswith("m") else
-                   "A reduce task first fetches its pairs from the workers that produced them.")
+                   "A map task turns one line of input into key-value pairs." if str(m.fields["task"]).startswith("m")
+                   else "A reduce task first fetches its pairs from the workers that produced them.")
     if m.type == "Fetch":
         return say(f"{m.source} asks {me} for its pairs",
                    f"The pairs for {m.fields['task']} are sent back." if sent else f"{me} does not have them.")

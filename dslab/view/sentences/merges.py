@@ -66,8 +66,8 @@ class Merges(Teller):
             return SILENT       # the update itself has been told
         if event.kind == "complete" and event.detail["result"] == "refused":
             has_rights = any("rights" in table_in(self.scene.nodes[name].fields.get("state")) for name in self.nodes)
-            said = say(f"{event.node}'s update is "
-                       "rejected", "A replica may spend only the rights that it holds itself.")
+            said = say(f"{event.node}'s update is rejected",
+                       "A replica may spend only the rights that it holds itself.")
             return turning(said, "refuses", major=True, why=has_rights)
         if event.node not in self.nodes:
             return None
@@ -81,8 +81,8 @@ class Merges(Teller):
         message = record.sent_event, event.node, repr(record.fields.get("effect"))
         if message in self.delivered and record.type != "Have":
             stays = old.get("value") == fields.get("value")
-            known = ("It has seen this operation "
-                     "before.") if "effect" in record.fields else ("It has already merged this state.")
+            known = ("It has seen this operation before." if "effect" in record.fields
+                     else "It has already merged this state.")
             rule = known if stays else "It does not recognise the duplicate."
             said = say(f"{event.node} {'gets' if stays else 'counts'} {record.source}'s message twice",
                        f"{rule} {_effect(fields, old)}")
@@ -203,14 +203,13 @@ class Merges(Teller):
         if all(value == first for value in others):
             return f"All running replicas have the same updates and show `{_short(first)}`."
         values = {name: f"`{_short(fields.get('value'))}`" for name, fields in replicas.items()}
-        return ("Despite identical updates, the value is "
-                f"{values_at(values)}.") if len({*values.values()}) > 1 else None
+        return f"Despite identical updates, the value is {values_at(values)}." if len({*values.values()}) > 1 else None
 
 
 def _effect(fields: dict[str, Any], old: dict[str, Any]) -> str:
     was, now = old.get("value"), fields.get("value")
-    return f"Its value is still `{_short(now)}`." if was == now else (f"Its value goes from `{_short(was)}` to "
-                                                                   f"`{_short(now)}`.")
+    return (f"Its value is still `{_short(now)}`." if was == now
+            else f"Its value goes from `{_short(was)}` to `{_short(now)}`.")
 
 
 def _counts(value: Any) -> dict[str, int]:

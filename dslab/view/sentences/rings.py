@@ -333,8 +333,8 @@ class Rings(Teller):
             what = f"fingers {new[0]} to {new[-1]}" if together else f"{len(new)} fingers"
         if not isinstance(start, int) or not isinstance(name, str):
             return None
-        right, shape = ("That is the first running server at or after position "
-                        f"{key_text(start, node.fields)}."), self._ring_shape()
+        right, shape = (f"That is the first running server at or after position {key_text(start, node.fields)}.",
+                        self._ring_shape())
         starts = [now[i][0] for i in reversed(new) if isinstance(now[i][0], int)]
         why = next(filter(None, (self._doubt(node.id, name, key) for key in starts)), right)
         said = say((f"{node.id} sets {what} to {'itself' if name == node.id else name}", f"{node.id} changes {what}"),

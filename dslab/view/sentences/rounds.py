@@ -90,8 +90,8 @@ class Rounds(Teller):
                 headline = f"{node.id} follows the majority: `{decision}`"
             elif 2 * max(counts.values(), default=0) <= len(heard):
                 headline = f"{node.id} sees a tie and defaults to `{decision}`"
-        values = [f"`{value}` "
-                  f"{({1: 'once', 2: 'twice'}).get(count, f'{count} times')}" for value, count in counts.items()]
+        values = [f"`{value}` {({1: 'once', 2: 'twice'}).get(count, f'{count} times')}"
+                  for value, count in counts.items()]
         return say(headline, f"It has received {listed(values) or 'nothing'}.")
 
     def tell_situation(self) -> str | None:
@@ -125,8 +125,8 @@ class Rounds(Teller):
         sender, said = self.facts.sender(event), brief(node.fields["heard"][new[0]])
         if len(path) == 1:
             others = [key for key in node.fields["heard"] if key != node.id]
-            return say(f"{node.id} hears the value `{said}` from "
-                       f"{sender}", f"So far, it has heard from {listed(others)}.")
+            return say(f"{node.id} hears the value `{said}` from {sender}",
+                       f"So far, it has heard from {listed(others)}.")
         return say(
             f"{sender} tells {node.id} that {path[-2]} said `{said}`",
             f"{node.id} has only {sender}'s word for this.",

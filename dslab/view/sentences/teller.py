@@ -122,8 +122,7 @@ class Facts:
         silent = [name for name in asked if self.scene.silence(asker, name)]
         if all(self.scene.obstacle(asker, name) for name in silent):
             return self.unreached(asker, silent)
-        return ("no reply can arrive from "
-                f"{any_of(silent)}") if silent[1:] else self.scene.silence(asker, silent[0])
+        return f"no reply can arrive from {any_of(silent)}" if silent[1:] else self.scene.silence(asker, silent[0])
 
     def sends(self, event: Event, me: str) -> tuple[str, ...]:
         """Says what an event has sent, and who will not get it."""

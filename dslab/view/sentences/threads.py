@@ -110,8 +110,8 @@ def _ending(run: Interleaving) -> Said | None:
         cell = wrong[0]
         lost = (f"In step {k}, {said[0]}." for k in range(step, 0, -1)
                 if run.moments[k].did[1] == cell and (said := _overwrites(run, k)))
-        return say(f"{_code(cell)} ends up as {_code(last.cells[cell])}, not "
-                   f"{_code(run.ends[cell])}", next(lost, final))
+        return say(f"{_code(cell)} ends up as {_code(last.cells[cell])}, not {_code(run.ends[cell])}",
+                   next(lost, final))
     ended = "All threads finished"
     return say((f"{ended} with {_values(run)}", ended) if run.ends else ended, final)
 

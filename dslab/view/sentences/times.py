@@ -110,8 +110,8 @@ class Times(Teller):
             self._width = None
             return SILENT
         before, width, holds = self._width, display[1] - display[0], display[0] <= time <= display[1]
-        reason = "A new reply has arrived." if self._has_news else ("No new reply has arrived, and the clock may have "
-                                                                 "drifted.")
+        reason = ("A new reply has arrived." if self._has_news
+                  else "No new reply has arrived, and the clock may have drifted.")
         self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
         if before is None or not holds:

@@ -55,9 +55,8 @@ class TotalOrders(Teller):
         if m.type != "Update":
             return None
         acks = self.facts.sent_in.get(event.id)
-        reason = ("It acknowledges the update with timestamp "
-                  f"{acks[0].fields.get('stamp')}.") if acks else ("It does not send "
-            "an ack.")
+        reason = (f"It acknowledges the update with timestamp {acks[0].fields.get('stamp')}." if acks
+                  else "It does not send an ack.")
         return turning(say(said[0], reason), "queues update", bool(acks), why=True)
 
     def _delivery(self, m: MessageRecord, done: list[Any], said: Said) -> Said:
@@ -115,10 +114,10 @@ class Mutexes(Teller):
         held, wanted = locks(fields, "held"), locks(fields, "wanted")
         if taken := [lock for lock in held if lock not in locks(old, "held")]:
             missing = [name for name in awaited(old) if name != sender]
-            reason = ("It has not received a reply from "
-                      f"{few(missing)}.") if missing else "It is not waiting for any more replies."
-            said = say(f"{me} acquires lock "
-                       f"{listed(taken)}", f"It now requests lock {wanted[0]}." if wanted else reason)
+            reason = (f"It has not received a reply from {few(missing)}." if missing
+                      else "It is not waiting for any more replies.")
+            said = say(f"{me} acquires lock {listed(taken)}",
+                       f"It now requests lock {wanted[0]}." if wanted else reason)
             return turning(said, "takes lock", event.id, major=True, why=True, times=6)
         if released := [lock for lock in locks(old, "held") if lock not in held]:
             said = say(f"{me} releases {'locks' if released[1:] else 'lock'} {listed(released)}",

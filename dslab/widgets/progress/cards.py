@@ -84,8 +84,8 @@ class Cards:
         if exercise.after:
             parts = {part.cell: f"{part.title} (elective)" if part.elective else part.title
                      for part in self._notebook(exercise).parts}
-            sentence = f"Next part: {parts[exercise.after]}." if exercise.after in parts else ("This part continues "
-                "below.")
+            sentence = (f"Next part: {parts[exercise.after]}." if exercise.after in parts
+                        else "This part continues below.")
         rest = (segments([self.record.is_right(one) for one in self.exercises])
                 + f"<span>{self.done} of {len(self.exercises)}</span> "
                 + f'<span class="dc-words">{escape(sentence)}</span>{button("Go on", self._after(exercise) or link)}')

@@ -211,8 +211,8 @@ class Workspace:
         if answers:
             answer, exercise = min(answers, key=lambda pair: (not pair[0].cell.exercise, len(pair[0].later)))
             if (error := self._load(answer)) and f'"{exercise.id}"' not in cell.code:   # a check says so itself
-                print(error, "This cell therefore still uses the version of your answer that was last "
-                             "loaded.", sep="\n", file=sys.stderr)
+                print(error, "This cell therefore still uses the version of your answer that was last loaded.",
+                      sep="\n", file=sys.stderr)
 
     def answer(self, notebook: Notebook, exercise: Exercise) -> Answer | None:
         """Returns the answer to an exercise, if its cell has run."""
