@@ -18,7 +18,7 @@ LESSONS = [  # the lab, a part of a turning point, a situation, and a change tha
     ("sessions-play", "has seen a newer version", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
     (
         "quorum-sizes",
-        "the newer version wins",
+        "had a newer version",
         "A read quorum of 2 overlaps every write quorum of 2.",
         ("overlaps every", "can miss a"),
     ),
