@@ -15,7 +15,12 @@ from .sweep import judge, with_gestures
 
 pytestmark = pytest.mark.slow
 STORIES = {
-    scenes.crashed_holder: ["c1 crashes", "c1 still holds the lock", "ends c1's session", "c2 acquires the lock"],
+    scenes.crashed_holder: [
+        "c1 crashes",
+        "c1 is down, but still holds the lock",
+        "ends c1's session",
+        "c2 acquires the lock",
+    ],
     scenes.herd: [
         "Four clients were woken",
         "Three clients were woken",
