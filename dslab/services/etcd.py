@@ -61,7 +61,7 @@ def probe() -> Found:
     if version is None:
         return Found(None, why_not=f"{path} is not etcd {needed}; {GET}")
     if (int(version[2]), int(version[3])) < OLDEST:
-        return Found(None, why_not=f"etcd {version[1]} is too old ({needed} is required); {GET}")
+        return Found(None, why_not=f"etcd {version[1]} is too old (requires {needed}); {GET}")
     return Found(path, version[1])
 
 
