@@ -37,18 +37,18 @@ ANSWERS = {  # the text, and a phrase of its verdict
     "level": (settings("TLSv1", ciphers="ECDHE:@SECLEVEL=2"), "only TLS 1.0"),
     "only-newest": (settings("TLSv1_3"), "old phone"),
     "old-maximum": (settings(newest="TLSv1_2"), "newest version"),
-    "nobody": (settings("TLSv1_3", "TLSv1_2"), "refuses them all"),
+    "nobody": (settings("TLSv1_3", "TLSv1_2"), "rejects them all"),
     "other-key": (settings(ciphers="ECDHE-ECDSA-AES128-GCM-SHA256"), "old phone"),
     "high": (settings(ciphers="HIGH"), "the attacker reads"),
     "longer-key": (settings(ciphers=f"{GOOD}:AES256-GCM-SHA384"), "agrees to AES256-GCM-SHA384"),
     "no-encryption": (settings(ciphers="ECDHE:@SECLEVEL=0"), "NULL means"),
-    "unknown-cipher": (settings(ciphers="forward"), "name a cipher"),
+    "unknown-cipher": (settings(ciphers="forward"), "name a TLS 1.2 cipher"),
     "list": (settings(ciphers=[GOOD]), "TypeError"),
     "misspelt": (settings("TLS1_2"), "spell"),
     "new-context": (settings(then="return ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)"), "new context"),
     "no-argument": ("def configure(): pass", "one argument"),
     "none": ("configure = None", "must be a function"),
-    "endless": (settings(then="while True: pass"), "does not answer"),
+    "endless": (settings(then="while True: pass"), "does not respond"),
 }
 
 

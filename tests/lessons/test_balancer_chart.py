@@ -39,10 +39,10 @@ def test_discs_and_the_rest_add_up_to_the_number_in_words(width, by):
     drawing = draw_balancer([run], width, False)
     for at, servers in run.moments[::3]:
         words = texts(drawing, at)
-        discs = len(re.findall(r' r="(6|5\.5)"', still(drawing, at))) - len(re.findall("sent again|given up", words))
+        discs = len(re.findall(r' r="(6|5\.5)"', still(drawing, at))) - len(re.findall("retried|given up", words))
         held = sum(len(one.waiting) + (one.working if one.working > 1 else 0) for one in servers)
         assert discs + sum(map(int, re.findall(r"\+(\d+)", words))) == held
-        assert sum(map(int, re.findall(r"(\d+) (?:waiting|inside)", words))) == held
+        assert sum(map(int, re.findall(r"(\d+) (?:waiting|active)", words))) == held
 
 
 def test_it_tells_the_truth_from_what_the_balancer_believes_and_counts_the_clients():
@@ -50,7 +50,7 @@ def test_it_tells_the_truth_from_what_the_balancer_believes_and_counts_the_clien
     assert [drawing.caption(at).headline for at in (1000, 1500, 3000)] == [
         "s1 crashes", "The balancer marks s1 as down", "4 of 200 requests failed"]
     assert "crashed" in texts(drawing, 1400) and "marked down" not in texts(drawing, 1400)
-    assert {"4 failed", "10 sent again", "196 answers", "stand-in, not HAProxy"} <= set(texts(drawing, 3000).split("|"))
+    assert {"4 failed", "10 retried", "196 answers", "stand-in, not HAProxy"} <= set(texts(drawing, 3000).split("|"))
     assert [chip.holds for chip in drawing.caption(3000).chips] == [False]
 
 
@@ -58,7 +58,7 @@ def test_a_run_that_ends_with_empty_queues_still_shows_where_they_were():
     run = made_up()
     idle = Moment(4000, [ServerState(one.name) for one in run.moments[0].servers])
     drawing = draw_balancer([run._replace(moments=[*run.moments, idle])], 846, False)
-    assert "had up to 60" in texts(drawing, 4000) and "had up to" not in texts(drawing, 3999)
+    assert "peaked at 60" in texts(drawing, 4000) and "peaked at" not in texts(drawing, 3999)
 
 
 def test_while_asking_nothing_depends_on_what_follows():

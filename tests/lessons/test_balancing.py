@@ -190,7 +190,7 @@ def test_the_checks_share_a_run_and_a_repeated_check_measures_again(runs):
     sizes = runs((0.1, 0), (1.5, 0))
     for case in judge.CASES:
         judge_balancer(NAME, REFERENCE, *case)
-    with pytest.raises(CheckFailed, match="99 of 100"):
+    with pytest.raises(CheckFailed, match="99% of clients"):
         judge_balancer(NAME, REFERENCE, "slow", "s3")
     assert sizes == [5, 5]
 
@@ -208,12 +208,12 @@ def test_a_newer_haproxy_warns_of_lines_that_an_older_may_refuse(version, text, 
     judge_balancer(NAME, text, "crash", "s1")
     said = capsys.readouterr().out
     assert "HAProxy {}.{} on this computer".format(*version) in said
-    assert re.findall(r"may refuse line (\d+)", said) == ([str(line)] if line and version > (2, 6) else [])
+    assert re.findall(r"may reject line (\d+)", said) == ([str(line)] if line and version > (2, 6) else [])
 
 
 def test_a_lucky_default_rule_does_not_pass(runs):
     runs((0.1, 0))
-    with pytest.raises(CheckFailed, match="depends on HAProxy's version"):
+    with pytest.raises(CheckFailed, match="depends on the HAProxy version"):
         judge_balancer(NAME, ANSWERS["no-balance"].text, "slow", "s3")
 
 
@@ -262,16 +262,16 @@ def moved(line, below='bind "$SHOP"'):
 
 
 @pytest.mark.parametrize(("text", "fault", "belief", "said"), [
-    (moved(REDISPATCH), "crash", Belief("UP", retried=3), "Line 9, `option redispatch`, does nothing"),
-    (moved("balance leastconn"), "slow", Belief("UP", sent=999), "`balance leastconn`, does nothing"),
+    (moved(REDISPATCH), "crash", Belief("UP", retried=3), "Line 9, `option redispatch`, has no effect"),
+    (moved("balance leastconn"), "slow", Belief("UP", sent=999), "`balance leastconn`, has no effect"),
     (changed(PAGE, "") + f"defaults\n{PAGE}", "pause", Belief("UP", "L4OK"), "in this `defaults` section"),
     (changed(PAGE, "http-check send uri /health"), "drain", Belief("UP", "L4OK"), "without `option httpchk`"),
     (REFERENCE, "drain", Belief("UP", "L7OK", 503), "`http-check expect`"),
-    (changed(PAGE, "retry-on 503"), "crash", Belief("UP", refused=1), "lack `conn-failure`"),
+    (changed(PAGE, "retry-on 503"), "crash", Belief("UP", refused=1), "`conn-failure` missing"),
     (changed("balance leastconn", ""), "slow", Belief("UP", sent=999), "`random` from version 3.3 on"),
-    (changed("fall 2", "fastinter 5s"), "drain", Belief("UP"), "the break is `fastinter`"),
+    (changed("fall 2", "fastinter 5s"), "drain", Belief("UP"), "the pause is `fastinter`"),
     (changed(PAGE, f"{PAGE}\ntimeout check 5s"), "pause", Belief("UP"), "`timeout check 5s`, sets how long"),
-    (changed("frontend shop", "frontend shop\ntimeout check 5s"), "pause", Belief("UP"), "after the time `inter`"),
+    (changed("frontend shop", "frontend shop\ntimeout check 5s"), "pause", Belief("UP"), "`inter` has elapsed"),
     (moved(PAGE, "mode http") + "http-check expect status 200", "slow", Belief("DOWN", "L7TOUT"), "in one section"),
 ], ids=lambda value: value[:20] if isinstance(value, str) else "")
 def test_the_question_names_the_line_that_is_the_cause(text, fault, belief, said):
@@ -295,7 +295,8 @@ def test_the_stub_is_not_answered(capsys, monkeypatch):
 
 
 @pytest.mark.parametrize(("answer", "said"), [
-    (None, "is not a text"), ((REFERENCE,), "is not a text"), (changed('bind "$SHOP"', ""), "No client can connect"),
+    (None, "is not a string"), ((REFERENCE,), "is not a string"),
+    (changed('bind "$SHOP"', ""), "No client can connect"),
     (changed("300ms", "1"), "Which unit"), (changed("server 2s", "server 99ms"), "at least 100 ms")])
 def test_an_answer_of_the_wrong_form(answer, said):
     assert said in message(answer)

@@ -31,7 +31,7 @@ def test_the_chip_speaks_of_the_picture_while_the_whole_recording_has_false_alar
 
 def test_a_second_avoids_the_false_alarm_but_not_that_of_a_pause():
     chart = show_detector(RECORDING)
-    assert "raised one false alarm. In 5 minutes, this setting gives 48 false alarms" in chart.drawing.words
+    assert "raised one false alarm. Over 5 minutes, this setting causes 48 false alarms" in chart.drawing.words
     (alarm,) = [wait for wait in chart.data.waits if wait.false_alarm]
     assert alarm.ended <= failover.questions.SHORTER["reveal"] < chart.data.end
     chart.set(dial=1_000)
@@ -44,7 +44,7 @@ def test_a_second_avoids_the_false_alarm_but_not_that_of_a_pause():
 def test_an_open_question_shows_no_outcome():
     chart = show_detector(RECORDING, predict=Prediction(**failover.questions.SHORTER))
     shown = str([chart.chart[part] for part in ("svg", "words", "captions", "table")])
-    assert not any(word in shown for word in ("alarm", "suspects", "notice"))
+    assert not any(word in shown for word in ("alarm", "suspects", "notice", "detects", "detect a", "Detection"))
 
 
 @pytest.mark.parametrize("timeout", [lambda gaps: 0, lambda gaps: 10**7, max, lambda gaps: 2 * max(gaps[-30:])])

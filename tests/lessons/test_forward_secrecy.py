@@ -72,7 +72,7 @@ def test_other_keys_open_nothing():
     recording = recordings.record_payment(RSA)
     assert not any(b"4929 3100" in record.raw for record in recording.records)
     for kind in ("rsa", "ec"):
-        assert "does not open" in recording.open_with(certificates()[0].issue("shop.test", key=kind))
+        assert "does not decrypt" in recording.open_with(certificates()[0].issue("shop.test", key=kind))
     with pytest.raises(DslabError, match="steal_key"):
         recording.open_with("key")
     with pytest.raises(DslabError, match="choose from"):
@@ -99,7 +99,7 @@ def test_a_replay_is_refused_and_a_retry_is_not(copies, drops, remembers):
     assert len(chart.data.steps) == recordings.questions.TWICE["reveal"]
     chart.set(copies=copies, drops=drops, remembers=remembers)
     texts = [step.text for step in chart.data.steps]
-    assert texts.count("refuses the copy") == (copies != "nothing")
+    assert texts.count("rejects the copy") == (copies != "nothing")
     assert texts.count("charges 10") == 1 + (drops and not remembers)
     assert texts.count("knows order 7") == (drops and remembers)
 
@@ -108,7 +108,7 @@ def test_a_replay_is_refused_and_a_retry_is_not(copies, drops, remembers):
 def test_the_copy_of_the_prediction_does_no_harm():
     run, question = recordings.show_payment(drops=False).data, recordings.questions.COPIED
     outcome = run.steps[question["reveal"] - 1]
-    assert (outcome.text, outcome.headline) == ("refuses the copy", "The shop has charged Ann once")
+    assert (outcome.text, outcome.headline) == ("rejects the copy", "The shop has charged Ann once")
     assert question["right"] == "counted"
 
 

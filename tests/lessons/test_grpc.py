@@ -73,10 +73,10 @@ def test_without_the_packages_it_says_what_it_needs(names, capsys, monkeypatch):
 
 @pytest.mark.parametrize(("old", "new", "said"), [
     ("items = 1;", "items;", r"shop\.proto:9:\d+: Missing field number"),
-    ("service Shop {", "service Other {}\nservice Shop {", "must have one service, but it has 2"),
-    ("stub.Order(basket", "stub.ListSold(__import__('shop_pb2').Nothing()", "ended with UNIMPLEMENTED"),
-    ('append("gift")', "append(1 / 0)", "ended with UNKNOWN: .*division by zero"),
-    ("reply.items", "reply.price", r"your code in line \d+ \(`order_twice`\) raises AttributeError"),
+    ("service Shop {", "service Other {}\nservice Shop {", "must contain exactly one service, but it has 2"),
+    ("stub.Order(basket", "stub.ListSold(__import__('shop_pb2').Nothing()", "failed with UNIMPLEMENTED"),
+    ('append("gift")', "append(1 / 0)", "failed with UNKNOWN: .*division by zero"),
+    ("reply.items", "reply.price", r"your code on line \d+ \(`order_twice`\) raises AttributeError"),
 ])
 def test_mistakes_are_told(names, old, new, said):
     with pytest.raises(DslabError, match=said):

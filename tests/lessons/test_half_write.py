@@ -43,5 +43,5 @@ def test_a_kill_that_comes_too_late_is_tried_again(monkeypatch):
     monkeypatch.setattr(half_write, "_kill_in_a_write", lambda system, seed: runs.pop(0))
     assert kill_in_a_write(quorum.steps.restarted(3, clients=3)) is in_time
     monkeypatch.setattr(half_write, "_kill_in_a_write", lambda system, seed: late)
-    with pytest.raises(LiveError, match="n1 was killed too late 10 times"):
+    with pytest.raises(LiveError, match="n1 was killed too late in all 10 attempts"):
         kill_in_a_write(quorum.steps.restarted(3, clients=3))

@@ -24,8 +24,8 @@ def defined(text):
 
 @pytest.mark.parametrize(("source", "exercise", "right", "wrong", "words"), [
     ("07_lab_kafka", "count-once", "if order.offset()", "if product in ('tea', 'jam', 'rye') and order.offset()",
-     "count of 'fig' grows by 1"),
-    ("07_lab_kafka", "survive-a-broker", ".split()", ".split()[:3]", "last count of 'fox'"),
+     "count for 'fig' increases by 1"),
+    ("07_lab_kafka", "survive-a-broker", ".split()", ".split()[:3]", "final count for 'fox'"),
     ("05_security", "protect-the-code", 'query.get("state") != state', 'not query.get("state", "").endswith(state)',
      "`state` is almost right"),
 ], ids=["known products", "short lines", "end of the state"])

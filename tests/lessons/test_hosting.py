@@ -84,7 +84,7 @@ def test_it_reaches_the_web_and_each_failure_is_plain(shown, monkeypatch):
             shown(text)
     monkeypatch.undo()
     for text in ("os._exit(0)", "1"):
-        with pytest.raises(VisitError, match="has ended without a reply"):
+        with pytest.raises(VisitError, match="exited without replying"):
             shown(text)
 
 
@@ -109,7 +109,7 @@ def test_the_application_serves_no_other_program(answers):
     with hosting.host(operator.call, *answers) as hosted:
         other = hosting.Hosted(hosted._server, "a wrong password")
         alice = Web({"a.test": hosted.application(greeting="Hi"), "b.test": other.application()}).session("Alice")
-        with pytest.raises(VisitError, match="without a reply"):
+        with pytest.raises(VisitError, match="without replying"):
             alice.get("https://b.test/?q=7")
         assert alice.get("https://a.test/?q=7").text == "Hi 7"
 

@@ -54,7 +54,7 @@ def test_the_saved_chart_does_not_tell_who_reads_the_password():
 
 @pytest.mark.parametrize(("show", "question", "last_shown"), [
     (oauth.show_proof, oauth.questions.WHOSE_TOKEN, "Ann's token"),
-    (oauth.show_stolen_code, oauth.questions.STOLEN_CODE, "catches Ann's code")])
+    (oauth.show_stolen_code, oauth.questions.STOLEN_CODE, "steals Ann's code")])
 def test_a_prediction_asks_before_mallory_acts(show, question, last_shown):
     run = show(predict=Prediction(**question)).data
     assert run.steps[run.asks_at - 1].text == last_shown
@@ -70,9 +70,9 @@ def test_a_students_shop_is_recorded_like_the_ready_one_and_the_page_says_who_vi
     own, ready = oauth.show_own_shop(*ANSWERS["login"].functions()), oauth.show_attacks()
     ready.set(attack="none")
     assert own.data == ready.data and own.data.steps[-1].headline == "Ann has logged in and out"
-    assert "an HTTP client takes Ann's steps" in capsys.readouterr().out
+    assert "an HTTP client stands in for Ann's browser" in capsys.readouterr().out
     own.set(attack="stolen code", pkce=False)
-    assert own.data.steps[-1].reason == "Unnoticed: verifier does not fit."
+    assert own.data.steps[-1].reason == "Unnoticed: verifier mismatch."
 
 
 def test_a_shop_that_only_works_where_pkce_is_ignored_passes_no_trial():

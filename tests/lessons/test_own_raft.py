@@ -12,10 +12,10 @@ from dslab.sim import DslabError, NodeError, simulate
 from dslab.sim.case import at
 
 STORY = [
-    "5 servers run. The client writes x=1, and the leader confirms it.",
-    "The leader is killed, and 4 of 5 servers remain. The client reads x and gets 1.",
-    "The leader is killed, and 3 of 5 servers remain. The client reads x and gets 1.",
-    "The leader is killed, and 2 of 5 servers remain. The client reads x and gets no answer.",
+    "5 servers are running. The client writes x=1, and the leader confirms it.",
+    "The leader is killed, leaving 4 of 5 servers. The client reads x and gets 1.",
+    "The leader is killed, leaving 3 of 5 servers. The client reads x and gets 1.",
+    "The leader is killed, leaving 2 of 5 servers. The client reads x and gets no answer.",
 ]
 
 
@@ -61,12 +61,12 @@ def test_without_processes_the_simulator_tells_the_same_story():
 @pytest.mark.parametrize(("vote", "commit"), [(lambda *_: False, own_raft.ready_commit),
                                               (own_raft.ready_vote, lambda server: server.commit_index)])
 def test_both_rules_are_used(vote, commit):
-    assert "writes x=1 and gets no answer" in own_raft.kill_the_leader(own_raft.cluster(vote, commit)).story
+    assert "writes x=1 but receives no reply" in own_raft.kill_the_leader(own_raft.cluster(vote, commit)).story
 
 
 @pytest.mark.parametrize("kills", [-1, 1.5, "2", True])
 def test_kills_are_a_whole_number(kills):
-    with pytest.raises(DslabError, match="whole number"):
+    with pytest.raises(DslabError, match="non-negative integer"):
         own_raft.kill_the_leader(ready(), kills)
 
 

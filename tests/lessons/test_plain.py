@@ -69,7 +69,7 @@ def test_a_right_server_passes(name, capsys):
     ("def serve(s):\n    while True: pass", "no reply"),
     ("def serve(s):\n    c, _ = s.accept()\n    while True: c.sendall(b'1' * 999)", "111' …"),
     ("def serve(s):\n    s.accept().recv(9)", "line 2 of your answer"),
-    ("g = (x for x in '')\ndef serve(s): g", "can't be copied"),
+    ("g = (x for x in '')\ndef serve(s): g", "cannot be copied"),
     (REFERENCE.replace('b"\\n"', '"\\n"'), "TypeError: can't concat str to bytes"),
     (RIGHT["asyncio"].replace("writer.writelines", "writter.writelines"), "NameError: name 'writter'"),
     (REFERENCE.replace("[client]", "(client)"), "arguments as a list"),
@@ -83,7 +83,7 @@ def test_a_slip_is_explained(answer, words):
 def test_all_waiting_together_has_a_limit(monkeypatch):
     """The sleep is the planted fault of a slow server; the test itself waits only for replies."""
     monkeypatch.setattr(clients, "ALL_PATIENCE", 0.05)
-    with pytest.raises(CheckFailed, match="needs longer"):
+    with pytest.raises(CheckFailed, match="takes longer"):
         judge_server(NAME, defined("import time\n" + REFERENCE.replace("try:", "try:\n            time.sleep(0.2)")))
 
 
@@ -144,7 +144,7 @@ def test_a_taken_port_is_told_and_a_second_start_replaces_the_first(capsys):
         port = taken.getsockname()[1]
         first = start_server(defined(REFERENCE), port)
     said = capsys.readouterr().out
-    assert f"Port {port} is taken" in said and f"nc 127.0.0.1 {first.port}" in said
+    assert f"Port {port} is already in use" in said and f"nc 127.0.0.1 {first.port}" in said
     second = start_server(defined(REFERENCE), port)
     assert (first.port, second.port) == (None, port)
     second.ask("anna 1 add 5")

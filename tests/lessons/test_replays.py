@@ -116,12 +116,13 @@ def test_two_paused_followers_stay_in_sync_for_lack_of_a_majority():
     record.add("pause", "b2")
     assert not situations(show_recording(record.trace()))
     record.add("pause", "b3")
-    assert "controllers, and lack a majority" in situations(show_recording(record.trace()))[-1]
+    assert "controllers. They lack a majority" in situations(show_recording(record.trace()))[-1]
 
 
 def test_a_broker_that_returns_follows_a_leader_only_if_there_is_one():
-    assert dict(said(show_recording(recording("lonely_leader"))))["b1 runs again"] == "It can fetch from b2."
-    assert "has no leader" in dict(said(show_recording(recording("outdated_copy-unclean-false"))))["b1 runs again"]
+    assert dict(said(show_recording(recording("lonely_leader"))))["b1 is running again"] == "It can fetch from b2."
+    reasons = dict(said(show_recording(recording("outdated_copy-unclean-false"))))
+    assert "has no leader" in reasons["b1 is running again"]
 
 
 def test_a_cut_off_leader_keeps_its_own_view_until_the_network_heals():
@@ -137,7 +138,8 @@ def test_a_cut_off_leader_keeps_its_own_view_until_the_network_heals():
     record.update("look", "orders 0", leader="b2", in_sync=BROKERS[1:], entries=new, copies=[0, 1, 1])
     record.add("confirm", "p1", {"partition": "orders 0", "offset": 0, "value": "1"})
     lab = show_recording(record.trace())
-    assert said(lab)[-1][1] == "Only b1 has it." and situations(lab)[-1] == "b1 still believes that it leads orders 0."
+    assert said(lab)[-1][1] == "Only b1 has it."
+    assert situations(lab)[-1] == "b1 still believes that it is the leader of orders 0."
     assert [last_state(lab)[broker]["leads"] for broker in BROKERS] == [True, True, False]
     record.update("look", "orders 0", lost=[[0, None, "1"]])
     record.add("heal", "")
@@ -151,7 +153,7 @@ def test_a_crash_during_a_cut_leaves_two_running_servers_without_a_majority():
     seen.append(("crash", "z3", {}))
     observations = [Observation(at, *observed) for at, observed in enumerate(seen)]
     lab = show_recording(trace_of("ZooKeeper", ["z1", "z2", "z3"], observations, 0, 9))
-    assert [reason for _, reason in said(lab)[-2:]] == ["z2 and z3 are a majority.", ""]
+    assert [reason for _, reason in said(lab)[-2:]] == ["z2 and z3 form a majority.", ""]
     assert "still acts as a follower" in situations(lab)[0] and "lack a majority" in situations(lab)[1]
 
 
@@ -174,7 +176,9 @@ def test_a_restarted_broker_has_no_crown_until_it_says_so():
 
 def test_without_its_view_a_restarted_broker_shows_only_what_it_shares_with_the_leader():
     lab = show_recording(recording("outdated_copy-unclean-true"))
-    logs = [last_state(lab, headline)["b1"]["logs"]["orders 0"] for headline in ("b1 is starting", "b1 runs again")]
+    logs = [
+        last_state(lab, headline)["b1"]["logs"]["orders 0"] for headline in ("b1 is starting", "b1 is running again")
+    ]
     assert list(map(len, logs)) == [6, 3]
 
 

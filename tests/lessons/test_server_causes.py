@@ -129,7 +129,7 @@ def read(client):
 
 @pytest.mark.parametrize("name", GIVES_UP)
 def test_a_server_that_drops_a_silent_client_fails(name):
-    assert "when a timeout runs out" in told(GIVES_UP[name], "slow")
+    assert "when a timeout expires" in told(GIVES_UP[name], "slow")
 
 
 def test_a_timeout_after_which_the_server_waits_on_is_right():
@@ -158,7 +158,7 @@ def test_a_pool_with_a_thread_for_each_of_200_clients_is_enough():
 
 
 @pytest.mark.parametrize(("answer", "words"), [
-    (given("k6-binds-the-given-socket"), "already listens"),
+    (given("k6-binds-the-given-socket"), "already bound and listening"),
     (given("k6-makefile-no-flush"), "until you call `flush`"),
     (given("k6-pool-hides-slip"), "TypeError: can't concat str to bytes"),
     (given("k6-welcome-banner"), "such as a greeting"),

@@ -24,7 +24,7 @@ def test_a_taken_port_is_replaced_and_a_free_one_is_used(capsys):
 
 @pytest.mark.parametrize("port", ["1234", -1, 65_536, None, True])
 def test_what_is_no_port_is_refused(port):
-    with pytest.raises(DslabError, match="a port is a whole number"):
+    with pytest.raises(DslabError, match="a port must be a whole number"):
         listen(port)
 
 

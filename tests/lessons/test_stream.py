@@ -66,7 +66,8 @@ def test_bytes_stay_text_in_the_saved_picture():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("messages", "cuts", "told"), [
-    (["add 1"], [], "a b in front"), (b"add 1", [], "a list of bytes"), ([], [], "a list of bytes"),
+    (["add 1"], [], "a b prefix"), (b"add 1", [], "a list of non-empty byte strings"),
+    ([], [], "a list of non-empty byte strings"),
     ([b"x" * 61], [], "at most 60"), (BARE, 7, "must be a list"), (BARE, [0], "from 1 to 13"),
     (BARE, [14], "from 1 to 13"), (BARE, ["7"], "after '7'"), ([b"x"], [1], "more than one byte")])
 def test_a_wrong_argument_gets_one_sentence(messages, cuts, told):

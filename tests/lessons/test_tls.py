@@ -18,8 +18,8 @@ from dslab.view.words import UNANSWERED
 
 NAME = "check-the-server"
 STOLEN = {("card number", "attacker")}
-ENDINGS = dict(zip(attacks.ATTACKS, ["Only the shop", "refuses the copy", "refuses the altered", "unknown authority",
-                                     "another name"], strict=True))
+ENDINGS = dict(zip(attacks.ATTACKS, ["Only the shop", "rejects the copy", "rejects the altered", "unknown authority",
+                                     "name mismatch"], strict=True))
 
 
 @pytest.mark.parametrize("check_name", [True, False])

@@ -53,13 +53,13 @@ def test_right_answers_pass(right):
 
 
 @pytest.mark.parametrize(("wrong", "question"), [
-    (lambda *_: None, "refuse this token"), (answer(name=bool), "whose account"),
-    (answer(name=lambda _: "Ann"), "whose account"), (answer(refusal=False), "return to refuse"),
+    (lambda *_: None, "reject this token"), (answer(name=bool), "whose account"),
+    (answer(name=lambda _: "Ann"), "whose account"), (answer(refusal=False), "return to reject"),
     (answer(read=lambda token: tokens.read(token)[1]), "who wrote"),
     (answer(read=lambda token: bank.careless_check(token, 0) and tokens.read(token)[1]), "Should the sender"),
     (answer(read=lambda token: {**bank.signed_claims(token)}), "has not signed"),
-    (answer(read=lambda token: tokens.read(token) and bank.signed_claims(token)), "accepts any text"),
-    (answer(valid=int.__le__), "equal to it"), (answer(valid=lambda _, exp: exp > bank.NOW), "compare with `now`"),
+    (answer(read=lambda token: tokens.read(token) and bank.signed_claims(token)), "accepts any string"),
+    (answer(valid=int.__le__), "equals `exp`"), (answer(valid=lambda _, exp: exp > bank.NOW), "compare with `now`"),
     (answer(fits=lambda aud: aud == "bank" or isinstance(aud, list)), "exactly"),
     (answer(fits=lambda aud: aud is None or for_bank(aud)), "meant for it"),
     (answer(fits=lambda aud: aud == "bank" or "bank" in list(aud)), "has no `aud`"),
@@ -77,7 +77,7 @@ def test_the_careful_bank_of_the_chart_agrees_with_pyjwt():
                        {name: bank.BANK._replace(now=now) for name, (_, now) in calls.items()})
     for name, call in calls.items():
         user = by_pyjwt(*call)
-        assert (f"opens the account of {user}" if user else "refuses") in headline(chart, token=name, receiver=name)
+        assert (f"opens {user}'s account" if user else "rejects") in headline(chart, token=name, receiver=name)
 
 
 def test_every_edit_is_refused_at_check_1_or_2():
@@ -85,9 +85,9 @@ def test_every_edit_is_refused_at_check_1_or_2():
     assert len(chart.drawing.boxes) == 6
     for box in chart.drawing.boxes:
         for text in ("", "none", "7", "NaN", '["bank"]', "<b>\0", '"\\ud800"', "[" * 9999):
-            assert headline(chart, edits={box.key: text}) == "The bank refuses the token"
+            assert headline(chart, edits={box.key: text}) == "The bank rejects the token"
             assert results(chart)["iss"] == "unreached" and "<b>" not in chart.chart["svg"]
-        assert headline(chart, edits={box.key: box.text}) == "The bank opens the account of Ann"
+        assert headline(chart, edits={box.key: box.text}) == "The bank opens Ann's account"
 
 
 def test_the_prediction_hides_the_checks_and_its_replies_are_true():
@@ -95,7 +95,7 @@ def test_the_prediction_hides_the_checks_and_its_replies_are_true():
                        predict=Prediction(**questions.GENUINE_TOKEN))
     assert "audience" not in chart.chart["svg"] + repr(chart) and not chart.chart["boxes"]
     chart.prediction = {"choice": "signed", "confidence": 1}
-    assert headline(chart) == "The bank refuses a genuine token"
+    assert headline(chart) == "The bank rejects a genuine token"
     assert results(chart) == {"alg": "passed", "signature": "passed", "iss": "passed", "aud": "refused",
                               "exp": "unreached"}
     assert "accepts" in headline(chart, check=False) and results(chart)["aud"] == "missed"
@@ -104,7 +104,7 @@ def test_the_prediction_hides_the_checks_and_its_replies_are_true():
 
 def test_a_right_check_lets_in_ann_and_the_thief():
     chart = show_token(visits.VISITORS, bank.BANK.using(by_verify))
-    assert [name for name in visits.VISITORS if "refuses" not in headline(chart, token=name)] == [
+    assert [name for name in visits.VISITORS if "rejects" not in headline(chart, token=name)] == [
         "from Ann", "from a thief"]
 
 
@@ -113,7 +113,7 @@ def test_unknown_keys_and_revoked_tokens_have_their_own_checks():
                         "out": bank.log_in("Ann", audience="bank", jti="t1")},
                        bank.BANK._replace(revoked={"t1"}), switch="jti")
     assert results(chart)["kid"] == "refused"
-    assert headline(chart, token="out") == "The bank refuses a genuine token"
+    assert headline(chart, token="out") == "The bank rejects a genuine token"
     assert headline(chart, check=False) == "The bank accepts a revoked token"
 
 

@@ -32,8 +32,8 @@ def test_a_forgery_opens_only_its_own_bank_and_the_one_that_believes_everything(
 
 
 @pytest.mark.parametrize(("made", "told"), [
-    (bank.log_in("admin", audience="bank"), "bank B refuses"), (None, "returns None"), ({}, "a dict"), ("x", "refuses"),
-    (tokens.changed(forgery.MADE_BY_EVE, header={"alg": 7}), "bank B refuses"),
+    (bank.log_in("admin", audience="bank"), "bank B rejects"), (None, "returns None"), ({}, "a dict"), ("x", "rejects"),
+    (tokens.changed(forgery.MADE_BY_EVE, header={"alg": 7}), "bank B rejects"),
 ])
 def test_neither_the_courses_own_key_nor_nonsense_counts_as_a_forgery(made, told):
     with pytest.raises(CheckFailed, match=told):
@@ -44,7 +44,8 @@ def test_only_a_stub_is_told_to_answer_first(capsys):
     def stub(*_):
         raise NotImplementedError
 
-    for answer, told in ((stub, "Answer the"), (lambda *_: None, "no token: None"), (lambda *_: {}["sub"], "KeyError")):
+    for answer, told in ((stub, "Answer the"), (lambda *_: None, "not return a token: None"),
+                         (lambda *_: {}["sub"], "KeyError")):
         assert forgery.show_forged(answer) is None
         assert told in capsys.readouterr().out
 

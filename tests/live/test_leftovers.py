@@ -132,7 +132,7 @@ def test_nothing_is_left_when_the_supervisor_is_killed(tmp_path):
     program, pids, folder = launch(tmp_path, then, "running.pause('n2')")
     os.kill(pids[-1], signal.SIGKILL)
     status, errors = finish(program)
-    assert status == 1 and "the process that ran the nodes has ended; start the run again" in errors
+    assert status == 1 and "the process that ran the nodes has exited; start the run again" in errors
     gone(pids, folder)
 
 

@@ -82,7 +82,8 @@ def test_a_message_class_is_known_by_module_and_name():
 )
 def test_what_is_not_plain_data_does_not_leave_its_process(value):
     """One sentence."""
-    with pytest.raises(MessageError, match=r"a \w+ cannot leave its process; use numbers, text"):
+    words = r"a value of type \w+ cannot be sent to another process; use numbers, strings"
+    with pytest.raises(MessageError, match=words):
         encode(value)
 
 
@@ -295,7 +296,7 @@ def test_a_part_of_the_records_gives_a_consistent_part(conversation, data):
 def test_a_lost_record_is_an_error_once_the_run_is_over():
     """A receipt whose sending nobody knows of: the trace would lie."""
     logs = {"n1": [], "n2": [record(0, 0, [[5, "deliver", None, ["n1", 7], None]])], "n3": []}
-    with pytest.raises(TraceError, match="the record of n1 is damaged: others received its message 7"):
+    with pytest.raises(TraceError, match="n1's record is corrupt: it does not contain message 7, which other nodes"):
         heard(logs).trace(0, whole=True)
 
 

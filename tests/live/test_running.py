@@ -308,7 +308,7 @@ def test_what_cannot_have_an_effect_is_recorded_with_the_reason():
         running.crash("n1")
         running.pause("n1")
         running.crash("c1")
-        with pytest.raises(LiveError, match="the request cannot be made: c1 is crashed"):
+        with pytest.raises(LiveError, match="the request cannot be made: c1 has crashed"):
             running.request(1)
     told = [e.detail["ignored"] for e in running.trace().events if e.detail and "ignored" in e.detail]
     assert told == ["n1 is running", "n1 is not paused", "n1 is already down", "n1 is crashed", "c1 is crashed"]
@@ -317,15 +317,15 @@ def test_what_cannot_have_an_effect_is_recorded_with_the_reason():
 def test_wrong_arguments_are_refused_as_in_a_schedule():
     """One sentence, and nothing is done."""
     with start(System(nodes.Counter, 2), seed=1) as running:
-        with pytest.raises(ScheduleError, match="node must be one of n1, n2, not 'n9'"):
+        with pytest.raises(ScheduleError, match="'node' must be one of n1, n2, not 'n9'"):
             running.crash("n9")
-        with pytest.raises(ScheduleError, match="loss cannot be set: a live link is a TCP connection"):
+        with pytest.raises(ScheduleError, match="`loss` cannot be set, because a live link is a TCP connection"):
             running.link("n1", "n2", latency=5, loss=0.5)
         with pytest.raises(ScheduleError, match="a node's link to itself"):
             running.cut("n1", "n1")
         with pytest.raises(ScheduleError, match="this system has none"):
             running.request("x")
-        with pytest.raises(LiveError, match=r"gave up waiting for the condition to come true after 0\.05 s \(n1 up"):
+        with pytest.raises(LiveError, match=r"gave up after waiting 0\.05 s for the condition to become true \(n1 up"):
             running.wait(lambda states: False, seconds=0.05)
     with pytest.raises(LiveError, match="this run has ended"):
         running.crash("n1")
@@ -335,21 +335,21 @@ def test_wrong_arguments_are_refused_as_in_a_schedule():
 @pytest.mark.parametrize(
     ("verb", "arguments", "remedy"),
     [
-        ("join", ["n1"], "start a system in which every server is there"),
+        ("join", ["n1"], "start a system in which every server is present"),
         ("leave", ["n1"], "crash the node"),
         ("lose_disk", ["n1"], "restart it with disk=False"),
-        ("skew", ["n1", 100], "the processes of one machine share its clock"),
-        ("timeout", ["n1"], "timers of processes fire by the machine's clock"),
+        ("skew", ["n1", 100], "processes on the same machine share its clock"),
+        ("timeout", ["n1"], "a process's timers follow the machine's clock"),
         ("load_dice", ["n1", [1]], "a process draws its own random numbers"),
         ("turn_traitor", ["n1", "silent"], "a running process cannot be made to lie"),
         ("turn_loyal", ["n1"], "a running process cannot be made to lie"),
-        *[(verb, [3], "cut.source, target. to lose messages")
+        *[(verb, [3], "cut.source, target. to drop messages")
           for verb in ("drop", "hold", "release", "delay", "duplicate", "deliver")],
     ],
 )  # fmt: skip
 def test_a_verb_for_simulated_runs_alone_says_so(one_process, verb, arguments, remedy):
     """One sentence with a remedy, and nothing is done."""
-    with pytest.raises(ScheduleError, match=f"{verb} is for simulated runs: .*{remedy}"):
+    with pytest.raises(ScheduleError, match=f"`{verb}` is available only in simulated runs: .*{remedy}"):
         getattr(one_process, verb)(*arguments)
     assert one_process.trace().schedule == []
 
@@ -357,7 +357,7 @@ def test_a_verb_for_simulated_runs_alone_says_so(one_process, verb, arguments, r
 def test_every_verb_of_a_schedule_does_something_or_says_why_not(one_process):
     """And what is no verb is no attribute."""
     assert all(callable(getattr(one_process, verb)) for verb in VERBS)
-    with pytest.raises(AttributeError, match="a run on processes has no 'explode'"):
+    with pytest.raises(AttributeError, match="a run on processes has no attribute 'explode'"):
         one_process.explode  # noqa: B018
 
 
@@ -374,7 +374,7 @@ def test_an_open_request_ends_when_its_client_dies():
         running.pause("n1")
         future = running.request("x", to="n1")
         running.crash("c1")
-        with pytest.raises(LiveError, match="c1 crashed before the answer came"):
+        with pytest.raises(LiveError, match="c1 crashed before the reply arrived"):
             future.result(SECONDS)
 
 

@@ -193,7 +193,8 @@ class Leaves(Node):
 
 def test_a_handler_that_ends_its_process_is_not_taken_for_a_crash():
     """A crash comes from outside."""
-    with pytest.raises(NodeError, match="n1's process ended by itself with status 4"), start(System(Leaves, 1)) as run:
+    words = "n1's process exited unexpectedly with status 4"
+    with pytest.raises(NodeError, match=words), start(System(Leaves, 1)) as run:
         run.wait(lambda states: False, SECONDS)
 
 
@@ -219,7 +220,8 @@ def test_a_large_message_arrives():
 
 def test_a_huge_message_is_refused():
     """Fifty million bytes are not a message."""
-    words = rf"n\d in on_start at .* ms: the Blob to n\d has 50,000,\d\d\d bytes, .* up to {LONGEST_MESSAGE:,}; send it"
+    words = (r"n\d in on_start at .* ms: the Blob to n\d is 50,000,\d\d\d bytes long, "
+             rf".* limit per message is {LONGEST_MESSAGE:,}; send it")
     with pytest.raises(MessageError, match=words):
         start(System(Mails, 2, options={"size": 50_000_000}), seed=1)
 
@@ -235,7 +237,7 @@ class Locked(Node):
 
 def test_a_class_that_cannot_be_copied_is_refused():
     """Before any process starts."""
-    with pytest.raises(NodeError, match=r"class Locked cannot be copied into a process of its own: cannot pickle"):
+    with pytest.raises(NodeError, match=r"class Locked cannot be copied into a separate process: cannot pickle"):
         start(System(Locked, 2))
 
 
@@ -250,7 +252,7 @@ class Random(Node):
 
 def test_a_class_that_the_simulator_refuses_is_refused():
     """One class, one set of rules."""
-    with pytest.raises(DeterminismError, match="uses random in on_start"):
+    with pytest.raises(DeterminismError, match="uses `random` in `on_start`"):
         start(System(Random, 2))
 
 
@@ -271,7 +273,7 @@ def test_what_a_handler_prints_reaches_whoever_started_the_run(capfd):
 @pytest.mark.parametrize(
     ("system", "seed", "words"),
     [
-        (raft.cluster(25), 1, "26 nodes are too many processes; use at most 20"),
+        (raft.cluster(25), 1, "26 nodes would require too many processes; use at most 20"),
         (raft, 1, "a run needs a System"),
         (raft.cluster(3), "x", "the seed must be a whole number, not 'x'"),
         (raft.cluster(3), True, "the seed must be a whole number, not True"),
@@ -313,7 +315,7 @@ def test_a_full_disk_is_told():
     """A limit on the size of files has the same effect."""
     said = limited(("RLIMIT_FSIZE", 5000), GROWS)
     assert "NodeError: n1 in on_client_request" in said
-    assert "its durable attributes cannot be saved (File too large); make room on the disk" in said
+    assert "its durable attributes cannot be saved (File too large); free up space on the disk" in said
 
 
 def test_a_folder_that_cannot_be_made_is_told(tmp_path, monkeypatch):
@@ -332,7 +334,7 @@ def test_a_folder_that_cannot_be_made_is_told(tmp_path, monkeypatch):
         return started([command[0], "-P", "-c", program, command[-1]], **rest)
 
     monkeypatch.setattr(wire.subprocess, "Popen", popen)
-    with pytest.raises(LiveError, match=r"there is no folder for the nodes' disks: .*/proc"):
+    with pytest.raises(LiveError, match=r"cannot create a folder for the nodes' disks: .*/proc"):
         start(raft.cluster(3))
 
 

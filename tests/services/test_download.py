@@ -90,21 +90,21 @@ REPLIES = {
     "too many requests": (head(429), "too many requests"),
     "wait half an hour": (head(429, "Retry-After: 1800"), "in 30 minutes"),
     "wait until a date": (head(429, "Retry-After: Fri, 01 Jan 2027 12:00:00 GMT"), "too many requests"),
-    "wrong password": (head(401), "wants a name and a password"),
+    "wrong password": (head(401), "user name and password are missing or incorrect"),
     "forbidden": (head(403), "forbidden"),
     "not there": (head(404), "does not have this file"),
-    "down": (head(503, "Retry-After: 120"), "out of order (HTTP 503); try again in 2 minutes"),
+    "down": (head(503, "Retry-After: 120"), "a server error (HTTP 503); try again in 2 minutes"),
     "redirect to nowhere": (head(302), "HTTP 302"),
     "refusal without end": (endless(head(429), DATA), "too many requests"),
-    "hangs up": (b"", "broke off"),
-    "cut off": (head(200, f"Content-Length: {len(DATA)}") + DATA[:9], "broke off"),
-    "no HTTP": (f"hello {USER}\r\n".encode(), "speaks HTTP"),
+    "hangs up": (b"", "was interrupted"),
+    "cut off": (head(200, f"Content-Length: {len(DATA)}") + DATA[:9], "was interrupted"),
+    "no HTTP": (f"hello {USER}\r\n".encode(), "HTTP connection could not be established"),
     "garbled": (head(200, "Content-Encoding: gzip") + DATA, "garbled"),
-    "login page": (head(200) + b"<html>", "other bytes"),
-    "other file": (head(200) + DATA[::-1], "other bytes"),
-    "file without end": (endless(head(200), DATA), "other bytes"),
-    "redirect to FTP": (head(302, f"Location: ftp://{USER}@127.0.0.1/"), "redirects can't be used"),
-    "broken redirect": (head(302, f"Location: http://{USER}@[/"), "redirects can't be used"),
+    "login page": (head(200) + b"<html>", "wrong checksum"),
+    "other file": (head(200) + DATA[::-1], "wrong checksum"),
+    "file without end": (endless(head(200), DATA), "wrong checksum"),
+    "redirect to FTP": (head(302, f"Location: ftp://{USER}@127.0.0.1/"), "redirect URL is invalid"),
+    "broken redirect": (head(302, f"Location: http://{USER}@[/"), "redirect URL is invalid"),
 }
 
 
@@ -123,7 +123,8 @@ def test_a_bad_reply_is_named_after_one_request(mirror, reply, words):
 def test_a_slow_mirror_is_given_up(mirror, monkeypatch, reply):
     monkeypatch.setattr(download, "PATIENCE", 0.1)
     mirror.replies = [reply]
-    assert "silent or too slow" in failure()
+    said = failure()
+    assert "the download stalled" in said or "the connection timed out" in said  # whichever timeout expires first
 
 
 def test_a_download_that_keeps_moving_may_take_long(mirror, monkeypatch):
@@ -155,12 +156,12 @@ def test_a_redirect_is_followed_with_the_password_and_its_body_is_not_read(mirro
 
 def test_redirects_in_a_circle(mirror):
     mirror.replies = [head(302, "Location: /again")]
-    assert "redirects without end" in failure()
+    assert "too many redirects" in failure()
 
 
 @pytest.mark.parametrize(("address", "words"), [
-    ("http://{user}@{closed}", "refuses the connection"), ("http://{user}@{at}/?token=a@made-up", "HTTP 404"),
-    ("{user}@{at}", "can't be used"), ("http://{user}/more@{at}", "can't be used"), ("http://{user}", "can't be used"),
+    ("http://{user}@{closed}", "connection was refused"), ("http://{user}@{at}/?token=a@made-up", "HTTP 404"),
+    ("{user}@{at}", "is invalid"), ("http://{user}/more@{at}", "is invalid"), ("http://{user}", "is invalid"),
 ])
 def test_no_form_of_the_address_shows_its_password(mirror, closed, monkeypatch, address, words):
     mirror.replies = [head(404)]
@@ -169,9 +170,10 @@ def test_no_form_of_the_address_shows_its_password(mirror, closed, monkeypatch, 
 
 
 @pytest.mark.parametrize(("scheme", "proxy", "status", "words"), [
-    ("http", "{at}", 407, "proxy wants a name"), ("https", "{at}", 407, "proxy wants a name"),
-    ("https", "{at}", 403, "proxy refuses"), ("https", "{closed}", 0, "proxy can't be reached"),
-    ("https", "127.0.0.1:port", 0, "the proxy's"),
+    ("http", "{at}", 407, "proxy requires a valid user name"),
+    ("https", "{at}", 407, "proxy requires a valid user name"),
+    ("https", "{at}", 403, "proxy refused"), ("https", "{closed}", 0, "proxy cannot be reached"),
+    ("https", "127.0.0.1:port", 0, "the proxy URL"),
 ])
 def test_a_proxy_is_named_without_its_password(mirror, closed, monkeypatch, scheme, proxy, status, words):
     mirror.replies = [head(status)]
@@ -188,7 +190,7 @@ def test_a_name_that_is_not_found_or_is_searched_for_ever(mirror, monkeypatch):
     assert "connect to the internet" in failure()
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_: unknown(mirror.over.wait()))
     monkeypatch.setattr(download, "PATIENCE", 0.05)
-    assert "silent" in failure()
+    assert "the download stalled" in failure()
 
 
 def test_certificates_that_are_missing_or_not_trusted(mirror, monkeypatch, tmp_path):
@@ -197,7 +199,7 @@ def test_certificates_that_are_missing_or_not_trusted(mirror, monkeypatch, tmp_p
 
     monkeypatch.setenv("DSLAB_MAVEN", f"https://{USER}@{mirror.at}")
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(tmp_path / "missing"))
-    assert "names are missing" in failure()
+    assert "CURL_CA_BUNDLE is missing" in failure()
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(tmp_path))
     monkeypatch.setattr(ssl.SSLSocket, "do_handshake", untrusted)
     assert "not trusted" in failure()

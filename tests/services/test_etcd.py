@@ -104,7 +104,7 @@ def test_without_a_majority_nothing_is_answered(cluster):
         cluster.put("x", "lost", member="m3", seconds=1)
     with pytest.raises(NoAnswerError, match="m3 "):
         cluster.get("x", member="m3", seconds=1)
-    with pytest.raises(NoAnswerError, match="m1 does not answer: ConnectionRefusedError"):
+    with pytest.raises(NoAnswerError, match="m1 is not responding: ConnectionRefusedError"):
         cluster.get("x", member="m1")
     assert {m: about["role"] for m, about in cluster.status().items() if m != "m3"} == {"m1": "down", "m2": "down"}
     cluster.start("m1")
@@ -133,11 +133,13 @@ def no_etcd(monkeypatch, tmp_path):
 
 def test_where_it_is_not_installed_one_sentence_says_how_to_get_it(no_etcd):
     """The notebook shows the simulator's times and the notice."""
-    with pytest.raises(ServiceError, match=r"^etcd is not installed; get it: .*apt-get install etcd-server"), etcd():
+    words = r"^etcd is not installed; get it from .*apt-get install etcd-server"
+    with pytest.raises(ServiceError, match=words), etcd():
         pass
     downtimes = compare_downtime(raft.cluster(3), trials=3)
     assert list(downtimes.times) == ["simulator"] and len(downtimes.times["simulator"]) == 3
-    assert str(downtimes).splitlines()[-1].startswith("Nothing was measured: etcd is not installed; get it: etcd.io;")
+    last = str(downtimes).splitlines()[-1]
+    assert last.startswith("Nothing was measured: etcd is not installed; get it from etcd.io,")
 
 
 @pytest.mark.parametrize(
@@ -155,7 +157,7 @@ def test_another_program_of_that_name_is_not_taken_for_it(no_etcd, text, words):
 @pytest.mark.parametrize("nodes", [0, 10, "three", None])
 def test_a_wrong_number_of_members_is_refused(nodes):
     """Before anything starts."""
-    with pytest.raises(ServiceError, match="has 1 to 9 members"), etcd(nodes):
+    with pytest.raises(ServiceError, match="must have 1 to 9 members"), etcd(nodes):
         pass
 
 
@@ -179,7 +181,7 @@ def test_the_probe_and_the_doctor_refuse_too_old_a_version(no_etcd, version, old
     stand_in(no_etcd, version)
     for found in (probe(), find.__wrapped__("etcd")):
         assert (found.path is None) == old
-        assert found.why_not.startswith(f"etcd {version} is too old, 3.4 or newer is needed") == old
+        assert found.why_not.startswith(f"etcd {version} is too old (requires 3.4 or newer)") == old
 
 
 @pytest.mark.parametrize(("arch", "refusal"), [
@@ -190,7 +192,7 @@ def test_it_starts_on_any_architecture_and_its_last_words_are_told(no_etcd, arch
     """The program's architecture counts, which need not be the kernel's."""
     stand_in(no_etcd, "3.5.1", f'[ "$ETCD_UNSUPPORTED_ARCH" = {arch} ] || {{ {refusal}; exit 1; }}')
     assert probe().version == find.__wrapped__("etcd").version == "3.5.1"
-    with pytest.raises(ServiceError, match="m1 has ended by itself; it printed last: 'goodbye'"), etcd(1):
+    with pytest.raises(ServiceError, match="m1 exited unexpectedly; its last output was: 'goodbye'"), etcd(1):
         pass
 
 
@@ -260,7 +262,7 @@ def test_programs_end_with_their_keeper():
     pid = keeper.start("p", ["sleep", "600"])
     os.kill(keeper._process.pid, signal.SIGKILL)
     eventually(lambda: not lives(pid))
-    with pytest.raises(ServiceError, match="the process that runs these programs has ended; start them again"):
+    with pytest.raises(ServiceError, match="the process that runs these programs has exited; start them again"):
         keeper.alive("p")
     keeper.stop()
 

@@ -79,7 +79,7 @@ def test_the_bar_counts_every_byte_and_afterwards_no_network_is_needed(repositor
 
 
 @pytest.mark.parametrize(("arrives", "words"), [
-    (b"evil" * 10, "other bytes"), (b"he", "can't be fetched"), (None, "can't be fetched"),
+    (b"evil" * 10, "wrong checksum"), (b"he", "cannot be fetched"), (None, "cannot be fetched"),
 ], ids=["changed", "cut off", "not there"])
 def test_a_bad_download_is_not_kept_and_the_next_one_goes_on(repository, arrives, words):
     served, asked = repository
@@ -95,7 +95,7 @@ def test_a_bad_download_is_not_kept_and_the_next_one_goes_on(repository, arrives
 
 def test_a_folder_that_cannot_be_written_is_named(repository, tmp_path, monkeypatch):
     monkeypatch.setenv("DSLAB_JARS", str(tmp_path / "java" / "below a file"))
-    with pytest.raises(installed.NotInstalledError, match=r"can't be saved in .*set DSLAB_JARS"):
+    with pytest.raises(installed.NotInstalledError, match=r"cannot be saved in .*set DSLAB_JARS"):
         installed.provide("zookeeper")
 
 
@@ -135,7 +135,7 @@ def test_the_command_says_what_is_there_or_what_to_do(repository, monkeypatch, c
     assert said.out.startswith("ZooKeeper 3.9.0 is in") and "Fetching ZooKeeper: 100%" in said.err
     monkeypatch.setenv("DSLAB_JAVA", "none")
     assert command.main(["zookeeper"]) == 1
-    assert "needs Java 8 or newer; let the variable DSLAB_JAVA name one" in capsys.readouterr().err
+    assert "needs Java 8 or newer; point DSLAB_JAVA to a suitable version" in capsys.readouterr().err
 
 
 def test_the_command_goes_on_after_a_system_that_fails(repository, monkeypatch, capsys):

@@ -64,9 +64,9 @@ def test_three_brokers_fit_into_700_mb_and_listen_on_the_loopback_only(cluster):
 def test_mistakes_are_told_in_a_sentence(cluster):
     cluster.create_topic("once")
     for call, words in [(lambda: cluster.create_topic("once"), "already exists"),
-                        (lambda: cluster.create_topic("none", 0), "does not create the topic 'none'"),
+                        (lambda: cluster.create_topic("none", 0), "could not create the topic 'none'"),
                         (lambda: cluster.create_topic("far", [["b4"]]), "members are b1, b2, b3"),
-                        (lambda: cluster.leader("twice"), "make it with `create_topic`"),
+                        (lambda: cluster.leader("twice"), "create it with `create_topic`"),
                         (lambda: cluster.leader("once", 1), "partitions 0 to 0")]:
         with pytest.raises(ServiceError, match=words):
             call()
@@ -112,7 +112,7 @@ def test_a_topic_grows_and_goes(cluster):
     cluster.add_partition("grows", ["b3", "b1", "b2"])
     assert [cluster.leader("grows", 1), len(cluster.partitions("grows"))] == ["b3", 2]
     cluster.delete_topics(["grows"])
-    with pytest.raises(ServiceError, match="does not delete grows"):
+    with pytest.raises(ServiceError, match="could not delete grows"):
         cluster.delete_topics(["grows"])
 
 

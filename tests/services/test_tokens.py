@@ -102,7 +102,7 @@ def test_a_list_may_do_what_a_set_may_not(second):
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "said"), [
     ("one-kid-for-signing-and-encrypting", ""), ("one-kid-for-two-algorithms", ""), ("two-audiences", ""),
-    ("bearer-in-front", "begins with 'Bearer'"), ("no-key-set-at-all", "JWK set is at the address `jwks_uri`")])
+    ("bearer-in-front", "begins with 'Bearer'"), ("no-key-set-at-all", "JWK set is at the URL in `jwks_uri`")])
 def test_calls_as_people_write_them(name, said):
     with pytest.raises(TokenRefused, match=said) if said else nullcontext():
         runpy.run_path(str(INPUTS / "answers" / f"k8-{name}.py"))
@@ -114,7 +114,7 @@ def test_a_repeated_kid_matters_only_if_the_token_could_mean_two_keys():
                    [{**twin, "crv": "X25519"}], [{**twin, "kid": "old"}, {**mine, "kid": "old"}]):
         for keys in ([*others, mine], [mine, *others]):
             assert verify(token, {"keys": keys}) == {}
-            assert "does not fit" in str(refusal(sign({}, OTHER, kid="login"), {"keys": keys}))
+            assert "does not match" in str(refusal(sign({}, OTHER, kid="login"), {"keys": keys}))
 
 
 def test_a_key_may_be_written_in_plain_base64():

@@ -110,9 +110,9 @@ def test_each_failure_is_one_sentence_and_the_visitor_can_go_on(visit):
         alice.open(f"https://shop.test/empty?status={status}")
         assert (alice.status, alice.text) == (status, "")
     alice.open("https://shop.test/")
-    with pytest.raises(VisitError, match='no link or button "Pay"'):
+    with pytest.raises(VisitError, match='cannot find the link or button "Pay"'):
         alice.click("Pay")
-    with pytest.raises(VisitError, match='no field "csrf"'):
+    with pytest.raises(VisitError, match='cannot find the field "csrf"'):
         alice.fill("csrf", "")
     with pytest.raises(VisitError, match="no such site"):
         alice.click("File")
@@ -131,7 +131,7 @@ def test_a_backslash_in_a_redirect_counts_as_a_slash():
 
 def test_a_header_with_a_line_break_is_refused():
     web = Web({"a.test": lambda _, start: start("200 OK", [("x", "1\r\nlocation: /")]) and []})
-    with pytest.raises(VisitError, match="can't read"):
+    with pytest.raises(VisitError, match="cannot read"):
         web.session("Alice").get("https://a.test/")
 
 

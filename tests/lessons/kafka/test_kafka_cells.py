@@ -87,7 +87,7 @@ def test_an_order_that_is_shipped_twice_or_never_is_told(capsys, tmp_path):
     assert capsys.readouterr().out.endswith("Shipped: 2 2\n")
     lab.save(tmp_path / "run.json")
     chart = show_recording(tmp_path / "run.json")
-    assert in_order(["c1 commits offset 1", "c1 crashes", "c2 will get 1 message again", "Order `2` is shipped again"],
+    assert in_order(["c1 commits offset 1", "c1 crashes", "c2 will reread 1 message", "Order `2` is shipped again"],
                     headlines(chart))
     assert broken(chart) == {"Each order once": "Order `2` is shipped again", "No order lost": "c1 crashes"}
 
@@ -164,10 +164,10 @@ def test_a_mistake_in_a_lab_is_told_in_a_sentence_and_no_client_stays(monkeypatc
         p1, other = library.Producer(lab.settings("p1")), library.Producer({"log_level": 0})
         for call, words in [
             (lambda: lab.create_topic("orders"), "already"), (lambda: lab.create_topic("../up"), "letters, digits"),
-            (lambda: lab.create_topic("many", 99), "room for 8"), (lambda: lab.create_topic("a", copies=4), "1 to 3"),
-            (lambda: lab.create_topic("a", settings={"segment.ms": 1}), "does not take the topic setting"),
+            (lambda: lab.create_topic("many", 99), "supports 8"), (lambda: lab.create_topic("a", copies=4), "1 to 3"),
+            (lambda: lab.create_topic("a", settings={"segment.ms": 1}), "does not support the topic setting"),
             (lambda: lab.create_topic("a", settings={"min.insync.replicas": 4}), "1, 2 or 3"),
-            (lambda: lab.settings("p1"), "new name"), (lambda: lab.consumer("c1", "other"), "create it first"),
+            (lambda: lab.settings("p1"), "unique name"), (lambda: lab.consumer("c1", "other"), "create it first"),
             (lambda: lab.delay("b1", 1), "its clients: p1"), (lambda: lab.delay("p1", -1), "0 to 60"),
             (lambda: lab.hold_up("b1").__enter__(), "its clients: p1"),
             (lambda: lab.committed("shop", "orders", 1), "no partition 1"), (lambda: lab.ship(None), "an order left"),
@@ -200,15 +200,15 @@ def test_each_cell_that_needs_three_brokers_has_its_recordings():
 
 
 @pytest.mark.parametrize(("title", "printed", "wanted"), [
-    ("lonely_leader", "", ["p1 gets the acknowledgement of `4`", "b1 crashes", "`4` is gone", "b1 is in sync again"]),
+    ("lonely_leader", "", ["p1 gets an acknowledgement for `4`", "b1 crashes", "`4` is gone", "b1 is in sync again"]),
     ("crash_the_leader acks=all", "Stored: 1 2 3 4 5 6\nLost: nothing\n", ["b1 crashes", "The run is over"]),
     ("crash_the_leader acks=1", "Lost: 4 5 6\n", ["b1 crashes", "`4`, `5` and `6` are gone"]),
     ("outdated_copy unclean=True", "Lost: 4 5 6\n", ["b2 is no longer in sync", "`4`, `5` and `6` are gone"]),
-    ("outdated_copy unclean=False", "Lost: nothing\n", ["orders 0 has no leader", "b1 leads orders 0 now"]),
+    ("outdated_copy unclean=False", "Lost: nothing\n", ["orders 0 has no leader", "b1 becomes leader of orders 0"]),
     ("late_request idempotence=False", "reads: placed cancelled placed\n", []),
     ("late_request idempotence=True", "reads: placed cancelled\n", []),
     ("slow_reply idempotence=False", "2 (more than once) 3\nLost: nothing\n", ["b1 stores `2` again"]),
-    ("slow_reply idempotence=True", "Stored: 1 2 3\nLost: nothing\n", ["b3 is paused", "b3 goes on"]),
+    ("slow_reply idempotence=True", "Stored: 1 2 3\nLost: nothing\n", ["b3 is paused", "b3 resumes"]),
     ("crash_in_a_transaction", "gets 1 2 3 4 at the offsets 0 1 3 4\nThe end offset is 6\n",
      ["p1 crashes", "p2 aborts the unfinished transaction"]),
 ])
@@ -244,7 +244,7 @@ def test_the_lag_is_what_can_be_read_after_the_committed_offset():
 
 @pytest.mark.parametrize(("groups", "reason"), [
     ("ab", "Several groups have read it, and each group has its own offsets."),
-    ("a", "Kafka has delivered it only once."),
+    ("a", "Kafka delivered it only once."),
 ])
 def test_no_crash_is_blamed_for_a_second_shipment_without_one(groups, reason):
     with KafkaLab(chart=False) as lab:

@@ -53,7 +53,7 @@ DESIGNS = {
     "time-as-id": (ORDERS, BY_TIME, "plain", "Which order do you skip"),
     "strips-products": (ORDERS, {".decode()": ".decode().strip()"}, "plain", "the product's name"),
     "restores-to-its-position": (WORDS, {READ_ALL: READ_TO_THE_END + BY_POSITION}, "crash", ""),
-    "restores-to-the-end-offset": (WORDS, {READ_ALL: READ_TO_THE_END}, "plain", "marker takes an offset"),
+    "restores-to-the-end-offset": (WORDS, {READ_ALL: READ_TO_THE_END}, "plain", "marker occupies an offset"),
     "restores-the-highest-text": (WORDS, {'kafka.read_all("counts")': BY_TEXT}, "plain", "counts so far"),
     "long-transactions": (WORDS, {'"acks": "all"': '"transaction.timeout.ms": 3_600_000'}, "plain", "INVALID_TRANS"),
     "short-sessions": (WORDS, {'"group.id"': '"session.timeout.ms": 500, "group.id"'}, "plain", "INVALID_SESSION"),

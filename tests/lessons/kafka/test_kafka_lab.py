@@ -133,7 +133,7 @@ def test_counts_that_are_read_before_init_transactions_are_stale(monkeypatch):
 def test_an_unclean_election_among_two_replicas_loses_acknowledged_counts(monkeypatch):
     monkeypatch.delenv("DSLAB_KAFKA")
     answer = defined(given("labs"))["word_count"](2, {"min.insync.replicas": 1, "unclean.leader.election.enable": True})
-    assert "The new leader lacks counts" in verdict(answer, "broker")
+    assert "The new leader is missing counts" in verdict(answer, "broker")
 
 
 def test_a_bare_commit_does_not_take_the_offset_of_the_next_message(stage):
@@ -151,20 +151,20 @@ def test_a_timeout_that_is_far_too_short_loses_no_message():
 
 
 @pytest.mark.parametrize(("body", "words"), [
-    ("pass", "Under which name"), ("while True: pass", "computed, slept or waited"),
-    ("while True: db.get('a')", "1000 calls"), ("__import__('os')._exit(0)", "process has ended"),
+    ("pass", "Under which name"), ("while True: pass", "computing, sleeping or waiting"),
+    ("while True: db.get('a')", "1000 calls"), ("__import__('os')._exit(0)", "process has exited"),
     ("db.put({consumer.poll().value(): 1})", ".decode()"),
     ("while True: consumer.poll(1).value()", "Which value is None"),
-    ("db._call('put', [], 2)", "can't be called with"),
-    ("p = Producer(BROKERS); p.produce('orders', 'tea'); p.flush()", "only reads 'orders'"),
-    ("a = AdminClient(BROKERS); a.delete_topics(['orders'])['orders'].result()", "does not offer that call"),
+    ("db._call('put', [], 2)", "cannot be called with"),
+    ("p = Producer(BROKERS); p.produce('orders', 'tea'); p.flush()", "only reads from 'orders'"),
+    ("a = AdminClient(BROKERS); a.delete_topics(['orders'])['orders'].result()", "does not support that library call"),
     ("p = Producer(BROKERS); p.produce('orders', 'x' * 200_000); p.flush()", "more than 100 kB"),
     ("a = AdminClient(BROKERS); a.create_topics([NewTopic('big', 1, 1)])['big'].result(); "
      "p = Producer(BROKERS | {'compression.type': 'zstd'}); p.produce('big', 'x' * 900_000); p.flush()",
      "100000 bytes"),
 ])
 def test_an_odd_answer_is_told_what_happened(body, words, monkeypatch):
-    if words.startswith("computed"):
+    if words.startswith("computing"):
         monkeypatch.setattr(waiting, "PATIENCE", 0.5)
     assert words in verdict(function(
         "from confluent_kafka import Producer\nfrom confluent_kafka.admin import AdminClient, NewTopic\n"
@@ -179,18 +179,18 @@ def test_a_client_without_the_brokers_address_is_asked_for_it(monkeypatch):
 
 def test_a_check_that_waits_too_long_says_too_busy_and_gives_no_verdict(monkeypatch):
     monkeypatch.setattr(waiting, "LONGEST", 0)
-    with pytest.raises(MachineError, match="too busy; your function has waited for"):
+    with pytest.raises(MachineError, match="too busy; your function was kept waiting for"):
         verdict(function(answers()["count-once-reference"][1]), "plain")
 
 
 def test_the_run_of_a_failed_check_has_its_reads_sends_and_commits_and_no_process_stays(stage):
     before = psutil.Process().children()
     trial = Trial(stage, function(answers()["survive-a-broker-mutant-saves-last"][1]), "lines", 2, has_database=False)
-    with pytest.raises(WrongError, match="last count"):
+    with pytest.raises(WrongError, match="final count"):
         words.crash(trial)
     kinds = {one.kind for one in read_recording(stage.trace()).moments}
     assert kinds >= {"read", "begin", "send", "confirm", "commit", "save", "crash", "restart"}
-    assert any(headline.endswith("starts again") for headline in headlines(dslab.show_recording(stage.trace())))
+    assert any(headline.endswith("restarts") for headline in headlines(dslab.show_recording(stage.trace())))
     assert psutil.Process().children() == before
 
 

@@ -34,7 +34,7 @@ def _one_cluster():
         ({}, at(300, "lose_disk", node="b1"), "keep their disks"),
         ({"consumers": 1}, CUT, "consumers=0"),
         ({"nodes": 5}, CUT, "three brokers"),
-        ({"partitions": 9}, CUT, "room for 8"),
+        ({"partitions": 9}, CUT, "at most 8"),
         ({"acks": 1, "idempotence": True}, CUT, "idempotence only with"),
         ({}, CUT, "needs the real Kafka"),
     ],

@@ -45,8 +45,8 @@ def test_a_damaged_request_is_refused_or_can_be_passed_on(kind):
 
 
 @pytest.mark.parametrize(("data", "words"), [
-    (b"\x16\x03\x01\x02\x00", "an encrypted one"), (b"\0\0\0\x02hi", "no plain request"),
-    (b"\0\0\0\x04\0\x14\0\x01", "DeleteTopics"), (b"\0\0\0\x04\0\x01\0\x10", "version 16 of the request Fetch"),
+    (b"\x16\x03\x01\x02\x00", "an encrypted one"), (b"\0\0\0\x02hi", "not a plain Kafka request"),
+    (b"\0\0\0\x04\0\x14\0\x01", "DeleteTopics"), (b"\0\0\0\x04\0\x01\0\x10", "version 16 of the Fetch request"),
 ])
 def test_the_relay_closes_a_connection_that_brings_something_else(data, words):
     pytest.importorskip("confluent_kafka")
@@ -67,4 +67,4 @@ def test_the_relay_of_a_lab_says_why_it_drops_a_connection(capsys):
         with socket.create_connection((host, int(port))) as client:
             client.sendall(b"\0\0\0\x04\0\x14\0\x01")
             assert client.recv(1) == b""
-    assert "does not pass on the request DeleteTopics" in capsys.readouterr().err
+    assert "does not forward a request of type DeleteTopics" in capsys.readouterr().err

@@ -20,12 +20,12 @@ POLLS, KAZOO, ENSURES = ((INPUTS / f"{name}.py").read_text("utf-8")
 
 @pytest.mark.parametrize(("answer", "trial", "words"), [
     (POLLS, "missed", "waits for a node that is gone"),
-    (POLLS, "watches", "asks again and again"),
-    (KAZOO, "race", "ready-made lock of kazoo"),
-    ("def in_line(zk, job):\n    zk.Election('/line').run(job.run)", "missed", "ready-made lock of kazoo"),
-    (ENSURES, "race", "c2 itself has created it, as a node that is not ephemeral"),
-    (ENSURES.replace("except NodeExistsError", "except KeyError"), "race", "c2 itself has created it"),
-    ("def with_lock(zk, job):\n    zk.create('/my-lock')\n    job.run()", "race", "a node with another path"),
+    (POLLS, "watches", "keeps polling"),
+    (KAZOO, "race", "kazoo's ready-made locks"),
+    ("def in_line(zk, job):\n    zk.Election('/line').run(job.run)", "missed", "kazoo's ready-made locks"),
+    (ENSURES, "race", "c2 itself created it, as a non-ephemeral node"),
+    (ENSURES.replace("except NodeExistsError", "except KeyError"), "race", "c2 itself created it"),
+    ("def with_lock(zk, job):\n    zk.create('/my-lock')\n    job.run()", "race", "a node with a different path"),
 ], ids=["missed", "polls", "Lock", "Election", "ensure_path", "ensure_path raises", "another path"])
 def test_the_check_names_the_cause(answer, trial, words, monkeypatch):
     monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")

@@ -76,10 +76,10 @@ def test_the_chart_tells_what_the_file_holds(paused):
     recording = read_recording(lab.trace)
     assert [f"{one.client}: {one.text}" for one in recording.lines] == lines
     chart = show_recording(lab.trace)
-    assert in_order(["c1 creates `/lock`", "c2 watches `/lock`", "c1 is paused", "c1's session ends",
+    assert in_order(["c1 creates `/lock`", "c2 watches `/lock`", "c1 is paused", "c1's session expires",
                      "c2 is told that `/lock` is gone", "c2 creates `/lock`", "c1 wakes up", "The run has ended"],
                     replays.headlines(chart))
-    assert replays.broken(chart) == {"One client at work": "c2 begins its job",
+    assert replays.broken(chart) == {"One client at work": "c2 starts its job",
                                      "Jobs are not mixed": "c1 writes `line 2`"}
     assert chart.spec["system"] == "Stand-in, not ZooKeeper"
 
@@ -112,8 +112,8 @@ def test_a_saved_run_plays_again(paused, tmp_path):
 
 
 @pytest.mark.parametrize(("text", "words"), [
-    (None, "can't be read"), ("", "not JSON"), ("[1]", "not a trace"),
-    (dslab.simulate(dslab.raft.cluster(3), seed=1, until=100).to_json(), "no recording of a ZooKeeper lab"),
+    (None, "cannot read"), ("", "not valid JSON"), ("[1]", "not a trace"),
+    (dslab.simulate(dslab.raft.cluster(3), seed=1, until=100).to_json(), "not a recording of a ZooKeeper lab"),
 ], ids=["missing", "empty", "other JSON", "simulated"])
 def test_another_file_is_refused_in_a_sentence(text, words, tmp_path):
     if text is not None:
@@ -174,7 +174,7 @@ def test_a_recording_that_is_full_says_so(monkeypatch, shown):
 def test_a_mistake_in_a_lab_is_told_in_a_sentence():
     with ZooKeeperLab(chart=False) as lab:
         lab.connect("c1")
-        for call, words in [(lambda: lab.connect("c1"), "new name"), (lambda: lab.crash("c1"), "lab.start"),
+        for call, words in [(lambda: lab.connect("c1"), "unique name"), (lambda: lab.crash("c1"), "lab.start"),
                             (lambda: lab.connect("c2", server="z9"), "z1, z2, z3"), (lambda: lab.wait("5"), "0 to 60"),
                             (lambda: lab.start("c2", recipes.simple_lock, session=0), "1 to 120"),
                             (lambda: lab.cut_off("c9"), "connect it first"), (lambda: lab.reconnect("c1"), "not cut"),
@@ -204,11 +204,11 @@ def test_the_buttons_of_the_playground_bring_their_faults():
 
     try:
         for button, words in [("Start", "writes"), ("Crash the leader", "is the new leader"),
-                              ("Restart z2", "z2 starts again")]:
+                              ("Restart z2", "z2 restarts")]:
             chart.press(button)
             told(words)
         for verb, args, words in [("pause", {"node": "c3"}, "c3 is paused"), ("crash", {"node": "c3"}, "c3 crashes"),
-                                  ("resume", {"node": "z1"}, ""), ("restart", {"node": "c3"}, "c3 starts again"),
+                                  ("resume", {"node": "z1"}, ""), ("restart", {"node": "c3"}, "c3 restarts"),
                                   ("partition", {"groups": [["z1", "c1"]]}, "splits"), ("heal", {}, "heals")]:
             chart._receive(chart, {"do": "steer", "verb": verb, "args": args}, [])  # as a node's menu does
             told(words)
@@ -237,9 +237,10 @@ def test_kazoos_own_lock_survives_what_a_students_must(capsys):
 
 
 @pytest.mark.parametrize(("body", "words"), [
-    ("import os; os._exit(0)", "its process has ended"), ("job.write('line 1', '7')", "a token is a whole number"),
+    ("import os; os._exit(0)", "its process has exited"),
+    ("job.write('line 1', '7')", "a token must be a non-negative integer"),
     ("job.run()", "works without such a node"),
-    ("job.lines = ['hello']; recipes.simple_lock(zk, job)", "something else as its line 1"),
+    ("job.lines = ['hello']; recipes.simple_lock(zk, job)", "something else as line 1"),
 ])
 def test_an_odd_answer_is_told_what_happened(body, words):
     with pytest.raises(CheckFailed, match=words):

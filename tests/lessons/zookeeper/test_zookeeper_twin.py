@@ -32,9 +32,9 @@ def nothing_starts(monkeypatch):
         ([PAUSE, action("drop_next", "z1", "z3", at=310)], {}, 'drop_next("z1", "z3", at=310)'),
         ([action("cut", "z1", "z3", at=310)], {}, "both directions"),
         ([action("crash", "file", at=310)], {}, "the real file never fails"),
-        ([action("request", "unlock", client="c2", at=290)], {}, "can't stop waiting"),
+        ([action("request", "unlock", client="c2", at=290)], {}, "cannot stop waiting"),
         ([PAUSE], {"nodes": 5}, "three servers"),
-        ([], {}, "no fault yet"),
+        ([], {}, "no faults in the lab yet"),
         ([PAUSE], {}, "needs the real ZooKeeper"),
     ],
 )
@@ -51,7 +51,7 @@ def test_it_does_nothing_in_grading_or_when_a_program_runs_the_notebook(nothing_
 
 
 def test_another_lab_is_refused():
-    with pytest.raises(DslabError, match="model of ZooKeeper or Kafka"):
+    with pytest.raises(DslabError, match="ZooKeeper or Kafka model"):
         repeat_for_real(Lab(raft.cluster(3), until=10))
 
 
@@ -61,7 +61,7 @@ def test_a_difference_is_said_and_marked(monkeypatch, capsys):
     monkeypatch.setattr(run.ZooKeeperTwin, "compare", lambda *_: comparison)
     repeat_for_real(lab_with(PAUSE))
     verdict, _, first, second = capsys.readouterr().out.splitlines()
-    assert "ended differently" in verdict and "It left the way." in verdict
+    assert "had different outcomes" in verdict and "It left the way." in verdict
     assert first.split() == ["A?", "yes", "no", "differs"] and second.split() == ["B?", "no", "no"]
 
 

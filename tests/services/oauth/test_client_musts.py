@@ -166,7 +166,8 @@ def test_the_shop_sends_nothing_to_a_site_with_a_wrong_certificate(scene, site, 
     authority = Authority() if flaw == "authority" else scene.web.trust.authority
     scene.web.identities[site] = authority.issue("other.test" if flaw == "name" else site, expired=flaw == "expired")
     if flaw:
-        with pytest.raises(VisitError, match=f"prints.test sends nothing to {site}, which shows a wrong certificate"):
+        words = f"prints.test does not send anything to {site}, because that site presents an invalid certificate"
+        with pytest.raises(VisitError, match=words):
             scene.finish(scene.begin())
     else:
         assert scene.finish(scene.begin())

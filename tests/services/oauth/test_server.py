@@ -59,7 +59,7 @@ def is_plain_error(fields):
 
 def test_registration_needs_full_https_addresses():
     for uris in [(), CALLBACK, ("/callback",), ("https:///a",), ("http://prints.test/",), (CALLBACK + "#",)]:
-        with pytest.raises(ValueError, match="redirect address"):
+        with pytest.raises(ValueError, match="redirect URI"):
             Client("prints", "Print Shop", uris)
     with pytest.raises(ValueError, match="same id"):
         AuthorizationServer(ISSUER, clients=CLIENTS * 2, users={}, audience=API)
@@ -134,7 +134,7 @@ def test_each_switch_removes_its_defence_and_no_other(off):
 def test_no_code_without_login_and_consent(flow):
     page = flow.ask()
     for fields in [{}, {"username": "alice"}, {"username": "alice", "password": "builder"}, {"username": "nobody"}]:
-        assert "password is wrong" in flow.submit(page, decision="allow", **fields).text
+        assert "Incorrect user name or password" in flow.submit(page, decision="allow", **fields).text
     assert flow.code()
     page = flow.ask(decision="allow", csrf=csrf(flow.ask()))
     assert "Print Shop" in page.text and re.findall("<li>(.*?)</li>", page.text) == ["See your photos"]

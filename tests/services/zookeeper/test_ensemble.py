@@ -71,7 +71,7 @@ def test_sessions_survive_the_leader_and_a_lost_majority(ensemble, connect):
     assert second != first and roles(ensemble) == ["down", "follower", "leader"]
     assert zk.retry(zk.exists, node).ephemeralOwner == zk.client_id[0]
     ensemble.crash(second)
-    with pytest.raises(ServiceError, match="only 1 of 3 members run"):
+    with pytest.raises(ServiceError, match=r"too few members are running \(1 of 3\)"):
         ensemble.leader()
     for member in first, second:
         ensemble.restart(member)
@@ -127,7 +127,7 @@ def test_mistakes_are_told_in_a_sentence(ensemble):
     for call, words in [(lambda: ensemble.crash("n1"), "members are z1, z2, z3"),
                         (lambda: ensemble.restart("z1"), "has not crashed"),
                         (lambda: ensemble.delay("z1", 9), "from 0 to 3 seconds"),
-                        (lambda: zookeeper(0).__enter__(), "1 to 9 members")]:
+                        (lambda: zookeeper(0).__enter__(), "members must be from 1 to 9")]:
         with pytest.raises(ServiceError, match=words):
             call()
 
@@ -232,7 +232,7 @@ def test_a_member_that_ends_at_its_start_is_reported_with_the_cause():
     with zookeeper(1) as alone:
         alone.crash("z1")
         with socket.create_server(("127.0.0.1", alone.ports["z1"])), pytest.raises(
-                ServiceError, match=r"z1 has ended by itself.*BindException"):
+                ServiceError, match=r"(?s)z1 exited unexpectedly.*BindException"):
             alone.restart("z1")
 
 
