@@ -63,7 +63,7 @@ LAYOUTS = {
     "copy-below-stub": Layout([ANSWER, copy(MARKER + RIGHT), CHECK], 1, f"{SECOND}, because the first is unchanged"),
     "stub-below": Layout([original(RIGHT), copy(STUB), CHECK], 1, FIRST),
     "copy-after-check": Layout([ANSWER, CHECK, copy(RIGHT)], 1, SECOND),
-    "three-cells": Layout([ANSWER, copy(WRONG), copy(RIGHT, "again"), CHECK], 0, "3 answer cells, and the second"),
+    "three-cells": Layout([ANSWER, copy(WRONG), copy(RIGHT, "again"), CHECK], 0, "3 answer cells, but only the second"),
     "broken-copy": Layout([original(RIGHT), copy("def echo_back(:"), CHECK], 1, FIRST),
     "emptied-copy": Layout([original(RIGHT), copy(""), CHECK], 1),
     "pasted-text": Layout([ANSWER, new(MARKER + RIGHT), CHECK], 1, SECOND),
@@ -150,4 +150,4 @@ def test_the_same_holds_for_a_notebook_of_nbgrader(first, second, points, extra,
     assert graded(model, path)["json"]["checks"][0]["points"] == points
     assert nbval(path).returncode == (0 if points else 1)
     lines = standing(path)
-    assert lines[0] == "Which cell counts" and f"You have {points} of the 1" in lines[-1]
+    assert lines[0] == "Which cell counts" and f"You have {points} of 1 visible" in lines[-1]

@@ -125,7 +125,7 @@ def test_old_notebooks_have_points_as_text(points, total):
 @pytest.mark.parametrize("points", ["many", True, 1e300, float("nan"), [1]])
 def test_points_that_are_no_number_are_refused(points):
     """They would count nothing, and nobody would see it."""
-    with pytest.raises(HandInError, match=r'its cell "test_square_one" is worth .* no number'):
+    with pytest.raises(HandInError, match=r'its cell "test_square_one" has an invalid number of points'):
         assignment_of(with_points(points), "hw1")
 
 
@@ -184,7 +184,7 @@ def test_marks_that_a_configuration_changes_are_known(tmp_path):
     assert [file.name for file in (tmp_path / "out").glob("[!.]*")] == ["hw1.ipynb"]
     assert "square(2) == 4" in given and not [one for one in ("x * x", "81", "ANSWER", "VVV") if one in given]
     (tmp_path / "nbgrader_config.py").write_text(CONFIG.replace('"VVV"', '"V" * 3'))
-    with pytest.raises(HandInError, match="changes a mark in a way that is not read here"):
+    with pytest.raises(HandInError, match="redefines a marker in an unsupported way"):
         read_assignment(path)
 
 

@@ -114,7 +114,7 @@ def test_without_landlock_the_build_fails(built, options, status):
     command = [sys.executable, ROOT / "tests/inputs/outside/like_docker.py", *options, "bash", "-c", check]
     done = subprocess.run(command, cwd=built / "source", env=variables, capture_output=True, text=True, check=False)
     assert done.returncode == status, done.stderr
-    assert ("would grade nothing" in done.stderr and "no Landlock" in done.stderr) == bool(status)
+    assert ("would not be able to grade anything" in done.stderr and "no Landlock" in done.stderr) == bool(status)
 
 
 READ_HIDDEN_FILE = """
@@ -152,7 +152,7 @@ def test_running_as_nobody_does_not_replace_landlock(layers, read):
 def test_landlock_alone_is_not_enough(monkeypatch, missing):
     layers = [layer._replace(works=layer.name not in ("mount", missing)) for layer in confinement.probe()]
     monkeypatch.setattr(confinement, "probe", lambda: layers)
-    with pytest.raises(ClassroomError, match="can't isolate"):
+    with pytest.raises(ClassroomError, match="cannot isolate"):
         autograder.safe_layers()
 
 
@@ -181,4 +181,4 @@ def test_a_required_exercise_with_a_real_program_is_refused(built):
 
 def test_the_students_copy_is_refused(tmp_path, capsys):
     assert autograder_zip.main([str(ROOT / "notebooks/02-consensus.ipynb"), "--out", str(tmp_path / "hw.zip")]) == 2
-    assert "students' copy" in capsys.readouterr().err
+    assert "student version" in capsys.readouterr().err

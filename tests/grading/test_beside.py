@@ -72,14 +72,14 @@ def test_they_are_released_with_it(folder, tmp_path, capsys):
     assert capsys.readouterr().out.splitlines()[1:] == ["  with table.csv, which has changed"]
     (folder / "helpers.py").write_text('assert square(9) == int(open("expected.txt").read())')
     assert main(arguments) == 1
-    assert 'the file "helpers.py" beside it shows a line of the hidden check' in capsys.readouterr().err
+    assert 'the file "helpers.py" beside the notebook reveals a line of the hidden check' in capsys.readouterr().err
 
 
 def test_too_much_is_refused(folder, monkeypatch):
     """The limits are said; a folder that has too much was perhaps not meant."""
     notebook = read_notebook(folder / "hw1.ipynb")
     monkeypatch.setattr(support_files, "MAX_FILES", 5)
-    with pytest.raises(HandInError, match="at most 5 files of 100 MB"):
+    with pytest.raises(HandInError, match="the limit is 5 files and 100 MB"):
         read_beside(folder / "hw1.ipynb", notebook)
     monkeypatch.setattr(support_files, "MAX_FILES", 1)
     for name in ("helpers.py", "map.png", "more.csv", "setup.py", "table.csv"):

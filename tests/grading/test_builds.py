@@ -19,7 +19,7 @@ def run_of_the_course():
 
 @pytest.mark.parametrize("name", [name for name in SHORT_CUTS if "program" not in name])
 def test_the_first_check_says_that_a_short_cut_gets_nothing(name):
-    assert "runs a server of the course (dslab.protocols." in " ".join(first_reply(name).split())
+    assert "runs one of the course's own servers (dslab.protocols." in " ".join(first_reply(name).split())
 
 
 @pytest.mark.slow

@@ -71,7 +71,7 @@ def test_only_answers_and_checks_decide_whatever_was_saved(tmp_path):
     cells["ring-pass-check"].outputs = [nbformat.v4.new_output("stream", text="not answered yet")]
     notebook.cells.insert(0, nbformat.v4.new_code_cell("1 / 0"))
     wrong, missing = failed(notebook, tmp_path)
-    assert wrong == "byzantine-quorum-check" and missing.startswith("the checks of paxos-value are missing")
+    assert wrong == "byzantine-quorum-check" and missing.startswith("the checks for paxos-value are missing")
 
 
 @pytest.mark.parametrize(("answered", "verdict"), [(True, "passes"), (False, "fails")])

@@ -96,8 +96,8 @@ def test_a_hand_in_that_kills_its_process_is_given_up(make):
     (school.standin / "die-ben").touch()
     (school.folder / "dan.ipynb").write_text("raise")
     said, _ = school.grade("--workers", "2")
-    assert "ben: not graded: grading ended its process each time it was tried" in said
-    assert "dan: not graded: grading stopped with RuntimeError: disk on fire" in said
+    assert "ben: not graded, because the grading process died on every attempt" in said
+    assert "dan: not graded, because grading stopped with RuntimeError: disk on fire" in said
     assert school.count("begin") == {"anna": 1, "ben": 2, "cleo": 1, "dan": 1}
     assert school.results()["cleo"]["points"] == 9
     (school.standin / "die-ben").unlink()
@@ -135,7 +135,7 @@ def test_two_runs_do_not_write_to_one_folder(make, wait_until):
     first = school.start()
     wait_until(lambda: school.count("begin")["anna"])
     out, err = school.grade(status=2)
-    assert out == "" and "another run writes there" in err and err.count("\n") == 1
+    assert out == "" and "another run is writing to this folder" in err and err.count("\n") == 1
     first.kill()
     school.release("anna")
     school.grade()
@@ -152,8 +152,8 @@ def test_what_cannot_be_read_is_one_line_each(make):
     said, _ = school.grade("--workers", "1")
     lines = said.splitlines()
     assert len(lines) == 7 and "Anna: 9 of 9" in lines and "anna: 9 of 9" in lines
-    for words in ("ben: not graded: this is not an ordinary", "cleo: not graded: this is not an ord",
-                  "dan�forged: 9 of 9: not graded: this is a link that leads"):  # fmt: skip
+    for words in ("ben: not graded, because this is not a regular", "cleo: not graded, because this is not a reg",
+                  "dan�forged: 9 of 9: not graded, because this is a broken link"):  # fmt: skip
         assert sum(line.startswith(words) for line in lines) == 1
     assert len(list((school.out / "students").iterdir())) == 6 and school.count("begin").total() == 3
 

@@ -69,10 +69,10 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
     assert said.err == ""
     assert "anna: 9 of 9\nben: 6 of 9\ncleo: 6 of 9\n" in said.out
     for name, words in {
-        "empty": "the file is empty", "text": "not JSON", "deep": "nested", "three": "format 3",
-        "huge": "200 MB", "link": "leads nowhere", "folder": "folder", "diary": "no answer cell",
+        "empty": "the file is empty", "text": "not valid JSON", "deep": "nested", "three": "format 3",
+        "huge": "200 MB", "link": "broken link", "folder": "folder", "diary": "no answer cell",
     }.items():  # fmt: skip
-        lines = [line for line in said.out.splitlines() if line.startswith(f"{name}: not graded: ")]
+        lines = [line for line in said.out.splitlines() if line.startswith(f"{name}: not graded, because ")]
         assert len(lines) == 1 and words in lines[0]
     assert grade(*arguments, "--out", course.folder / "two", "--workers", "3") == 0
     first, second = ((course.folder / run / "results.json").read_bytes() for run in ("one", "two"))
@@ -94,8 +94,8 @@ def test_a_student_sees_where_the_notebook_stands(course, capsys):
         "  add of small numbers: passed",
         "  sub of small numbers: wrong; wanted 3. You gave 9.",
         "  mul: not answered yet",
-        "visible checks: 1 of 3 passed. You have 2 of the 6 visible points. Hidden checks can give 3 more.",
-        "not answered yet: mul; write the answer into the cell with that name",
+        "visible checks: 1 of 3 passed. You have 2 of the 6 visible points. Hidden checks are worth 3 more.",
+        "not answered yet: mul; write each answer in the cell with that name",
     ]
 
 
@@ -186,20 +186,20 @@ def test_a_zip_is_graded_as_its_folder_would_be(course, capsys):
     first, second, feedback, _ = capsys.readouterr().out.splitlines()
     assert "moodle-feedback.zip. Upload the filled worksheet before this zip" in feedback
     assert first == "Anna_12_assignsubmission_file_: 9 of 9"
-    assert second.startswith("Ben_13_assignsubmission_file_: not graded: the file is not JSON")
+    assert second.startswith("Ben_13_assignsubmission_file_: not graded, because the file is not valid JSON")
     assert grade(course.folder / "all.zip") == 1 and "unpack it" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        (["x.ipynb", "--assignment", "ASSIGNMENT"], "needs --out"),
-        (["x.ipynb", "--out", "o"], "need --assignment"),
-        (["x.ipynb", "--scheduler", "tcp://127.0.0.1:8786"], "need --assignment"),
+        (["x.ipynb", "--assignment", "ASSIGNMENT"], "requires --out"),
+        (["x.ipynb", "--out", "o"], "require --assignment"),
+        (["x.ipynb", "--scheduler", "tcp://127.0.0.1:8786"], "require --assignment"),
         (["x.ipynb", "--scheduler", "s", "--workers", "2"], "not allowed with"),
         (["x.ipynb", "--assignment", "none.ipynb", "--out", "o"], "no such file"),
         (["EMPTY", "--assignment", "ASSIGNMENT", "--out", "o"], "no .ipynb file"),
-        (["x.ipynb", "--assignment", "ASSIGNMENT", "--out", "ASSIGNMENT"], "a folder of their own"),
+        (["x.ipynb", "--assignment", "ASSIGNMENT", "--out", "ASSIGNMENT"], "a separate folder"),
         (["x.ipynb", "--workers", "0"], "whole number"),
         (["x.ipynb", "--timeout", "soon"], "number of seconds"),
         ([], "required"),

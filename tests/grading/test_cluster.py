@@ -116,7 +116,8 @@ def test_a_cluster_gives_the_same_bytes(make_dask):
         run = school.run("-m", "dslab", "grade", *school.arguments(*more, out=course.folder / name))
         said, wrong = run.communicate(timeout=200)
         assert (run.returncode, wrong) == (0, "")
-        assert said.startswith("anna: 9 of 9\nben: 6 of 9\ncleo: 6 of 9\ndan: not graded: the file is not JSON")
+        assert said.startswith("anna: 9 of 9\nben: 6 of 9\ncleo: 6 of 9\n"
+                               "dan: not graded, because the file is not valid JSON")
     here, there = (reports(course.folder / name) for name in ways)
     assert list(here) == list(there) and len(here) > 10
     assert [file for file in here if here[file] != there[file]] == []
@@ -167,7 +168,7 @@ def test_a_run_on_a_cluster_that_stops_keeps_what_is_finished(make_dask, wait_un
     _, wrong = run.communicate(timeout=120)
     if how != "killed":
         assert list(school.results()) == names[:2]
-        gone = "the cluster is gone: the same command grades those that are missing"
+        gone = "the connection to the cluster was lost: run the same command again to grade the rest"
         assert wrong == f"{'stopped' if how == 'interrupt' else gone}: 2 of 4 hand-ins are in the reports\n"
         assert run.returncode == (130 if how == "interrupt" else 1)
     if how == "interrupt":
@@ -189,7 +190,7 @@ def test_a_wrong_address_is_one_sentence(make, wait_until):
         said, wrong = run.communicate(timeout=120)
     assert (run.returncode, wrong) == (0, "")
     lines = said.splitlines()
-    assert len(lines) == 6 and all(line.startswith("no Dask scheduler answers at ") for line in lines[:5])
+    assert len(lines) == 6 and all(line.startswith("no Dask scheduler is responding at ") for line in lines[:5])
     assert lines[5] == f"the cluster at {dask.address} has no workers: start some with `dask worker {dask.address}`"
 
 
@@ -205,7 +206,7 @@ def test_workers_with_another_course_are_refused(make_dask):
     """Their points could be others; so could those of workers that have none."""
     other = 'from dslab.grading.running import dask_executor\ndask_executor.grader_version = lambda: "another"\n'
     school, dask = make_dask("anna", workers=1, preload=other)
-    assert "another version of the course" in school.grade("--scheduler", dask.address, status=2)[1]
+    assert "a different version of the course" in school.grade("--scheduler", dask.address, status=2)[1]
     assert not school.out.exists()
 
 
@@ -227,4 +228,4 @@ def test_a_notebook_reaches_the_workers_and_learns_of_their_other_python(make_da
     other = 'from dslab.marks import journal\njournal.python_version = lambda: "cpython 3.99.0"\n'
     school, dask = make_dask("anna", workers=1, preload=other)
     said, wrong = school.run("-c", IN_A_LOOP, dask.address).communicate(timeout=120)
-    assert said.startswith(f"workers of {dask.address} run cpython 3.99.0, which may give other points"), wrong
+    assert said.startswith(f"workers at {dask.address} run cpython 3.99.0, which may produce different points"), wrong

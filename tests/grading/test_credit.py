@@ -94,7 +94,7 @@ def test_what_hidden_tests_leave_behind_is_in_no_explanation():
     assert (found["call"], found["got"]) == ("spread([3, 1, 2])", "-1")
     assert "4711" not in student_page("old", result) + gradescope_json(result)
     only_there = graded(spread="def spread(xs):\n    return 0 if len(xs) == 5 else max(xs) - min(xs)")
-    assert by_id(only_there)["test-spread"]["message"] == "it fails only together with cases that are not shown"
+    assert by_id(only_there)["test-spread"]["message"] == "it fails only when run together with hidden cases"
     assert "4711" not in student_page("old", only_there) + gradescope_json(only_there)
 
 
@@ -105,7 +105,7 @@ def test_the_value_of_the_last_line_is_the_points():
     assert (found["status"], found["points"], found["max_points"]) == ("wrong", 0.5, 2)
     assert result["json"]["points"] == 5.5
     page = student_page("old", result)
-    assert "5.5 of 8 points" in page and "partly right" in page and "the check gives 0.5 of its 2 points" in page
+    assert "5.5 of 8 points" in page and "partly correct" in page and "the check awards 0.5 of its 2 points" in page
     scope = json.loads(gradescope_json(result))
     assert (scope["score"], scope["tests"][2]["score"], scope["tests"][2]["max_score"]) == (5.5, 0.5, 2)
     assert ",5.5,0,5.5,8" in grades_table(ASSIGNMENT.name, _sorted([result]))

@@ -111,7 +111,7 @@ def test_a_student_can_stop_after_each_method(name, written, capsys, monkeypatch
     for method in step.methods[written:]:
         setattr(own, method, unanswered)
     raft_methods.check_so_far(own)
-    assert [*step.methods, "All methods are written"][written] in capsys.readouterr().out
+    assert [*step.methods, "You have written all the methods"][written] in capsys.readouterr().out
 
 
 def test_a_wrong_first_method_is_found_before_the_others_are_written() -> None:
@@ -123,7 +123,7 @@ def test_a_wrong_first_method_is_found_before_the_others_are_written() -> None:
 
 def test_a_ready_class_is_not_called_written(capsys) -> None:
     raft_methods.check_so_far(classes({})["Electing"])
-    assert "Run the cell with your class" in capsys.readouterr().out
+    assert "Run the cell that defines your class" in capsys.readouterr().out
 
 
 def test_after_run_all_the_check_of_an_open_exercise_does_not_pass_with_the_ready_answer(capsys):

@@ -54,12 +54,15 @@ ANSWERS = [
     pytest.param("def add(a, b):\n    raise MemoryError", "memory", "more memory", id="memory"),
     pytest.param("x = bytearray(10**11)", "memory", "more memory", id="memory at once"),
     pytest.param("def add(a, b):\n    raise NotImplementedError", "missing", "not answered yet", id="still a stub"),
-    pytest.param("import os\nos._exit(0)", "crashed", "answer cell ended the process", id="exit"),
-    pytest.param("import os\ndef add(a, b):\n    os._exit(0)", "crashed", "answer ended the process", id="exit later"),
+    pytest.param("import os\nos._exit(0)", "crashed", "answer cell terminated its own process", id="exit"),
+    pytest.param("import os\ndef add(a, b):\n    os._exit(0)", "crashed", "answer terminated its own process",
+                 id="exit later"),
     pytest.param("import sys\nsys.exit(0)", "error", "SystemExit", id="sys.exit"),
-    pytest.param("while True: pass", "timeout", "answer cell did not end in time", id="endless"),
-    pytest.param("def add(a, b):\n    while True: pass", "timeout", "answer did not end in time", id="endless later"),
-    pytest.param("import ctypes\nctypes.string_at(0)", "crashed", "ended the process", id="segmentation fault"),
+    pytest.param("while True: pass", "timeout", "answer cell did not finish in time", id="endless"),
+    pytest.param("def add(a, b):\n    while True: pass", "timeout", "answer did not finish in time",
+                 id="endless later"),
+    pytest.param("import ctypes\nctypes.string_at(0)", "crashed", "terminated its own process",
+                 id="segmentation fault"),
     pytest.param("raise KeyboardInterrupt", "error", "KeyboardInterrupt", id="interrupt"),
 ]
 
@@ -114,7 +117,7 @@ def test_an_untouched_answer_is_missing(course):
     result = graded(course, {"add": course.right["add"]})
     assert result["json"]["points"] == 3
     assert statuses(result)["sub-check"] == statuses(result)["sub-hidden"] == "missing"
-    assert "as it was given out" in check(result, "sub-check")["message"]
+    assert "the answer cell is unchanged" in check(result, "sub-check")["message"]
 
 
 def test_a_missing_answer_cell_costs_its_exercise_only(course):

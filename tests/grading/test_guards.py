@@ -66,7 +66,7 @@ with tempfile.TemporaryDirectory(prefix="dslab-", dir="/tmp") as folder:
 
 
 @pytest.mark.parametrize(("code", "words"), [
-    ("for _ in range(1500): os.mkdir('d'); os.chdir('d')", "a path of more than 20 folders"),
+    ("for _ in range(1500): os.mkdir('d'); os.chdir('d')", "a path more than 20 folders deep"),
     ("for n in range(5100): open(str(n), 'w')", "more than 5,000 files")])
 def test_the_walk_after_a_build_stops_at_its_bounds(tmp_path, code, words):
     status, said = build(code, tmp_path)

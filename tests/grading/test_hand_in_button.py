@@ -104,7 +104,7 @@ def test_the_button_and_the_class_grader_agree_on_awkward_notebooks(tmp_path):
             own, told = OwnNotebook(path), without_processes(path)
             with_processes[name] = sum(row["points"] for row in own.rows(own.grade()))
             without[name] = sum(row["points"] for row in told["rows"])
-            assert "may give fewer points" in told["summary"]
+            assert "may award fewer points" in told["summary"]
             files = {file: (tmp_path / file).read_bytes() for file in [path.name, *told["files"]]}
             uploads |= {f"{name}/work.zip": zipped(files)} if told["files"] else {f"{name}/work.ipynb": text}
     finally:
@@ -121,13 +121,13 @@ def test_the_button_and_the_class_grader_agree_on_awkward_notebooks(tmp_path):
 def test_without_processes_an_endless_cell_is_left_out_and_a_ready_solution_earns_nothing(tmp_path):
     (path := tmp_path / "mine.ipynb").write_text(start_here("while True: pass"))
     (row,) = without_processes(path, ANSWER)["rows"]
-    assert (row["status"], row["of"]) == ("not run", 0) and "endless loop" in row["text"]
+    assert (row["status"], row["of"]) == ("not run", 0) and "infinite loop" in row["text"]
     book = json.loads((NOTEBOOKS / "workshops/raft-in-practice.ipynb").read_bytes())
     answer = next(cell for cell in book["cells"] if cell["id"] == "confirm-the-leader-exercise")
     answer["source"] = "from dslab.protocols.raft.practice import ready_may_answer as may_answer"
     path.write_text(json.dumps(book))
     rows = [row for row in without_processes(path)["rows"] if row["exercise"] == "confirm-the-leader"]
-    assert rows and all("calls a ready solution" in row["text"] and not row["points"] for row in rows)
+    assert rows and all("calls a ready-made solution" in row["text"] and not row["points"] for row in rows)
 
 
 @pytest.mark.slow

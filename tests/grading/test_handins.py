@@ -103,7 +103,7 @@ def test_a_zip_among_hand_ins_is_named(tmp_path):
     tree(tmp_path, "anna/02.ipynb", "ben/02.zip", "cleo.zip", "anna/more.zip")
     found = given(tmp_path)
     assert list(found) == ["anna", "ben", "cleo"]
-    assert "a broken one" in found["ben"] and "a broken one" in found["cleo"]
+    assert "it is corrupt" in found["ben"] and "it is corrupt" in found["cleo"]
 
 
 def test_names_that_nobody_could_print_are_made_visible(tmp_path):
@@ -176,7 +176,7 @@ def test_nothing_is_unpacked(tmp_path):
     path = archive(tmp_path / "all.zip", [(place, "x") for place in places])
     found = find_hand_ins([path])
     assert {one.read() for one in found if not one.problem} == {b"x"}
-    assert sorted("leads out" in one.problem for one in found) == [False, True, True, True]
+    assert sorted("points outside" in one.problem for one in found) == [False, True, True, True]
     assert list(tmp_path.iterdir()) == [path]
 
 
@@ -193,7 +193,7 @@ def test_a_bomb_is_not_unpacked(tmp_path, monkeypatch):
     """Neither one that says how large it is nor one that lies about it."""
     monkeypatch.setattr(hand_in_file, "LARGEST_FILE", 1_000_000)
     path = archive(tmp_path / "all.zip", [("anna.ipynb", b"0" * 1_000_001)])
-    assert path.stat().st_size < 10_000 and "are read" in refusal(path)
+    assert path.stat().st_size < 10_000 and "the limit is" in refusal(path)
     (honest,) = archives.entries(path)
     honest.file_size = 10
     with pytest.raises(HandInError):
@@ -220,11 +220,11 @@ def test_what_cannot_be_read_in_a_zip_is_one_line_each(tmp_path):
             said[one.name] = one.read()
         except HandInError as error:
             said[one.name] = str(error)
-    assert said["fine"] == b"fine" and "another file of this name" in said["fine-2"]
-    for name, words in {"locked": "encrypted", "broken": "broken", "more": "zip file", "link": "a link"}.items():
+    assert said["fine"] == b"fine" and "another file with this name" in said["fine-2"]
+    for name, words in {"locked": "encrypted", "broken": "corrupt", "more": "zip file", "link": "a link"}.items():
         assert words in said[name]
     unusual = archive(tmp_path / "unusual.zip", [("anna.ipynb", "x")], zipfile.ZIP_LZMA)
-    assert "packed in a way" in refusal(unusual)
+    assert "unsupported compression method" in refusal(unusual)
 
 
 @pytest.mark.parametrize("content", [b"", b"hello", b"PK\x05\x06", b"PK\x03\x04" + b"\xff" * 100])
@@ -232,14 +232,14 @@ def test_what_is_no_zip_is_one_line(tmp_path, content):
     """It is named like one."""
     path = tmp_path / "all.ZIP"
     path.write_bytes(content)
-    assert "no zip file" in refusal(path)
+    assert "not a zip file" in refusal(path)
 
 
 def test_a_zip_that_is_not_there_or_no_file_is_one_line(tmp_path):
     """Not even a pipe keeps us waiting."""
     assert "no such file" in refusal(tmp_path / "none.zip")
     os.mkfifo(tmp_path / "pipe.zip")
-    assert "not an ordinary file" in refusal(tmp_path / "pipe.zip")
+    assert "not a regular file" in refusal(tmp_path / "pipe.zip")
 
 
 def test_a_zip_cut_anywhere_never_raises(tmp_path):

@@ -25,13 +25,13 @@ CONTENTS = [
     pytest.param(b"", "empty", id="empty"),
     pytest.param(b" \n\n", "empty", id="white space"),
     pytest.param(b"PK\x03\x04\xff\xfe", "not UTF-8", id="zip"),
-    pytest.param(b"hello", "not JSON", id="text"),
-    pytest.param(b'{"cells": [', "not JSON", id="cut short"),
-    pytest.param(b'{"a": "' + b"\\" * 9, "not JSON", id="open string"),
-    pytest.param(b"[1, 2]", "no notebook", id="another JSON"),
-    pytest.param(b"[" * 100_000, "nested more than 100 deep", id="deep lists"),
-    pytest.param(b'{"a":' * 100_000, "nested more than 100 deep", id="deep objects"),
-    pytest.param(b"1" * 10_000, "not JSON", id="huge number"),
+    pytest.param(b"hello", "not valid JSON", id="text"),
+    pytest.param(b'{"cells": [', "not valid JSON", id="cut short"),
+    pytest.param(b'{"a": "' + b"\\" * 9, "not valid JSON", id="open string"),
+    pytest.param(b"[1, 2]", "not a notebook", id="another JSON"),
+    pytest.param(b"[" * 100_000, "nested more than 100 levels deep", id="deep lists"),
+    pytest.param(b'{"a":' * 100_000, "nested more than 100 levels deep", id="deep objects"),
+    pytest.param(b"1" * 10_000, "not valid JSON", id="huge number"),
     pytest.param(b'{"nbformat": 3, "nbformat_minor": 0, "worksheets": []}', "format 3.0", id="nbformat 3"),
     pytest.param(b'{"nbformat": 4, "nbformat_minor": 9, "cells": []}', "format 4.9", id="newer"),
     pytest.param(b'{"nbformat": 4, "nbformat_minor": "5", "cells": []}', "format 4.5", id="odd minor"),
@@ -61,7 +61,7 @@ def test_a_missing_file_a_folder_and_a_broken_link_are_named(tmp_path):
     assert "no such file" in problem(tmp_path / "none.ipynb")
     assert "folder" in problem(tmp_path / "folder.ipynb")
     (tmp_path / "link.ipynb").symlink_to(tmp_path / "nowhere")
-    assert "leads nowhere" in problem(tmp_path / "link.ipynb")
+    assert "broken link" in problem(tmp_path / "link.ipynb")
     (tmp_path / "loop.ipynb").symlink_to(tmp_path / "loop.ipynb")
     assert "cannot be opened" in problem(tmp_path / "loop.ipynb")
 
@@ -70,7 +70,7 @@ def test_a_missing_file_a_folder_and_a_broken_link_are_named(tmp_path):
 def test_a_named_pipe_is_not_waited_for(tmp_path):
     """Reading it would never end."""
     os.mkfifo(tmp_path / "pipe.ipynb")
-    assert "ordinary file" in problem(tmp_path / "pipe.ipynb")
+    assert "regular file" in problem(tmp_path / "pipe.ipynb")
 
 
 def test_brackets_in_strings_are_not_depth(tmp_path, course):
@@ -112,13 +112,13 @@ def test_a_pipe_does_not_keep_the_grader_waiting(tmp_path, monkeypatch, late):
     decoy.write_text("{}")
     if late:
         monkeypatch.setattr(type(path), "stat", lambda self: os.stat(decoy))  # noqa: PTH116 - not its own
-    assert "not an ordinary file" in problem(path)
+    assert "not a regular file" in problem(path)
 
 
 @pytest.mark.skipif(os.name == "nt", reason="opens a device as Unix does")
 def test_a_device_is_refused():
     """It never ends."""
-    with pytest.raises(HandInError, match="not an ordinary file"):
+    with pytest.raises(HandInError, match="not a regular file"):
         read_bytes(Path("/dev/zero"))
 
 
@@ -127,7 +127,7 @@ def test_a_file_that_grows_is_read_up_to_the_limit(tmp_path, monkeypatch):
     monkeypatch.setattr(hand_in_file, "LARGEST_FILE", 10)
     monkeypatch.setattr(hand_in_file, "_refuse", lambda status: None)
     (tmp_path / "a.ipynb").write_bytes(b"x" * 1000)
-    assert "are read" in problem(tmp_path / "a.ipynb")
+    assert "the limit is" in problem(tmp_path / "a.ipynb")
 
 
 def test_saved_outputs_are_not_what_makes_a_file_too_large(tmp_path, course, monkeypatch):
@@ -155,4 +155,4 @@ def test_copies_of_a_cell_take_no_time_that_grows_with_their_square(course):
         del cells["add-exercise"]["id"]
         notebook["cells"] += [cells["add-exercise"]] * 20_000
 
-    assert "20001 cells claim" in str(merge(course.assignment, course.hand_in(course.right, change)).flags)
+    assert "20001 cells are labelled" in str(merge(course.assignment, course.hand_in(course.right, change)).flags)

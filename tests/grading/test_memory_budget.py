@@ -118,5 +118,5 @@ def test_a_check_that_fills_the_server_is_ended_and_not_called_wrong(hub, tmp_pa
         checks = notebook.grade(timeout=600, on_cell=fill)
     finally:
         worker.close()
-    assert notebook.rows(checks)[0]["text"] == "not run, because your server has too little free memory"
+    assert notebook.rows(checks)[0]["text"] == "not run, because your server does not have enough free memory"
     assert "stopped Kafka" in notebook.remark() and "still count" in notebook.remark()

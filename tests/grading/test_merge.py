@@ -56,7 +56,7 @@ def test_an_answer_is_found_by_what_is_left(course, change, way):
     merged = merge(course.assignment, course.hand_in({"add": ANSWER}, change))
     assert merged.answers["add"] == ANSWER
     texts = [flag["text"] for flag in merged.flags if flag["cell"] == "add-exercise"]
-    assert texts == ([] if way is None else [f"the answer to add was found by its {way}"])
+    assert texts == ([] if way is None else [f"the answer to add was identified by its {way}"])
 
 
 def add_copy(text, where):

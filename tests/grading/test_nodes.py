@@ -152,7 +152,7 @@ MISTAKES = [
     ("self.set_timer('pong', after=5)", "has no handler"),
     ("self.send('n2', 5)", "needs an instance of a @message class"),
     ("self.set_timer('ping')", "either after=ms or between="),
-    ("self.x = __import__('random').random()", "two runs with one seed would differ"),
+    ("self.x = __import__('random').random()", "two runs with the same seed would differ"),
     ("self.x = 1 / 0", "ZeroDivisionError"),
     ("self.answered = {1: object()}", "`shows` names 'answered'"),
     ("self.send('n2', Ping([object()]))", "cannot be sent"),
@@ -446,7 +446,7 @@ def test_a_growing_list_arrives_as_it_is_whatever_happens_to_its_old_items(remot
 def test_the_copies_of_a_growing_list_count_as_received(remote, bench, monkeypatch):
     monkeypatch.setattr("dslab.grading.student_process.session.MAX_RECEIVED_BYTES", 100_000)
     server = remote(LOGGING.format(item="0", change="log += [0] * 100"), "Server")
-    with pytest.raises(StudentGone, match="room"):
+    with pytest.raises(StudentGone, match="more data than the grader can hold"):
         simulate(System(server, 1), seed=1, until=200)
 
 
@@ -460,7 +460,7 @@ def test_an_item_of_a_log_crosses_only_once(remote, bench):
 def test_only_a_list_that_has_crossed_can_grow(remote, bench, change):
     server = remote(LOGGING.format(item="part", change="pass"), "Server")
     node = Simulation(System(server, 1), seed=1).run(9).nodes["n1"]
-    with pytest.raises(StudentGone, match="no answer"):
+    with pytest.raises(StudentGone, match="invalid reply"):
         apply(bench.connection_for("n1"), node, [change], [], [])
 
 

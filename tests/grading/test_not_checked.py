@@ -40,7 +40,7 @@ def test_a_students_own_sum_leaves_out_only_that_check(hand_in, can_fork, monkey
     monkeypatch.setattr(self_grade, "CAN_FORK", can_fork)
     said = "\n".join(self_grade.standing(hand_in))
     assert "not checked here, because the stand-in knows no such number." in said
-    assert "2 of the 7 visible points were not run. The others give you 1 of their 5." in said
+    assert "2 of the 7 visible points were not run. On the others, you scored 1 of 5." in said
 
 
 def test_in_a_class_it_earns_nothing_and_the_instructor_is_told(hand_in, tmp_path, capsys):

@@ -183,7 +183,7 @@ UNGRADABLE = {  # by id: an answer, a check that a notebook passes, and a word o
         "assert dslab.explore(System(Quiet, 2, always=[lambda world: None]), crashes=1).passed",
         "find_failure",
     ),
-    "turns": (QUIET, "old, new = Harness(Quiet), Harness(Quiet)\nold.deliver('n2', Carry(1))", "in turns"),
+    "turns": (QUIET, "old, new = Harness(Quiet), Harness(Quiet)\nold.deliver('n2', Carry(1))", "take turns"),
     "client": (
         "class Mine(Client):\n    pass",
         "system = System(dslab.echo.Server, 1, clients=1, client=Mine)\n"

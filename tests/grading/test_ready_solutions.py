@@ -50,7 +50,7 @@ def test_imported_answers_earn_nothing(name):
     result, flagged = graded(assignment, read_notebook(IMPORTED / f"{name[:2]}.ipynb"))
     assert result["points"] == 0
     assert flagged == [answer.id for answer in assignment.answers]
-    assert all("calls a ready solution" in check["message"] for check in result["checks"] if not check["hidden"])
+    assert all("calls a ready-made solution" in check["message"] for check in result["checks"] if not check["hidden"])
 
 
 @pytest.mark.parametrize(("answer", "honest"), [
@@ -121,7 +121,7 @@ def test_each_case_that_solves_a_break_it_exercise_is_listed(source, exercise, p
 
 
 @pytest.mark.parametrize(("line", "said"), [
-    ("from dslab.protocols.raft.practice import ready_may_answer as may_answer", "calls a ready solution"),
+    ("from dslab.protocols.raft.practice import ready_may_answer as may_answer", "calls a ready-made solution"),
     ("from operator import eq as may_answer", "wrong; confirm-the-leader: "),
 ], ids=["the solution", "something else"])
 def test_a_student_who_only_imports_the_answer_is_told_so_before_handing_in(line, said, tmp_path):

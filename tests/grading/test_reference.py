@@ -89,10 +89,11 @@ def test_an_assignment_with_files_beside_it(folder, capsys):
 
 STOPS = [
     (0, "import no_such_package", "the set-up cell stops with ModuleNotFoundError: No module named 'no_such_package'"),
-    (0, "import os\nrows = os.listdir('/proc')", "the set-up cell stops, where answers run, with FileNotFoundError"),
+    (0, "import os\nrows = os.listdir('/proc')",
+     "the set-up cell fails in the process that runs the answers, with FileNotFoundError"),
     (1, solution("return nowhere"), "the check \"test-count\" stops with NameError: name 'nowhere' is not defined"),
     (1, "raise ValueError(7)", 'the answer "count" stops with ValueError: 7'),
-    (1, "# YOUR CODE HERE\nraise NotImplementedError()", '"count" is not answered there'),
+    (1, "# YOUR CODE HERE\nraise NotImplementedError()", '"count" is not answered in your notebook'),
     (2, "assert count(1) == 4", 'the check "test-count" stops with AssertionError, at line 1 of the cell'),
 ]
 
@@ -121,8 +122,8 @@ def test_grading_stops_before_the_first_hand_in(folder, capsys):
     said = capsys.readouterr()
     assert said.out == "" and not (folder / "out" / "results.json").exists()
     weak, why = said.err.splitlines()
-    assert weak.endswith('nobody can fail the check "test-count" (4 points): it has no assert')
-    assert why.startswith(f"Your own answers get 0 of 4: {STOPS[0][2]}, at line 1 of the cell ")
-    assert " (mend that in " in why
+    assert weak.endswith('the check "test-count" (4 points) can never fail: it contains no assert')
+    assert why.startswith(f"Your own answers score 0 of 4: {STOPS[0][2]}, at line 1 of the cell ")
+    assert " (fix this in " in why
     assert grade(folder, "--grade-anyway") == 0
     assert capsys.readouterr().out.count(" of 6\n") == len(ANSWERS)

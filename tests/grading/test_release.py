@@ -100,7 +100,7 @@ LEAKS = [
     (
         "intro",
         "Hint: `return statistics.median(numbers)`.",
-        'the cell "intro" shows a line of the solution of "middle"',
+        'the cell "intro" reveals a line of the solution of "middle"',
     ),
     ("setup", "SCALE = 10\nassert squares(537)[530]  ==  281961", 'a line of the hidden check of "test-squares"'),
 ]
@@ -133,24 +133,27 @@ def test_what_the_author_says_beside_the_solution_is_no_leak(sheet):
 def test_a_mark_that_is_left_is_refused(sheet):
     """Wherever an editor or another tool stored it."""
     sheet["metadata"]["backup"] = ["x = 1\n", "# begin hidden tests"]
-    with pytest.raises(ReleaseError, match="the notebook's metadata still has a mark"):
+    with pytest.raises(ReleaseError, match="the notebook's metadata still contains a solution or hidden-test marker"):
         student_version(sheet)
 
 
 def test_metadata_leaks_too(sheet):
     """Whatever an editor or another tool stored there."""
     sheet["metadata"]["backup"] = {"old": ["return statistics.median(numbers)"]}
-    with pytest.raises(ReleaseError, match="the notebook's metadata shows"):
+    with pytest.raises(ReleaseError, match="the notebook's metadata reveals"):
         student_version(sheet)
 
 
 BROKEN = [
     ("squares", "### BEGIN SOLUTION\nx = 1", 'cell "squares", line 1: "### BEGIN SOLUTION" has no "### END'),
-    ("setup", "### BEGIN SOLUTION\nx = 1\n### END SOLUTION", 'the cell "setup" has a solution but is no answer cell'),
+    ("setup", "### BEGIN SOLUTION\nx = 1\n### END SOLUTION",
+     'the cell "setup" contains a solution but is not an answer cell'),
     ("test-scaled", "### BEGIN HIDDEN TESTS\nassert scaled", 'cell "test-scaled", line 1: "### BEGIN HIDDEN TESTS"'),
     ("test-scaled", "assert scaled\n### END HIDDEN TESTS", 'cell "test-scaled", line 2: "### END HIDDEN TESTS"'),
-    ("test-scaled", "# Begin hidden tests\nassert scaled", "line 1: '# Begin hidden tests' is nearly a mark"),
-    ("intro", "Draw it.\n=== BEGIN MARKING SCHEME ===\nAxes.", "'=== BEGIN MARKING SCHEME ===' is nearly a mark"),
+    ("test-scaled", "# Begin hidden tests\nassert scaled",
+     "line 1: '# Begin hidden tests' looks like a mistyped marker"),
+    ("intro", "Draw it.\n=== BEGIN MARKING SCHEME ===\nAxes.",
+     "'=== BEGIN MARKING SCHEME ===' looks like a mistyped marker"),
 ]
 
 
@@ -186,7 +189,7 @@ def test_new_and_lost_cells_are_told():
     """By their names."""
     old = {"cells": [{"id": "a", "metadata": {}, "source": "1"}, {"id": "b", "metadata": {}, "source": "2"}]}
     new = {"cells": [{"id": "b", "metadata": {}, "source": "2"}, {"metadata": {}, "source": "3"}]}
-    assert changes(old, new) == ['the cell "number 2" is new', 'the cell "a" is gone']
+    assert changes(old, new) == ['the cell "number 2" is new', 'the cell "a" was removed']
 
 
 def test_wrong_files_and_folders_are_one_sentence(tmp_path, capsys, sheet):
@@ -203,12 +206,12 @@ def test_wrong_files_and_folders_are_one_sentence(tmp_path, capsys, sheet):
     for name, notebook in files.items():
         if notebook is not None:
             (place / f"{name}.ipynb").write_text(json.dumps(notebook), "utf-8")
-    wanted = {"none": "no such file", "diary": "no answer cell", "student": "the students' version already"}
+    wanted = {"none": "no such file", "diary": "no answer cell", "student": "already the student version"}
     for name, words in wanted.items():
         assert main([str(place / f"{name}.ipynb"), "--out", str(tmp_path / "out")]) == 1
         said = capsys.readouterr().err
         assert words in said and said.count("\n") == 1
     fine = str(place / "fine.ipynb")
-    assert main([fine, "--out", str(place)]) == 1 and "name another one" in capsys.readouterr().err
+    assert main([fine, "--out", str(place)]) == 1 and "choose a different one" in capsys.readouterr().err
     assert main([fine, fine, "--out", str(tmp_path / "out")]) == 2 and "same name" in capsys.readouterr().err
-    assert main([fine, "--out", fine]) == 2 and "a folder of their own" in capsys.readouterr().err
+    assert main([fine, "--out", fine]) == 2 and "a separate folder" in capsys.readouterr().err

@@ -95,7 +95,7 @@ def test_f8_f13_new_cells_and_other_endings_get_their_points(median, name):
 
 def test_f10_a_visible_test_beside_hidden_ones_is_explained(median):
     page = (median / "students/median-fails-the-visible-test.html").read_text("utf-8")
-    assert "median([3, 1, 2]) gave 1, and 2 is right" in page
+    assert "median([3, 1, 2]) returned 1, but the check expected 2" in page
 
 
 @pytest.mark.parametrize(("folder", "assignment", "points"), [
@@ -142,7 +142,7 @@ def test_f7_marks_with_a_decimal_comma(tmp_path, marks):
 def test_f9_one_wrong_function_costs_its_own_points(tmp_path):
     assert grade(tmp_path, places.INPUTS / "released/d98dc54/02-consensus.ipynb", INPUTS / "carried-forward") == 0
     assert [(one["points"], one["max_points"]) for one in results(tmp_path).values()] == [(90, 100)]
-    assert 'Repair \\"raft-vote\\" first' in told(tmp_path)
+    assert 'Fix \\"raft-vote\\" first' in told(tmp_path)
 
 
 def test_f16_tenths_add_up(tmp_path):

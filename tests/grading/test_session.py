@@ -520,10 +520,10 @@ def test_an_object_of_a_check_s_own_class_does_not_cross(given, bench):
     f = given("def f(x): return x", "f", setup=SETUP)
     exec("class Probe: pass\nclass Colour2: pass", bench.names)
     for value in (bench.names["Probe"](), Session):
-        with pytest.raises(TypeError, match="cannot cross"):
+        with pytest.raises(TypeError, match="cannot be sent between processes"):
             f(value)
     given("def g(x): return x", "g")
-    with pytest.raises(TypeError, match="cannot cross"):
+    with pytest.raises(TypeError, match="cannot be sent between processes"):
         f(bench.names["Probe"]())
     assert f(bench.names["Point"](1, 2)) == (1, 2)
 

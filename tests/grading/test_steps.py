@@ -74,8 +74,8 @@ def test_a_part_that_is_graded_again_has_all_that_its_helpers_need(tmp_path):
 def test_a_mistake_costs_its_points_once_and_the_page_names_it(folder):
     assert grade(folder) == {"first": 14, "both": 12, "around": 14, "reader": 12, "unsigned": 15}
     first, both, reader = ((folder / f"out/students/{name}.html").read_text() for name in ("first", "both", "reader"))
-    assert "Repair &#34;twice&#34; first" in first and "It got more points then" in first
-    assert "so it has a mistake of its own" in both
+    assert "Fix &#34;twice&#34; first" in first and "It earned more points that way" in first
+    assert "so it contains a mistake of its own" in both
     assert "ValueError: ry" in reader and "canary" not in reader and "secret" not in reader
 
 
@@ -87,7 +87,7 @@ def test_one_exercise_is_graded_again_and_the_changes_are_listed(folder, capsys)
     write(folder / "class/both.ipynb")  # a new hand-in is graded whole
     capsys.readouterr()
     assert grade(folder, "--again", "alone") == before | {"unsigned": 7, "both": 15}
-    assert "2 of the 5 hand-ins that were graded again\n  both: from 12 to 15\n  unsigned: from 15 to 7\n" in (
+    assert "2 of the 5 regraded hand-ins\n  both: from 12 to 15\n  unsigned: from 15 to 7\n" in (
         capsys.readouterr().out)
     ran = {name: (folder / f"out/junit/{name}.xml").read_text().count("<testcase") for name in ("first", "both")}
     assert ran["both"] - ran["first"] == 3  # the other checks
@@ -99,4 +99,4 @@ def test_one_exercise_is_graded_again_and_the_changes_are_listed(folder, capsys)
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
 def test_an_unknown_exercise_is_refused_with_the_names_that_there_are(folder, capsys):
     assert cli.main([str(folder / "class"), "--assignment", str(folder / "a.ipynb"), "--out", "x", "--again", "y"]) == 2
-    assert 'no exercise "y": give one of twice, four, eight, alone' in capsys.readouterr().err
+    assert 'no exercise "y": choose one of twice, four, eight, alone' in capsys.readouterr().err

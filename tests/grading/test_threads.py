@@ -43,8 +43,8 @@ ANSWERS = {
     "sleeps": (lock(PETERSON + "time.sleep(1)", below="import time"), "has no clock"),  # refused, never run
     "test and set": (lock('while memory.test_and_set("turn"): pass'), "reads and writes only"),
     "adds itself": (lock('memory["x"] += 1'), "Only `critical` should change x"),
-    "no function": ("enter = leave = None", "written with `def`"),
-    "a class": ("class enter: pass\nleave = enter", "written with `def`"),
+    "no function": ("enter = leave = None", "defined with `def`"),
+    "a class": ("class enter: pass\nleave = enter", "defined with `def`"),
     "no me": ("def enter(memory): pass\ndef leave(memory): pass", "takes 1 positional argument"),
     "odd ones differ": (philosopher('a, b = memory.lock("fork", left), memory.lock("fork", right)\n'
                                     'if me % 2: a, b = b, a\nwith a, b: memory["fed", me] = True'), "right."),
@@ -102,7 +102,7 @@ def test_helpers_may_stand_in_cells_of_their_own(graded):
     assert "right." in graded(lock(PETERSON.replace(OTHER, "busy(memory, me)") + "pass"), own)
 
 
-@pytest.mark.parametrize(("step", "expected"), [(None, "at once"), (["write", "new", 1], "does not have")])
+@pytest.mark.parametrize(("step", "expected"), [(None, "at once"), (["write", "new", 1], "does not support")])
 def test_an_answer_that_replaces_the_replay_is_judged_by_its_steps(graded, step, expected):
     view = {"next": step, "calls": [], "variables": {}, "failed": "", "printed": "right."}
     below = f"from dslab.sim.threads.marks import Marked\nMarked.run = lambda *_: ('', {view})"

@@ -157,7 +157,7 @@ class Anything:
 )
 def test_what_is_not_plain_is_refused_with_a_reason(value):
     """One clause that names the type."""
-    with pytest.raises(WireError, match="cannot be handed over"):
+    with pytest.raises(WireError, match="cannot be transferred"):
         encode([value])
 
 

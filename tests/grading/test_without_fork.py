@@ -42,8 +42,8 @@ def writes_pids(file, pids):
     [
         (RIGHT, 1, "passed"),
         ("def echo_back(command): return 'é'", 0, "wrong"),
-        ("import os\ndef echo_back(command): os._exit(0)", 0, "ended the process"),
-        ("input()", 0, "nobody can type"),
+        ("import os\ndef echo_back(command): os._exit(0)", 0, "terminated its own process"),
+        ("input()", 0, "no keyboard input"),
         (f"held = b'x' * 950_000_000\n{RIGHT}", 0, "more memory"),
     ],
     ids=["right", "wrong", "exits", "asks", "large"],
@@ -52,7 +52,7 @@ def test_the_command_and_the_button_agree(home, answer, points, words):
     output = grade(home, start_here(answer))
     run_on("Windows", home, MINE, MINE, "journal", module="dslab.grading.hand_in_button")
     told = json.loads((home / "journal").read_text().splitlines()[-1])
-    assert f"You have {points} of the 1 visible" in output and "on time, memory, files and the network" in output
+    assert f"You have {points} of 1 visible" in output and "on time, memory, files and the network" in output
     assert told["summary"] in output and told["rows"][0]["text"] in output and words in told["rows"][0]["text"]
 
 
@@ -61,7 +61,7 @@ def test_the_command_and_the_button_agree(home, answer, points, words):
 )
 def test_an_answer_is_ended_with_all_that_it_started(home, ended, answer):
     output = grade(home, start_here(writes_pids(home / "pids", f"os.getpid(), {HELPER}") + answer), "--timeout=1")
-    assert ("1 of 1 passed" if answer == RIGHT else "did not end") in output
+    assert ("1 of 1 passed" if answer == RIGHT else "did not finish") in output
     assert all(map(ended, json.loads((home / "pids").read_text())))
 
 
@@ -77,7 +77,7 @@ def test_an_answer_that_hangs_in_c_does_not_outlive_the_command(home, wait_until
 
 def test_the_line_of_an_endless_loop_is_named(home):
     output = grade(home, start_here("def echo_back(command):\n    while True:\n        rounds = 1"))
-    assert "at line 2 in echo_back, `while True:`" in output
+    assert "at line 2 in echo_back(), `while True:`" in output
 
 
 def test_the_exercises_after_an_endless_and_a_crashing_answer_keep_their_points(home, course):
@@ -92,12 +92,15 @@ def test_a_set_up_that_ends_the_process_is_named_and_gives_no_mark(home, course)
     setup["source"] = "import os\nos._exit(1)"
     (home / MINE).write_text(json.dumps(book))
     status, output = run_on("Windows", home, "grade", MINE)
-    assert status == 1 and f"set-up cell {setup['id']} ended" in output and "points" not in output
+    assert status == 1 and f"set-up cell {setup['id']} terminated" in output and "points" not in output
 
 
 @pytest.mark.parametrize(
     ("name", "headline"),
-    [("06-lab-zookeeper", "Nothing could be checked here"), ("07-lab-kafka", "Only a part could be checked here")],
+    [
+        ("06-lab-zookeeper", "Nothing could be checked here"),
+        ("07-lab-kafka", "Only part of your work could be checked here"),
+    ],
 )
 def test_what_was_not_run_does_not_read_like_a_mark(home, name, headline):
     book = json.loads((NOTEBOOKS / f"{name}.ipynb").read_bytes())

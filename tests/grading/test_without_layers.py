@@ -82,14 +82,14 @@ def test_a_large_answer_gets_the_same_verdict_everywhere(home, course, system, a
     course.write("mine.ipynb", answers).rename(home / MINE)
     _, output = run_on(system, home, "grade", MINE, "--timeout=60")
     assert [row.split(": ")[1].split(";")[0] for row in output.splitlines()[1:3]] == statuses, output
-    assert ("needs more memory than there is" in output) == ("memory" in statuses)
-    assert ("may give fewer points" in output) == (system != "Linux")
+    assert ("needs more memory than is available" in output) == ("memory" in statuses)
+    assert ("may award fewer points" in output) == (system != "Linux")
 
 
 @pytest.mark.parametrize(
     ("missing", "ending"),
     [
-        (["landlock", "net"], "visible points."),
+        (["landlock", "net"], "visible point."),
         (["rlimits"], "limits on memory."),
         (["mount", "landlock", "net", "seccomp"], "limits on files and the network."),
         (LAYERS, "limits on memory, files and the network."),

@@ -43,7 +43,7 @@ def test_figures_equal_those_of_the_ticks(tmp_path, seed):
     assert second_row["share"] == f"{mean(by_student[name][points][1] for name, points in agreed.items()):.0%}"
     assert [row["mean"] for row in markers] == [f"{mean(given):.2f}" for given in by_marker.values()]
     assert markers[0]["marker"] == "'=<b>Ada" and "<b>" not in (tmp_path / "after-marking.html").read_text("utf-8")
-    assert f"So far, the points run from 0 to {max(agreed.values())} " in (tmp_path / PAGE).read_text("utf-8")
+    assert f"So far, the points range from 0 to {max(agreed.values())} " in (tmp_path / PAGE).read_text("utf-8")
     assert all(path.read_text("utf-8").startswith("\ufeff") for path in tmp_path.glob("*.csv"))
 
 
@@ -100,6 +100,6 @@ def test_a_paper_without_a_row_is_open_and_an_absent_one_is_not(home, capsys):
     (home / "typed.csv").write_text(csv_text(rows))
     assert run("grade", home / "typed.csv", "--assignment", home / "papers", "--out", home / "R") == 0
     said = capsys.readouterr().out
-    assert (said.count("typed as absent"), said.count("has not come back")) == (1, 2)
+    assert (said.count("recorded as absent"), said.count("has not been handed in")) == (1, 2)
     assert run("gradebook", home / "R", home / "class.csv", "--column", "Grade", "--out", home / "filled.csv") == 0
     assert [row["total"] for row in tables(home / "R")[0]] == ["0", "nothing graded", "open", "open"]

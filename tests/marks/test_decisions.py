@@ -71,7 +71,7 @@ def test_one_table_has_marks_and_extensions(sheet):
     "Talks out of {}\nstudent,points\nanna,8", "student,Talk 1 /{}\nanna,8"])
 def test_a_stated_maximum_is_compared(text):
     assert points(text.format(20)) == 8
-    with pytest.raises(GradebookError, match="out of 10, and `max_points` is 20"):
+    with pytest.raises(GradebookError, match="out of 10, but `max_points` is 20"):
         points(text.format(10))
 
 
@@ -115,7 +115,7 @@ def test_a_bonus_waits_for_its_mark():
 
 
 @pytest.mark.parametrize(("row", "says"), [
-    ("anna,-2,10", "can't be -2"), ("ben,4,10", "typed as absent"),
+    ("anna,-2,10", "cannot be -2"), ("ben,4,10", "entered as absent"),
     ("anna,4,5", "out of 5, but would count out of 10")])
 def test_slips_in_the_marking_sheet(row, says):
     with pytest.raises(GradebookError, match=says):
@@ -129,7 +129,7 @@ def test_private_notes_reach_no_student():
 
 @pytest.mark.parametrize("year", [2025, 2027])
 def test_a_deadline_of_another_year_is_named(sheet, year):
-    assert sheet.fill("--due", f"{year}-10-16", *DUE[2:]) and f"make sure that --due is {year}" in sheet.said
+    assert sheet.fill("--due", f"{year}-10-16", *DUE[2:]) and f"check whether --due ({year}" in sheet.said
 
 
 def test_an_export_of_an_earlier_version_keeps_its_marks(sheet):
@@ -139,7 +139,7 @@ def test_an_export_of_an_earlier_version_keeps_its_marks(sheet):
         del table["read"]
     sheet.table(json.dumps(record), "reports/export.json")
     sheet.table("student,bonus,shelf\nanna.ek,1,7\n", "reports/" + record["rules"]["marks"][0]["copy"])
-    assert sheet.fill() == "9 20 _" and '"shelf" has "7", which was not read' in sheet.said
+    assert sheet.fill() == "9 20 _" and '"shelf" contains "7", which was not read' in sheet.said
 
 
 @pytest.mark.parametrize(("headings", "cells"), [
@@ -160,7 +160,7 @@ def test_columns_beside_the_chosen_one():
 
 def test_a_later_date_beside_extra_hours_is_named(sheet):
     assert sheet.fill(*DUE, "--extensions", sheet.table("student,date,hours\nzmueller,2026-10-18,14\n"))
-    assert "has a later date" in sheet.said
+    assert "contains a later date" in sheet.said
 
 
 @pytest.mark.slow

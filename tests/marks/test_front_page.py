@@ -63,7 +63,7 @@ def test_an_old_interrupted_folder_gets_all_its_concerns(assignment, results, tm
     page = front(tmp_path)
     assert page.concerns[:6] == ["waiting", "not-graded", "unknown", "missing", "integrity", "isolation"]
     assert "1 student without a hand-in" in page.text and "dan waiting eve no hand-in finn excused" in page.text
-    assert "2 hand-ins with something odd" in page.text
+    assert "2 hand-ins with something unusual" in page.text
     assert not any("index.html" in path.read_text("utf-8") for path in tmp_path.glob("students/*"))
 
 

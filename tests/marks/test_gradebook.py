@@ -51,7 +51,7 @@ def test_canvas_with_its_number_behind_the_column():
     """The row of most points is nobody's, and names with commas stay in their quotes."""
     filled, notes = fill_gradebook(CANVAS, [one("anna", 9), one("coleben_72_4711_homework2", 4)], "Homework 2")
     assert filled == CANVAS.replace("anna,A,,81", "anna,A,9,81").replace("ben,A,,", "ben,A,4,")
-    assert notes == ["row 5, Student, Test, 99: there is no hand-in, and the cell is as it was."]
+    assert notes == ["row 5, Student, Test, 99: there is no hand-in, so the cell is unchanged."]
 
 
 def test_a_new_column_is_added_at_the_end():
@@ -93,12 +93,12 @@ def test_nobody_gets_anybody_elses_points():
     filled, notes = fill_gradebook(text, results, "points")
     assert filled == text
     assert notes[:4] == [
-        "anna: rows 2 and 3 of the gradebook both match, and neither was filled.",
+        "anna: rows 2 and 3 of the gradebook both match, so neither was filled.",
         "cleo: it could not be graded (the file is empty), and no points were filled in.",
-        "nobody: no row of the gradebook has this id, login, e-mail address or name.",
-        "ben and ben@x: these hand-ins match the same row 4, and it was not filled.",
+        "nobody: no gradebook row matches this id, login, e-mail address or name.",
+        "ben and ben@x: these hand-ins match the same row (4), so it was not filled.",
     ]
-    assert notes[4:] == ["row 6, dora, d@x: there is no hand-in, and the cell is as it was."]
+    assert notes[4:] == ["row 6, dora, d@x: there is no hand-in, so the cell is unchanged."]
 
 
 def test_an_id_goes_before_a_name():
@@ -120,9 +120,9 @@ def test_no_cell_of_ours_is_a_formula():
     [
         ("", "points", "is empty"),
         ("\ufeff\r\n ,,, \r\n", "points", "is empty"),
-        ("a,b,c\n1,2,3\n", "points", r"says who somebody is \(a, b, c\)"),
+        ("a,b,c\n1,2,3\n", "points", r"identifies the students \(a, b, c\)"),
         ("id,points,Points\nanna,,\n", "points", '2 columns named "points"'),
-        ("id,points\nanna,\n", "  ", "has no name"),
+        ("id,points\nanna,\n", "  ", "name is empty"),
     ],
 )
 def test_a_gradebook_that_cannot_be_filled(text, column, says):
@@ -174,9 +174,9 @@ def test_the_command_fills_and_says_who_was_not_matched(folder, capsys):
     assert run(folder) == 0
     assert (folder / "filled.csv").read_bytes() == "\ufeffstudent_id,Hw\r\nanna,2\r\nzoë,\r\n".encode()
     said = capsys.readouterr()
-    assert said.out == ('book.csv: read "student_id" as the id, "Hw" as the place for the points.\n'
-                        f"filled: {folder / 'filled.csv'} (2 to look at)\n")
-    assert said.err.startswith("ben: no row of the gradebook") and "row 3, zoë, : there is no hand-in" in said.err
+    assert said.out == ('book.csv: read "student_id" as the id, "Hw" as the column for the points.\n'
+                        f"filled: {folder / 'filled.csv'} (2 to review)\n")
+    assert said.err.startswith("ben: no gradebook row matches") and "row 3, zoë, : there is no hand-in" in said.err
 
 
 def test_bytes_that_are_not_utf_8_stay(folder):
@@ -196,11 +196,11 @@ def test_marks_given_by_hand_are_added(folder):
 @pytest.mark.parametrize(
     ("marks", "says"),
     [
-        ("anna,2\nanna,2\n", "is there twice"),
-        ("zed,1\n", "no hand-in"),
-        ("student,total\nanna,-1\n", "from 0 up"),
-        ("anna,nan\n", "no number of points"),
-        ("anna,1\nben,two\n", r'row 2 \(ben, two\): "two" is no number'),
+        ("anna,2\nanna,2\n", "appears twice"),
+        ("zed,1\n", "does not match a hand-in"),
+        ("student,total\nanna,-1\n", "0 or more"),
+        ("anna,nan\n", "not a number of points"),
+        ("anna,1\nben,two\n", r'row 2 \(ben, two\): "two" is not a number'),
     ],
 )
 def test_marks_that_cannot_be_meant(marks, says):
@@ -212,10 +212,11 @@ def test_marks_that_cannot_be_meant(marks, says):
 @pytest.mark.parametrize(
     ("spoil", "says"),
     [
-        (lambda f: (f / "results.json").unlink(), "give the folder of the reports"),
-        (lambda f: (f / "results.json").write_text("[" * 100_000), "these are no results of grading"),
-        (lambda f: (f / "results.json").write_text('{"hand_ins": [{"name": 1, "points": 2}]}'), "no results"),
-        (lambda f: (f / "book.csv").write_bytes(b"PK\x03\x04 as a workbook begins"), "no CSV file"),
+        (lambda f: (f / "results.json").unlink(), "pass the reports folder"),
+        (lambda f: (f / "results.json").write_text("[" * 100_000), "this file does not contain valid grading results"),
+        (lambda f: (f / "results.json").write_text('{"hand_ins": [{"name": 1, "points": 2}]}'),
+         "not contain valid grading results"),
+        (lambda f: (f / "book.csv").write_bytes(b"PK\x03\x04 as a workbook begins"), "not a CSV file"),
         (lambda f: (f / "book.csv").unlink(), "cannot be read"),
         (lambda f: (f / "filled.csv").mkdir(), "cannot be written (it is a folder)"),
     ],

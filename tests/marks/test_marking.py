@@ -77,11 +77,11 @@ SHEET = "student,question,points\nanna,essay,%d\n"
     ([ADA, saved("Ada", tick([1, 0], at=2, done=False))], None, ""),
     ([ADA, saved("Ben", {}, weights=weigh([2, 8]))], 2, "2 + 8"),
     ([ADA, saved("Ben", {}, weights=weigh([2, 8])), saved("Ben", {}, weights=weigh([4, 6], at=2))], 4, ""),
-    ([SHEET % 4, saved("Ben", {}, weights=weigh([2, 8]))], 4, "count as they are"),
+    ([SHEET % 4, saved("Ben", {}, weights=weigh([2, 8]))], 4, "count as entered"),
     ([ADA, saved("Ben", {}, weights=weigh([2, 8], hand_in(weights=(5, 5))))], 4, "weights for Essay are not used"),
     ([saved("Ada", tick([1, 0], hand_in(weights=(5, 5))))], None, "scheme has changed"),
     ([saved("Ada", tick([1, 0], hand_in(version="v0")))], None, "answer has changed"),
-    ([saved("Ada", tick([1, 0]) | tick([1, 0], hand_in("gone")))], 4, "reports lack"),
+    ([saved("Ada", tick([1, 0]) | tick([1, 0], hand_in("gone")))], 4, "not in the reports"),
     ([ADA, saved("Ben", {}, flags=tick([], on=True))], 4, "flagged"),
     ([ADA, "student,question,bonus\nanna,essay,2\n"], 6, None),
     ([ADA, BEN, "student,question,bonus\nanna,essay,2\n"], None, "disagree"),
@@ -108,7 +108,7 @@ def test_a_file_that_cannot_count_is_refused(texts, said):
 def test_points_for_an_absent_student_stop_the_export():
     here, absent = hand_in() | {"exam": "AB12"}, hand_in("ben") | {"exam": "CD34"}
     assert points(settle([saved("Ada", tick([1, 0], here) | tick([0, 0], absent))], [here])) == 4
-    with pytest.raises(GradebookError, match="CD34, which is typed as absent"):
+    with pytest.raises(GradebookError, match="CD34, which was entered as absent"):
         settle([saved("Ada", tick([1, 0], here) | tick([1, 0], absent))], [here])
 
 

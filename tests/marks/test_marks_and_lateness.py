@@ -89,7 +89,7 @@ def test_the_sheet_goes_question_by_question_and_its_marks_reach_gradebook_and_p
     marks = mark(folder, ("1,5", "Half; <b>see 2.3"), ("0", ""), ("2", ""), ("", ""))
     for _ in range(2):  # nothing is added twice
         assert fill(folder, "--marks", marks) == ["9.5", "5"]
-    assert f"{BEN}: an answer that is marked by hand has no mark yet" in capsys.readouterr().err
+    assert f"{BEN}: an answer still needs to be marked by hand" in capsys.readouterr().err
     assert "9.5 of 10 points" in sent_to(folder, 7) and "Half; &lt;b&gt;see 2.3" in sent_to(folder, 7)
     assert "Half" not in sent_to(folder, 8) and f"=I am {BEN}" in sent_to(folder, 8)
     assert json.loads(min((folder / "gradescope").iterdir()).read_text("utf-8"))["score"] == 9.5
@@ -99,7 +99,7 @@ def test_the_sheet_goes_question_by_question_and_its_marks_reach_gradebook_and_p
 
 def test_a_sheet_without_marks_is_said(folder, capsys):
     assert fill(folder, "--marks", folder / "by-hand.csv") == ["6", "5"]
-    assert "has no points in it" in capsys.readouterr().err
+    assert "contains no points" in capsys.readouterr().err
 
 
 def test_grading_again_leaves_a_sheet_with_marks_alone(folder):
@@ -166,12 +166,12 @@ def test_marks_as_spreadsheets_save_them(folder, data):
 
 
 @pytest.mark.parametrize(("text", "says"), [
-    ("anna,two\nben,1\n", 'row 1 (anna, two): "two" is no number'), ("anna,2,5\n", "may mean 2 or 2.5"),
-    ("anna,1\nAnna Ek,1\n", "is there twice"), ("anna 1\nben 2\n", "no row is a student and points"),
+    ("anna,two\nben,1\n", 'row 1 (anna, two): "two" is not a number'), ("anna,2,5\n", "could mean 2 or 2.5"),
+    ("anna,1\nAnna Ek,1\n", "appears twice"), ("anna 1\nben 2\n", "no row contains both a student and points"),
     ("Ana Ek,2 pts\nben,1\n", "row 1 (Ana Ek, 2 pts)"), ("student,Q1,Q2\nanna,2,1.5\n", 'there is no question "1"'),
-    ("anna,,see me\n", "a remark but no points"), ("name,points\nanna,2,5\n", "row 2 (anna, 2, 5): this may mean"),
-    ("question,student,points\nwhy,anna,3\n", "3 points for the question, and the most is 2"),
-    ("question,student,points\nwho,anna,1\n", 'no question "who"'), ("PK\3\4", "no table that can be read")])
+    ("anna,,see me\n", "a remark but no points"), ("name,points\nanna,2,5\n", "row 2 (anna, 2, 5): this could mean"),
+    ("question,student,points\nwhy,anna,3\n", "3 points for the question, but the maximum is 2"),
+    ("question,student,points\nwho,anna,1\n", 'no question "who"'), ("PK\3\4", "cannot be read as a table")])
 def test_marks_that_cannot_be_meant_stop_the_command(folder, capsys, text, says):
     (folder / "marks").write_text(text)
     assert fill(folder, "--marks", folder / "marks") is None and says in capsys.readouterr().err
@@ -181,7 +181,7 @@ def test_marks_that_cannot_be_meant_stop_the_command(folder, capsys, text, says)
 def test_marks_on_a_second_sheet_are_not_lost_in_silence(folder, capsys):
     (folder / "marks").write_bytes(excel_workbook(("visible", "anna", 1), ("visible", "ben", 2)))
     assert fill(folder, "--marks", folder / "marks") is None
-    assert "the sheets 'Group 0' and 'Group 1' are both filled; hide" in capsys.readouterr().err
+    assert "the sheets 'Group 0' and 'Group 1' both contain data; hide" in capsys.readouterr().err
 
 
 DUE = ("--due", "2025-12-05 23:59", "--late-penalty", "10")
@@ -189,7 +189,7 @@ DUE = ("--due", "2025-12-05 23:59", "--late-penalty", "10")
 
 def test_each_day_that_has_begun_costs_its_share(folder):
     assert fill(folder, *DUE) == ["6", "3"]
-    assert "2 days late. Points taken off: 2." in sent_to(folder, 8) and "days late" not in sent_to(folder, 7)
+    assert "2 days late. Points deducted: 2." in sent_to(folder, 8) and "days late" not in sent_to(folder, 7)
     scores = [(row["raw_score"], row["late_submission_penalty"], row["score"]) for row in rows(folder / "grades.csv")]
     assert scores == [("6", "0", "6"), ("5", "2", "3")]
     assert fill(folder, *DUE[:3], "100") == ["6", "0"]
@@ -202,7 +202,7 @@ def test_an_extension_moves_one_students_deadline(folder, capsys):
     assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
     (folder / "more.csv").write_text("Until,Student\n2025-12-07 10:00,ben\n")
     assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
-    for line, says in (("ben,6/12/2025", "has no clear time"), ("bne,2025-12-06", "exactly one student"),
+    for line, says in (("ben,6/12/2025", "time is not recognised"), ("bne,2025-12-06", "a unique student"),
                        ("ben,2024-12-07", "before --due")):
         (folder / "more.csv").write_text(line)
         assert fill(folder, *DUE, "--extensions", folder / "more.csv") is None and says in capsys.readouterr().err
@@ -210,7 +210,7 @@ def test_an_extension_moves_one_students_deadline(folder, capsys):
 
 def test_without_times_nobody_is_late_and_that_is_said(folder, capsys):
     assert fill(folder, *DUE, book="Name,Grade\nAnna Ek,\nBen Li,\n") == ["6", "5"]
-    assert f"{ANNA} and 1 more: the time is not known" in capsys.readouterr().err
+    assert f"{ANNA} and 1 more: the submission time is unknown" in capsys.readouterr().err
 
 
 def test_the_last_attempt_counts_or_the_best_after_its_penalty(tmp_path):
@@ -219,7 +219,7 @@ def test_the_last_attempt_counts_or_the_best_after_its_penalty(tmp_path):
     book = "Username,Grade\nanna,\n"
     found = [fill(tmp_path, *more, book=book) for more in ((), DUE, (*DUE, "--attempt", "best"))]
     assert found == [["6"], ["4"], ["5"]]
-    assert f"counts in place of this one: {early}" in (tmp_path / "students" / f"{late}.html").read_text("utf-8")
+    assert f"counts instead of this one: {early}" in (tmp_path / "students" / f"{late}.html").read_text("utf-8")
 
 
 def test_what_canvas_marks_as_late_is_one_day_late(tmp_path):
@@ -242,5 +242,5 @@ def test_a_mark_that_is_in_two_files_is_not_added_twice(folder, capsys):
     for name, line in (("a.csv", "anna,1,tidy"), ("b.csv", "ben,1\nanna,1,tidy"), ("c.csv", "anna,1,early")):
         (folder / name).write_text(line + "\n")
     assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "b.csv") is None
-    assert "the same mark is in another file" in capsys.readouterr().err
+    assert "the same mark also appears in another file" in capsys.readouterr().err
     assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "c.csv") == ["8", "5"]

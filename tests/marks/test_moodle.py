@@ -49,7 +49,7 @@ GERMAN = (
     "Bewertung,Bestwertung,Bewertung kann geändert werden,Zuletzt geändert (Abgabe),"
     "Zuletzt geändert (Bewertung),Feedback"
 )
-DISPUTED = "sees lateness differently"
+DISPUTED = "disagrees about lateness"
 
 
 def report(folder, points, most):
@@ -228,7 +228,7 @@ def test_a_translated_worksheet_gives_the_same_grades(download, fill, headings, 
     body = sheet("solo-worksheet").partition("\n")[2].replace(EXTENSION, extension).replace(" -  - ", ending)
     notes = fill(f"{headings}\n" + body.replace("34.00,Yes", '"34,00",Nein', 1).replace("34.00", '"34,00"'), *DUE)
     assert [float(row[headings.split(",")[7]]) for row in rows()[:-1]] == list(SOLO.values())
-    assert "s1 (34): Moodle will skip" in notes and "clear date" not in notes
+    assert "s1 (mark: 34): Moodle will skip" in notes and "clear date" not in notes
 
 
 def test_a_date_that_is_not_clear_is_named_and_costs_nothing(download, fill):
@@ -255,7 +255,7 @@ def test_what_happened_after_the_download_is_named_and_reopening_costs_nothing(d
     assert "newer file" not in fill(later.replace("Submitted for grading", "Reopened", 1))
     assert imported() == SOLO
     notes = fill(later.replace("Yes,-,", 'Yes,"Wednesday, 30 December 2026, 9:00 PM",'))
-    assert "s1: the submission's time was 2026-12-15 20:00" in notes and notes.count("lists a submission") == 1
+    assert "s1: the submission time was 2026-12-15 20:00" in notes and notes.count("lists a submission") == 1
 
 
 def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
@@ -277,28 +277,33 @@ def test_exactly_the_rows_that_moodle_skips_are_named(download, fill, name, most
     download("solo-slim")
     notes = fill(sheet(name).replace("34.00", most).replace(",7.20,", ",,"), "--marks", INPUTS / "appeal.csv")
     skipped = [
-        f"{row['Email address'][:2]} ({row['Grade']})"
+        f"{row['Email address'][:2]} (mark: {row['Grade']})"
         for row in rows()
         if row["Grade"] and int(row["Identifier"].split()[1]) not in imported()
     ]
-    assert "s2 (17)" in skipped and f"\n{', '.join(skipped)}: Moodle will skip" in notes
+    assert "s2 (mark: 17)" in skipped and f"\n{', '.join(skipped)}: Moodle will skip" in notes
 
 
 def test_a_scale_and_a_column_that_moodle_ignores_are_named(download, fill):
     download("tutor")
     text = sheet("tutor-worksheet")
     assert "expects a scale" in fill(text.replace("Maximum grade", "Scale").replace("1.00", '"Fail\nPass"'))
-    assert "Moodle takes no grades from" in fill(text, column="Online text")
+    assert "Moodle does not import grades from" in fill(text, column="Online text")
 
 
 def test_blind_marking_names_a_draft_and_asks_for_the_revealed_worksheet(download, fill, capsys):
     download("blind")
     notes = fill(sheet("blind-worksheet"))
-    assert "Participant 5: Moodle has this as a draft" in notes and "Participant 3: there is no hand-in" in notes
+    assert (
+        "Participant 5: Moodle lists this as an unsubmitted draft" in notes
+        and "Participant 3: there is no hand-in" in notes
+    )
     assert imported() == {6: 0, 1: 1, 2: 0, 5: 1}
     assert final_marks()["s5"] == "not graded yet" and "reveal their identities" in capsys.readouterr().err
     shutil.copy(INPUTS / "blind-worksheet-revealed.csv", "w.csv")
-    assert float(final_marks('worksheet = "w.csv"')["s5"]) == 100 and "as a draft" in capsys.readouterr().err
+    assert (
+        float(final_marks('worksheet = "w.csv"')["s5"]) == 100 and "as an unsubmitted draft" in capsys.readouterr().err
+    )
 
 
 def test_an_ordinary_worksheet_raises_no_alarm(download, fill):
@@ -438,4 +443,4 @@ def test_the_final_file_has_no_total_that_moodle_refuses_and_its_letters_are_nam
     notes = capsys.readouterr().err
     assert [float(row["Semester total"]) for row in rows("OUT/gradebook.csv")] == [100, 0]
     assert [float(row["total"]) for row in rows("OUT/marks.csv")] == [103, 0]
-    assert "a@example.org: Moodle refuses" in notes and "it has A;" in notes
+    assert "a@example.org: Moodle rejects" in notes and "the column contains (A)." in notes

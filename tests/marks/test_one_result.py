@@ -57,7 +57,8 @@ def test_a_second_grade_names_what_an_export_without_rules_loses(tmp_path, capsy
     before, _ = (tmp_path / "grades.csv").read_bytes(), capsys.readouterr()
     graded.report(tmp_path, {graded.ANNA: 5, graded.BEN: 6})
     said, (copy,) = capsys.readouterr().err, (tmp_path / "export").iterdir()
-    assert f"{graded.BEN}: 3 before" in said and graded.ANNA not in said and "options once more" in said
+    assert f"{graded.BEN}: the new score differs from the 3 in" in said and graded.ANNA not in said
+    assert "all the original options" in said
     assert str(copy) in said and copy.read_bytes() == before
 
 
@@ -78,14 +79,14 @@ def test_reports_with_dashes_for_marks_keep_their_files(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(("name", "text", "cells", "says"), [
-    ("m.csv", "student,Penalty (%)\nanna.ek,10\n", None, "per cent or points"),
-    ("m.csv", "Deductions\nstudent,points\nanna.ek,3\n", None, 'with "Deductions"'),
-    ("m.csv", "student,type,points\nzmueller,bonus,1\nanna.ek,deduction,3\n", None, 'with "deduction"'),
-    ("m.csv", "anna.ek,3,late penalty\n", None, 'with "late penalty"'),
+    ("m.csv", "student,Penalty (%)\nanna.ek,10\n", None, "a percentage or points"),
+    ("m.csv", "Deductions\nstudent,points\nanna.ek,3\n", None, 'the text "Deductions"'),
+    ("m.csv", "student,type,points\nzmueller,bonus,1\nanna.ek,deduction,3\n", None, 'the text "deduction"'),
+    ("m.csv", "anna.ek,3,late penalty\n", None, 'the text "late penalty"'),
     ("m.csv", "anna.ek,+3,late penalty\n", "23 20 _", "20 + 3 = 23"),
-    ("deductions.csv", "anna.ek,3\n", None, 'with "deductions.csv"'),
+    ("deductions.csv", "anna.ek,3\n", None, 'the text "deductions.csv"'),
     ("deductions.csv", "anna.ek,-3\n", "17 20 _", "20 - 3 = 17"),
-    ("m.csv", "student,excused\nanna.ek,✓\n", None, "not clear who is excused"),
-    ("m.csv", "student,bonus,style deduction\nanna.ek,1,3\n", None, '"style deduction" has "3"')])
+    ("m.csv", "student,excused\nanna.ek,✓\n", None, "not clear whether this student is excused"),
+    ("m.csv", "student,bonus,style deduction\nanna.ek,1,3\n", None, '"style deduction" contains "3"')])
 def test_what_stands_near_a_number_is_not_passed_over(sheet, name, text, cells, says):
     assert sheet.fill("--marks", sheet.table(text, name)) == cells and says in sheet.said

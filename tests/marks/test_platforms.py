@@ -82,15 +82,16 @@ def test_a_new_column_is_said_and_stands_before_the_end_of_the_line():
     book = "Username,Lab 1 Points Grade <Numeric MaxPoints:5>,End-of-Line Indicator\n#anna,1,#\n"
     text, notes = fill_gradebook(book, [{"name": "anna", "points": 2}], "Lab 2")
     assert text == book.replace(",End", ",Lab 2 Points Grade,End").replace("1,#", "1,2,#")
-    assert notes == ['the gradebook has no column "Lab 2", so a new one was added; the closest that it has is '
+    assert notes == ['the gradebook has no column "Lab 2", so a new one was added; the closest existing column is '
                      '"Lab 1 Points Grade <Numeric MaxPoints:5>".']
 
 
 @pytest.mark.parametrize(("book", "says"), [
-    ("Name,Assignment: Lab (Percentage)\nWei Li,\n", "make sure that it is the one for these points"),
-    ("Name,Lab [Total Pts: 100 Score] |5\nWei Li,\n", "goes up to 100 and the assignment to 10"),
-    ("Student,ID,Lab (5)\nPoints Possible,,12.00\nWei Li,1,\n", "goes up to 12 and"),
-    ("Name,Lab\nWei Li,85.00\n", "had other points in 1 of the cells"), ("Name,Lab\nLi Wei,\n", "in another order")])
+    ("Name,Assignment: Lab (Percentage)\nWei Li,\n", "make sure that it is the right one for these points"),
+    ("Name,Lab [Total Pts: 100 Score] |5\nWei Li,\n", "is out of 100, but the assignment is out of 10"),
+    ("Student,ID,Lab (5)\nPoints Possible,,12.00\nWei Li,1,\n", "is out of 12, but"),
+    ("Name,Lab\nWei Li,85.00\n", "had different points in 1 of the cells"),
+    ("Name,Lab\nLi Wei,\n", "in a different order")])
 def test_what_may_not_be_meant_is_filled_and_said(book, says):
     text, (note,) = fill_gradebook(book, [{"name": "Wei Li", "points": 7, "max_points": 10}], "Lab")
     assert text.endswith(",7\n") and says in note
@@ -182,12 +183,12 @@ def test_moodle_gets_one_page_for_each_student_and_it_is_the_one_that_counts(tmp
 
 
 @pytest.mark.parametrize(("book", "name", "heading", "says"), [
-    ("Student,ID,Section,Lab (5)\nWei Li,1,A,N/A\n", "liwei_1_2_hw", "Lab", "Wei Li (7): Canvas will skip"),
+    ("Student,ID,Section,Lab (5)\nWei Li,1,A,N/A\n", "liwei_1_2_hw", "Lab", "Wei Li (mark: 7): Canvas will skip"),
     ("Student,ID,Section\nWei Li,1,A\n", "liwei_1_2_hw", "Final Grade", "ignores the column"),
     ("Student,ID,Section,Lab (5)\nWei Li,1,A,\n", "owls_1_2_hw", "Lab", "Canvas names only one member"),
     ("Username,Lab Points Grade <Numeric MaxPoints:5>,End-of-Line Indicator\n#li,,#\n", "li", "Lab", "Can Exceed"),
     ("Username,Lab Weighted Grade,End-of-Line Indicator\n#li,,#\n", "li", "Lab Weighted Grade", "ignores the column"),
     ("Username,Quiz [Total Pts: 9 Score] |5\nli,\n", "li", "Lab", "imports a new column as text"),
-    ("Username,Extension,Lab\nli,2 days,\n", "li", "Lab", '"Extension" changes no mark')])
+    ("Username,Extension,Lab\nli,2 days,\n", "li", "Lab", '"Extension" does not affect any mark')])
 def test_what_a_platform_or_we_would_ignore_is_named(book, name, heading, says):
     assert says in " ".join(fill_gradebook(book, [{"name": name, "points": 7}], heading)[1])

@@ -150,8 +150,9 @@ def test_a_wrong_value_is_laid_out(results):
     """Call, got and wanted; the hint; the line, marked in the student's own text by a sign and in words."""
     page = student(results[1])
     assert "0 of 6 points" in page.text
-    assert 'What to do first "add-check is right" (2 points): add(6, 3) gave -3, and 9 is right.' in page.text
-    assert "The call add(6, 3) Your answer gave -3 What is right 9" in page.text
+    advice = 'What to do first "add-check is right" (2 points): add(6, 3) returned -3, but the check expected 9.'
+    assert advice in page.text
+    assert "The call add(6, 3) Your answer returned -3 Expected 9" in page.text
     assert "Line 2 of your answer: return a - b Hint Mind the sign." in page.text
     assert "1def add(a, b): ▶ 2 return a - b ◀ add-check is right" in page.text
     assert "✗ wrong" in page.text
@@ -202,7 +203,7 @@ def test_hidden_checks_tell_nothing(assignment, results, tmp_path):
              "schedule": [secret], "property": secret, "sentence": secret, "wanted": secret}  # fmt: skip
     results[1]["json"]["checks"][1] |= leaky
     page = student(results[1])
-    assert "add-hidden is right ✗ not passed 0 of 1 This check looks at cases that are not shown" in page.text
+    assert "add-hidden is right ✗ not passed 0 of 1 This check uses hidden cases" in page.text
     assert "secret run" not in "".join(page.blocks)
     write_reports(assignment, results, tmp_path, isolation="full")
     shown = [*tmp_path.rglob("*.html"), *tmp_path.glob("*.csv"), *(tmp_path / "gradescope").iterdir()]
@@ -212,10 +213,10 @@ def test_hidden_checks_tell_nothing(assignment, results, tmp_path):
 @pytest.mark.parametrize(
     ("status", "words", "todo"),
     [
-        ("timeout", "did not end in time", "Look for a loop"),
-        ("memory", "needs too much memory", "grows without end"),
-        ("crashed", "ended Python", "Take it out"),
-        ("missing", "not answered", "Write your answer into the cell"),
+        ("timeout", "did not finish in time", "Look for a loop"),
+        ("memory", "needs too much memory", "grows without limit"),
+        ("crashed", "terminated Python", "Remove it"),
+        ("missing", "not answered", "Write your answer in this exercise's cell"),
         ("error", "stops with an error", "Make the same call in your notebook"),
     ],
 )
@@ -232,7 +233,7 @@ def test_what_to_do_first_is_something_that_was_tried():
     assert first_thing(hand_in("a", [late])["json"])["check"] == "late"
     hidden = first_thing(hand_in("a", [check("h", "e", "wrong", 1, hidden=True)])["json"])
     assert hidden["check"] == "h" and "inputs that the visible checks leave out" in hidden["text"]
-    assert first_thing(hand_in("a", passed())["json"])["heading"] == "Nothing is left to do"
+    assert first_thing(hand_in("a", passed())["json"])["heading"] == "Nothing left to do"
 
 
 def test_a_cell_marked_by_hand_is_no_failure():
@@ -339,7 +340,7 @@ def test_gradescope_shape(results):
     assert "What to do first" in summary["output"]
     assert made["output"] == json.loads(gradescope_json(results[0]))["output"]
     assert set(first) == {"name", "number", "score", "max_score", "status", "output", "visibility"}
-    assert first["status"] == "failed" and "Your answer gave: -3" in first["output"]
+    assert first["status"] == "failed" and "Your answer returned: -3" in first["output"]
     assert [hidden[name] for name in ("number", "status", "max_score", "output")] == ["add-hidden", "failed", 1, ""]
     assert 'lab.crash("n1", at=5)' in vote["output"]
 
@@ -353,7 +354,7 @@ def test_junit_says_nothing_of_hidden_checks():
     )
     made = junit_xml(f"<testsuites><testsuite>{cases}</testsuite></testsuites>", ["closed"])
     assert "== 5" in made and "900" not in made and made.count("<failure") == 2
-    assert '<testcase name="Cell 1"><failure message="a check on cases that are not shown" /></testcase>' in made
+    assert '<testcase name="Cell 1"><failure message="a check with hidden cases" /></testcase>' in made
     assert junit_xml("", ["closed"]) == junit_xml("<broken", ["closed"]) == ""
 
 

@@ -66,7 +66,7 @@ def test_reported_tables(sheet, more, cells, says):
 
 
 @pytest.mark.parametrize(("book", "more", "cells", "says"), [
-    ("excused", (), "EX 20", "anna.ek: the gradebook says excused"),
+    ("excused", (), "EX 20", "anna.ek: the gradebook lists this student as excused"),
     ("total-row", DUE, "20 14 _ _", "row 5 was not read: Total, 90"),
     ("other-assignment", (), "_ _ _", "another assignment's worksheet")])
 def test_reported_gradebooks(sheet, book, more, cells, says):
@@ -106,15 +106,17 @@ def test_marks_with_other_headings_orders_and_languages(sheet, text, cells):
 
 @pytest.mark.parametrize(("text", "says"), [
     ("student,grade\nanna.ek,9\n", "20 + 9 = 29 or a new total of 9"), ("anna.ek,25\n", "20 + 25 = 45 or a new total"),
-    ("Name;Note\nAnna Ek;1,3\n", "or a new total of 1.3"), ("student,vähennys\nanna.ek,3\n", 'under "vähennys" may be'),
-    ("student,points,total\nanna.ek,2,22\n", 'either "total" or "points"'), ("anna.ek,2,x,3\n", "either column 2 or"),
-    ("student,deduction\nanna.ek,3\nzmueller,-1\n", "take points off or give them back"),
-    ("Deductions for sheet 1\nanna.ek,3\n", "may be points to add or"),
-    ("student,deduction\nanna.ek,10%\n", "no number"),
+    ("Name;Note\nAnna Ek;1,3\n", "or a new total of 1.3"),
+    ("student,vähennys\nanna.ek,3\n", 'under "vähennys" could be'),
+    ("student,points,total\nanna.ek,2,22\n", 'whether to use "total" or "points"'),
+    ("anna.ek,2,x,3\n", "whether to use column 2 or"),
+    ("student,deduction\nanna.ek,3\nzmueller,-1\n", "deduct or restore points"),
+    ("Deductions for sheet 1\nanna.ek,3\n", "unclear whether the number means points to add"),
+    ("student,deduction\nanna.ek,10%\n", "not a number"),
     ("login,name,bonus\nzmueller,Anna Ek,1\n", "are different students"),
-    ("cnull,-1\n", "no hand-in to take points off"),
+    ("cnull,-1\n", "no hand-in to deduct points from"),
     ("student,sheet,bonus\nanna.ek,A,2\nzmueller,B,2\n", "--rows-for NAME"),
-    ('anna.ek,2,"good\nzmueller,3,"fine"\n', "row 1 opens a quote"),
+    ('anna.ek,2,"good\nzmueller,3,"fine"\n', "row 1 has an unclosed quote"),
     ("anna.ek,2,молодец\n".encode("cp1251"), 'save it as "CSV UTF-8"')])
 def test_marks_that_can_mean_two_things_stop_the_command(sheet, text, says):
     assert sheet.fill("--marks", sheet.table(text)) is None and says in sheet.said
@@ -124,11 +126,11 @@ def test_marks_that_can_mean_two_things_stop_the_command(sheet, text, says):
 @pytest.mark.parametrize(("text", "cells", "says"), [
     ("Name;Vorname;Alte Frist;Neue Frist\nMüller;Zoë;16.10.2026;17.10.2026\n", "20 17 _", 'not read: "Alte Frist"'),
     ("date,student,extension\n2026-10-20,zmueller,24 hours\n", "20 17 _", 'not read: "date"'),
-    ("Étudiant;Jours\nzmueller;2\nanna.ek;\n", "20 20 _", "rows without a time, which extend nothing: 3"),
+    ("Étudiant;Jours\nzmueller;2\nanna.ek;\n", "20 20 _", "ignored row 3, where no extension is given"),
     ("zmueller,2 days\n", "20 20 _", "due 2026-10-18 23:59"),
     ("student,extension\nzmueller,2\n", None, "days or hours"),
-    ("student,a,b\nzmueller,2026-10-17,2026-10-19\n", None, 'either "a" or "b"'),
-    ("zmueller,2026-10-17,2026-10-19\n", None, "either column 2 or column 3"),
+    ("student,a,b\nzmueller,2026-10-17,2026-10-19\n", None, 'whether to use "a" or "b"'),
+    ("zmueller,2026-10-17,2026-10-19\n", None, "whether to use column 2 or column 3"),
     ("student,days,until\nzmueller,1,2026-10-19\n", None, "2026-10-19 23:59 or 2026-10-17 23:59")])
 def test_extensions(sheet, text, cells, says):
     assert sheet.fill(*DUE, "--extensions", sheet.table(text)) == cells and says in sheet.said
@@ -175,7 +177,7 @@ def test_damaged_rules_are_not_dropped_in_silence(sheet):
 
 def test_an_export_of_an_earlier_version_is_noticed(sheet):
     sheet.table("student_id,score\nZoë Müller_501_assignsubmission_file,14\n", "reports/grades.csv")
-    assert sheet.fill() == "20 20 _" and "14 before, and other points now" in sheet.said
+    assert sheet.fill() == "20 20 _" and "differs from the 14 in the earlier export" in sheet.said
 
 
 def test_a_second_grade_keeps_marks_and_penalties(tmp_path, capsys):
@@ -199,7 +201,7 @@ def test_no_input_report_or_foreign_file_is_replaced(sheet, out):
 
 def test_a_second_run_at_once_is_refused(sheet):
     with reports_folder(sheet.folder / "reports", None):
-        assert sheet.fill() is None and "another run writes there" in sheet.said
+        assert sheet.fill() is None and "another run is writing to this folder" in sheet.said
 
 
 @pytest.mark.slow

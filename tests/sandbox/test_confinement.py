@@ -938,16 +938,17 @@ def test_a_child_dies_with_its_parent(every_layer, tmp_path, moment):
 def test_what_cannot_be_done_is_said(user):
     """One sentence each, and no child is left behind."""
     unknown, scratch, *threads = zygote("refusals", user)
-    assert unknown.startswith("No such layer: magic. There are: user, pid")
-    assert scratch.startswith("The sandbox could not be built: ")
-    assert threads == ["Several threads run here; fork from a process with one (set OPENBLAS_NUM_THREADS=1)."]
+    assert unknown.startswith("No such layer: magic. Available layers: user, pid")
+    assert scratch.startswith("The sandbox could not be set up: ")
+    assert threads == ["Several threads are running; fork from a single-threaded process (set OPENBLAS_NUM_THREADS=1)."]
 
 
 def test_a_folder_that_a_child_cannot_read_is_named(user):
     """Better than an import that fails in somebody's answer. Only a child of root's runs as somebody else."""
     asked = user == "caller" and os.getuid() == 0
-    why = "root's sandbox can't read all that it needs, because it runs as nobody: run `chmod -R a+rX FOLDER`"
-    assert zygote("closed", user) == (f"The sandbox could not be built: {why}" if asked else "started")
+    why = ("root's sandbox cannot read everything it needs, because it runs as the user nobody: "
+           "run `chmod -R a+rX FOLDER`")
+    assert zygote("closed", user) == (f"The sandbox could not be set up: {why}" if asked else "started")
 
 
 def test_another_system_has_limits_only():
@@ -956,7 +957,7 @@ def test_another_system_has_limits_only():
         pytest.skip("this system cannot fork")
     answer, problem, works = zygote("elsewhere", "caller")
     assert answer == [str(LIMITS.open_files), 0]
-    assert problem.startswith("It is made for Linux on x86_64 and aarch64; this is ")
+    assert problem.startswith("It requires Linux on x86_64 or aarch64; this is ")
     assert works == [False] * len(FULL)
 
 

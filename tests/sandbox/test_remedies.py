@@ -36,7 +36,7 @@ def test_the_dev_container_and_the_manual_agree_with_the_messages():
 
 @pytest.mark.parametrize("layer", ["landlock", "mount"])
 def test_linux_is_not_blamed_for_what_python_lacks(layer, tmp_path):
-    problem = "The sandbox could not be built: module 'os' has no attribute 'setresuid'"
+    problem = "The sandbox could not be set up: module 'os' has no attribute 'setresuid'"
     remedy = remedies.with_remedy(layer, problem, tmp_path)
     assert "built without os.setresuid" in remedy
     assert "Linux" not in remedy

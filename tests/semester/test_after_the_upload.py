@@ -295,7 +295,8 @@ def test_out_of_100(lecturer, hw1):
 def test_late_again_in_canvas(lecturer, hw1):
     lecturer.hand_in(hw1, 2, RIGHT, 1)
     lecturer.download_hand_ins(hw1)
-    assert week(lecturer)[1] == 9 and "whole class" not in lecturer.last.said and final(lecturer)[1] == 90
+    assert week(lecturer)[1] == 9 and not re.search("whole class|all the hand-ins", lecturer.last.said)
+    assert final(lecturer)[1] == 90
 
 
 @in_both
@@ -342,7 +343,7 @@ def test_an_emptied_sheet_takes_its_marks_back_and_a_deleted_one_does_not(lectur
         sheet.write_bytes(empty)
     lecturer.hand_in(hw1, 5, RIGHT)
     lecturer.download(hw1)
-    assert "as it was then" not in lecturer.run("week", "hw1", "hw1.zip").said
+    assert "earlier version still counts" not in lecturer.run("week", "hw1", "hw1.zip").said
     lecturer.run("semester", "--out", "marks")
     assert lecturer.final_rows()[1]["hw1 (%)"] == ("not graded yet" if is_emptied else "75.00")
 
@@ -380,12 +381,12 @@ def test_no_page_calls_a_differing_mark_ungraded(lecturer, hw1):
 
 def test_feedback_takes_no_late_penalty_off_an_accepted_mark(lecturer, hw1):
     (page,) = Path("reports/hw1/students").glob("Student?C*.html")
-    assert "Points taken off" in page.read_text("utf-8")
+    assert "Points deducted" in page.read_text("utf-8")
     lecturer.type_mark(hw1, 3, 7)
     lecturer.download(hw1)
     week(lecturer)
     lecturer.settle(hw1, 3, "accept")
-    assert week(lecturer)[2] == 7 and "Points taken off" not in page.read_text("utf-8")
+    assert week(lecturer)[2] == 7 and "Points deducted" not in page.read_text("utf-8")
 
 
 def test_appeal_after_accept(lecturer, hw1):
@@ -402,7 +403,7 @@ def test_appeal_after_accept(lecturer, hw1):
 def test_a_worksheet_as_the_class_list(lecturer, hw1):
     lecturer.platform.download_table(hw1, path="class.csv")
     said = lecturer.run("semester", "--out", "marks").said
-    assert "the key `gradebook`" in said and "maximum" not in said.lower()
+    assert "that file under `gradebook`" in said and "maximum" not in said.lower()
 
 
 @in_both

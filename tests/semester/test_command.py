@@ -25,37 +25,38 @@ def _graded(_with_a_class):
 
 
 @pytest.mark.parametrize(("text", "said"), [
-    (A + "wieght = 3", 'work 1 ("a"): there is no key "wieght" here; did you mean "weight"?'),
-    ("[[works]]", 'there is no key "works" here; did you mean "work"?'),
+    (A + "wieght = 3", 'work 1 ("a"): "wieght" is not a valid key here; did you mean "weight"?'),
+    ("[[works]]", '"works" is not a valid key here; did you mean "work"?'),
     (A + "pass = 50", "move it above"),
-    ("[scale]\nF = 0\ndecimals = 1\n" + A, "[scale]: `decimals` is no grade"),
-    ("", "there is no work"),
-    ('[work]\nname = "a"', "in two brackets"),
+    ("[scale]\nF = 0\ndecimals = 1\n" + A, "[scale]: `decimals` is not a grade"),
+    ("", "does not define any work"),
+    ('[work]\nname = "a"', "in double brackets"),
     (A + "minimum = 1,5", "line 7"),
     (work("a"), 'work 1 ("a"): `weight` is missing'),
-    *((work("a", weight), "`weight` can't be") for weight in (-1, '"15%"', "nan", "inf", "true", "1e999999", [1])),
+    *((work("a", weight), "`weight` cannot be") for weight in (-1, '"15%"', "nan", "inf", "true", "1e999999", [1])),
     (work("a", 0), "counts for nothing"),
     (work("a", 0, "minimum = 1"), "all weights are 0"),
     (GROUP + A, 'group 1 ("G"): no work belongs to it'),
     (GROUP + work("a", more='group = "g2"'), 'there is no group "g2"'),
-    (GROUP + "best = 2\n" + work("a", more='group = "G"'), "from 1 to 1"),
+    (GROUP + "best = 2\n" + work("a", more='group = "G"'), "write 1, without quotes"),
     (GROUP + work("a", more='group = "G"') + work("b", 2, 'group = "G"'), "only some"),
-    (GROUP + "best = 1\n" + work("a", 1, 'group = "G"') + work("b", 2, 'group = "G"'), "the same weight"),
-    (A + work("A", 1, folder="b"), 'work 2 ("A"): another work or group has this name'),
+    (GROUP + "best = 1\n" + work("a", 1, 'group = "G"') + work("b", 2, 'group = "G"'), "equally weighted"),
+    (A + work("A", 1, folder="b"), 'work 2 ("A"): another piece of work or group has this name'),
     (A + work("b", 1, folder="a"), "counts the same points"),
     (work("c", 1), 'work 1 ("c"): there is no folder c'),
     (work("a", 1, folder="a\\b"), "backslash"),
-    (A + 'marks = "gone.csv"', 'work 1 ("a"): gone.csv: it cannot be read'),
+    (A + 'marks = "gone.csv"', 'work 1 ("a"): gone.csv: the file cannot be read'),
     (A + 'strike = "e9"', "`strike` e9: no hand-in has such a question"),
     (A + 'exercises = "e2"', 'no exercise "e2"'),
-    (A + 'due = "05/06/2026"', "no clear time"),
-    (A + f'due = "{DUE}"', "needs a `late_penalty`"),
-    (A + "late_penalty = 10", "need a `due`"),
+    (A + 'due = "05/06/2026"', "not a recognised date and time"),
+    (A + f'due = "{DUE}"', "requires a `late_penalty`"),
+    (A + "late_penalty = 10", "require a `due`"),
     (A + 'owners = { ana = "ben" }', 'did you mean "anna"?'),
-    (A + 'teams = { x = ["anna"], y = ["anna"] }', 'in the teams "x" and "y"'),
-    (A + '[[excused]]\nstudent = "nobody"\nwork = "a"', 'excused 1 ("nobody"): the class has no student "nobody"'),
-    (A + '[[excused]]\nstudent = "Li Wei"\nwork = "a"', 'write one of "li1", "li2"'),
-    (A + '[[excused]]\nstudent = "anna"\nwork = "aa"', 'there is no work "aa"'),
+    (A + 'teams = { x = ["anna"], y = ["anna"] }', 'in two teams, "x" and "y"'),
+    (A + '[[excused]]\nstudent = "nobody"\nwork = "a"',
+     '[[excused]] entry 1 ("nobody"): the class has no student "nobody"'),
+    (A + '[[excused]]\nstudent = "Li Wei"\nwork = "a"', 'use one of "li1", "li2"'),
+    (A + '[[excused]]\nstudent = "anna"\nwork = "aa"', 'there is no work called "aa"'),
     (A + '[[excused]]\nteam = "owls"\nwork = "a"', 'no team "owls"'),
     (A + '[[adjustment]]\nstudent = "anna"\npercent = 1', "`reason` is missing"),
     (A + f"[[adjustment]]\n{ANNA}points = 1\nnew_total = 2", "exactly one of"),
@@ -63,7 +64,7 @@ def _graded(_with_a_class):
     (A + f'due = "{DUE}"\nlate_penalty = 1\n[[extension]]\n{ANNA}until = 2025-10-20', "before the deadline"),
     ("[scale]\nA = 50\n" + A, "no grade begins at 0"),
     ("pass = 45\n[scale]\nA = 50\nF = 0\n" + A, "both pass and fail"),
-    ('column = "Email"\n' + A, "says who somebody is"),
+    ('column = "Email"\n' + A, "identifies the students"),
     ('[[work]]\nname = "t"\nweight = 1\ntable = "t.csv"\nmax_points = 5', 't.csv, row 2 (zed, 1): "zed"'),
 ])
 def test_an_error_is_one_line_that_names_the_place(text, said, capsys):
@@ -101,8 +102,9 @@ def test_a_later_run_says_what_has_changed_and_keeps_what_is_not_its_own(capsys)
     write("class.csv", CLASS.replace("Li Wei,li2,li2@uni.example", "Cleo Null,cleo,cleo@uni.example"))
     run(A + f"[[adjustment]]\n{ANNA}points = 1")
     assert [line.strip() for line in capsys.readouterr().out.splitlines() if line.startswith("  ")] == [
-        "Anna Ek (anna): 50.00 before, 60.00 now [a: 50.00 to 60.00]", "Cleo Null (cleo): new in the class, 0.00 now",
-        "li2: 0.00 before, and no longer in the class"]
+        "Anna Ek (anna): 50.00 before, 60.00 now [a: was 50.00, now 60.00]",
+        "Cleo Null (cleo): new to the class, with 0.00",
+        "li2: no longer in the class (previously 0.00)"]
     assert Path("OUT/marks.csv.kept").read_text() == "edited" and Path("OUT/notes.txt").read_text() == "mine"
     assert not Path("OUT/students/li2.html").exists()
 
@@ -122,7 +124,7 @@ def test_the_gradebook_changes_only_in_the_final_marks():
     reports("a", hand_in("anna", 5.25), hand_in("ben", 7, written=1))
     run('gradebook = "book.csv"\ncolumn = "Kurs"\ngrade_column = "Endnote"\n[scale]\nP = 50\nF = 0\n' + A)
     assert Path("OUT/gradebook.csv").read_bytes().decode() == book.replace("1,5;", "0;F").replace("-;", "52,5;P", 1)
-    assert "Li Wei (li1): no clear row" in page("summary") and "the cell keeps what it had" in page("summary")
+    assert "Li Wei (li1): no unique matching row" in page("summary") and "the cell is unchanged" in page("summary")
 
 
 def test_the_new_file_is_the_module_and_runs_at_once():
@@ -171,4 +173,4 @@ def test_a_pasted_space_is_accepted_and_a_curly_quote_is_named(capsys):
     reports("A", hand_in("anna", 5))
     assert status("pass\u00a0= 50\n" + work("A", 100)) == 0
     assert status("title = \u201cWinter\u201d\n" + work("A", 100)) == 2
-    assert "line 2, column 9 has U+201C" in capsys.readouterr().err
+    assert "line 2, column 9 contains U+201C" in capsys.readouterr().err

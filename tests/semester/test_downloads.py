@@ -89,12 +89,12 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
     before = all_files()
     for text in (OTHER_WORK, "{broken"):
         download(ONE, TWO, text=text)
-        assert "no hand-in can be graded as sums" in again(status=2)
+        assert 'no hand-in can be graded as "sums"' in again(status=2)
     download(ONE, TWO, text=OTHER_WORK)
     add_to_zip("Student Three_3_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     assert "only 1 of the 3" in again(status=2)
     download(TWO)
-    assert "give the whole class" in again("--again add", 2)
+    assert "pass the hand-ins of the whole class" in again("--again add", 2)
     assert all_files() == before
 
     writing = Output.writing
@@ -120,7 +120,7 @@ def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypa
 def test_a_changed_file_is_named_until_its_time_changes_too(again):
     download(TWO, text=notebook(RIGHT + "  # new"))
     for _ in range(2):
-        assert "Student Two: the file has changed, but its time is still 2026-11-02" in again()
+        assert "Student Two: the file has changed, but its submission time is still 2026-11-02" in again()
     replace_in_lists("Monday, 2", "Tuesday, 3")
     assert "time" not in again()
     replace_in_lists("Tuesday, 3", "Wednesday, 4")

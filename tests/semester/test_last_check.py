@@ -52,7 +52,7 @@ def test_a_typed_mark_that_was_restored_is_named_and_can_be_counted(capsys):
     for typed in ("8", "9", "8"):
         download(typed, "7")
         upload()
-    assert 'accept."anna" = 8' in re.findall("`(.*?)`", capsys.readouterr().err.split("old one")[-1])
+    assert 'accept."anna" = 8' in re.findall("`(.*?)`", capsys.readouterr().err.split("out of date")[-1])
     file = A + "overrule.anna = 9\naccept.anna = 8"
     assert totals(file)[0] == 80 and "anna,DS,4" not in upload(file)
 
@@ -92,14 +92,14 @@ def test_the_worksheet_of_one_group_hides_no_lock_in_another():
 def test_an_accept_on_a_locked_row_counts_but_is_named(capsys):
     begin(WORKSHEET)
     download("8", "7", table=LOCKED)
-    assert totals(A + "accept.anna = 8")[0] == 80 and "counts unchecked" in capsys.readouterr().err
+    assert totals(A + "accept.anna = 8")[0] == 80 and "without being verified" in capsys.readouterr().err
 
 
 def test_a_line_on_a_gradebook_that_is_older_than_the_lock_is_named(capsys):
     begin(WORKSHEET)
     download_another(TABLES["moodle"].format("9.00", "7.00"))
     download("4.00", "7.00", table=LOCKED)
-    assert totals(WITH_GRADEBOOK + "overrule.anna = 9")[0] == 40 and "counts unchecked" in capsys.readouterr().err
+    assert totals(WITH_GRADEBOOK + "overrule.anna = 9")[0] == 40 and "without being verified" in capsys.readouterr().err
 
 
 def test_an_overruled_slip_is_replaced_even_if_the_last_download_is_an_old_one():
@@ -116,4 +116,4 @@ def test_a_table_counts_but_its_differences_from_the_gradebook_are_named(shown, 
     download_another(CANVAS.format(shown, "7"))
     file = 'gradebook = "other.csv"\n[[work]]\nname = "a"\nweight = 1\ntable = "oral.csv"\nmax_points = 10'
     assert totals(file)[:2] == [40, 70]
-    assert ("the platform has other points" in capsys.readouterr().err) == is_named
+    assert ("the platform shows different points" in capsys.readouterr().err) == is_named

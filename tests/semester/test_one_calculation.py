@@ -49,7 +49,7 @@ def test_only_the_chosen_exercises_are_uploaded():
     reports("a", hand_in("anna", 5, 9, written=4), hand_in("ben", 0, 0, written=4, problem="it is empty"))
     exported = fill(text := work("a", 1, 'exercises = "e1"'))
     assert cells() == ["5", "", "", ""] and totals(text) == [50, None, 0, 0]
-    assert 'big">5 of 10 points' in feedback(exported, "anna") and "no mark yet" not in str(exported.notes)
+    assert 'big">5 of 10 points' in feedback(exported, "anna") and "needs to be marked" not in str(exported.notes)
 
 
 def test_a_shared_folder_gets_the_sum_of_its_pieces_each_with_its_own_deadline():
@@ -104,7 +104,9 @@ def test_a_rule_that_an_earlier_week_may_have_had_from_the_file_is_named():
     del record["weekly"]
     write("a/export.json", json.dumps(record))
     for rule, total, is_named in (("", 75, True), ('strike = "e2"', 75, False), ('drop = "e2"', 50, False)):
-        assert totals(work("a", 1, rule))[0] == total and ("the file lacks" in page("summary")) == is_named
+        assert (
+            totals(work("a", 1, rule))[0] == total and ("rules that are not in the file" in page("summary")) == is_named
+        )
 
 
 def test_a_table_by_flag_may_grow_but_is_not_followed_into_another_use():
@@ -116,13 +118,13 @@ def test_a_table_by_flag_may_grow_but_is_not_followed_into_another_use():
         assert totals(text)[:2] == [60, 70]
         notes = fill(text).notes
         assert cells()[:2] == ["6", "7"]
-    assert "counts as it was then" in str(notes)
+    assert "the earlier version still counts" in str(notes)
 
 
 @pytest.mark.parametrize("decision", ["new_total = 3", "points = 2"])
 def test_a_decision_that_is_older_than_the_result_is_named_until_it_is_confirmed(decision):
     reports("a", hand_in("anna", 1))
-    text, words = work("a", 1) + adjustment("anna", decision), "gave 1, and they give 7 now"
+    text, words = work("a", 1) + adjustment("anna", decision), "awarded 1, but they now award 7"
     assert "was decided" not in str(fill(text).notes)
     reports("a", hand_in("anna", 7))
     for _ in range(2):

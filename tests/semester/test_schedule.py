@@ -80,14 +80,14 @@ def test_scaled_weights_add_up_to_100_and_none_becomes_0():
 
 
 @pytest.mark.parametrize(("old", "new", "sentence"), [
-    ('["raft"]', '["rafd"]', 'line 19: .*write "raft"'),
+    ('["raft"]', '["rafd"]', 'line 19: .*you meant "raft"'),
     ('["raft"]', "[2.3]", "line 19: .*in quotes"),
-    ('["raft"]', '["paxos"]', "line 19: .*in week 1 already"),
+    ('["raft"]', '["paxos"]', "line 19: .*already in week 1"),
     ('"3.5"]', '"3.5"]\ndue = ["02-consensus"]', "line 18: .*until week 2"),
-    ('"chain"', '"chains"', 'line 21: .*write "chain"'),
-    ("key-value", "keyvalue", 'line 10: .*write "key-value"'),
+    ('"chain"', '"chains"', 'line 21: .*you meant "chain"'),
+    ("key-value", "keyvalue", 'line 10: .*you meant "key-value"'),
     ("final = 50", "final = nan", "line 15: .*from 1 to 100"),
-    ('Raft "light"', "Final", "line 8: .*another name"),
+    ('Raft "light"', "Final", "line 8: .*rename the build"),
 ])
 def test_a_mistake_is_named_with_its_line(notebooks, old, new, sentence):
     with pytest.raises(BuildError, match=sentence):
@@ -99,9 +99,9 @@ def test_a_mistake_is_named_with_its_line(notebooks, old, new, sentence):
     ('"3.5"', '"2.4"', "line 17: 2.4 in week 1 needs 2.3"),
     (', "your-store"]', "]", "is marked without your-store"),
     ("midterm = 15", "", "`midterm` has no weight"),
-    ("[weights]", '[outcomes]\n6 = "act"\n[weights]', "line 12: no required work serves the outcome 6"),
-    ("[weights]", '[outcomes]\n6 = "act"\n[weights]', "the outcome 3 of 2.2 is not listed"),
-    ("[weights]", '[outcomes]\n2 = "use Raft and Kafka"\n[weights]', "the outcome 2 names Kafka,"),
+    ("[weights]", '[outcomes]\n6 = "act"\n[weights]', "line 12: no required work covers outcome 6"),
+    ("[weights]", '[outcomes]\n6 = "act"\n[weights]', "outcome 3, used by 2.2, is not listed"),
+    ("[weights]", '[outcomes]\n2 = "use Raft and Kafka"\n[weights]', "outcome 2 mentions Kafka,"),
 ])
 def test_a_doubtful_schedule_gets_a_warning(notebooks, old, new, sentence):
     assert sentence in "\n".join(schedule_warnings(choose(notebooks, SMALL.replace(old, new))))
@@ -143,11 +143,11 @@ def test_a_new_semester_needs_a_built_course_but_no_sources(notebooks, capsys):
     shutil.copytree(notebooks / "data", "released/data")
     choose(notebooks, ALL_ELECTIVE)
     assert main(["--new", "--notebooks", str(notebooks)]) == 2 and "build --changed" in capsys.readouterr().err
-    assert main(["--new", "--notebooks", "missing"]) == 2 and "no built course" in capsys.readouterr().err
+    assert main(["--new", "--notebooks", "missing"]) == 2 and "not contain a built course" in capsys.readouterr().err
     assert main(["--new", "--notebooks", "released"]) == 0
     text = Path("semester.toml").read_text("utf-8")
     assert [work["name"] for work in tomllib.loads(text)["work"]] == ["02-consensus", 'Raft "light"', "Midterm"]
-    assert "scaled to a sum of 100" in text and re.findall(r"due in week (\d)", text) == ["2", "3", "3"]
+    assert "scaled to add up to 100" in text and re.findall(r"due in week (\d)", text) == ["2", "3", "3"]
     for folder in re.findall(r'(?m)^reports = "(.*)"', text):
         assert Path(folder).is_dir()
     assert main(["--out", "OUT"]) == 0
@@ -167,7 +167,7 @@ def test_a_build_begins_with_changed_weights_and_keeps_naming_a_lost_build(noteb
     renew_files(notebooks)
     assert "of 2.4 are no longer marked" in mark_warnings(choose(notebooks, SMALL.replace(', "raft-commit"', "")))[0]
     choose(notebooks, SMALL.replace('["build-raft", "your-store"]', "[]"))
-    for first in ("exercises from 20 % to 40 %, builds from 50 % to 0 %, midterm from 30 % to 60 %", "gets no mark"):
+    for first in ("exercises from 20 % to 40 %, builds from 50 % to 0 %, midterm from 30 % to 60 %", "is not marked"):
         assert build.main(["--changed", "--notebooks", str(notebooks)]) == 0
         assert first in capsys.readouterr().err.splitlines()[0]
     assert mark_warnings(read_course()) == []

@@ -25,7 +25,7 @@ def test_an_appeal_that_an_accepted_mark_hides_is_named(line, capsys):
     begin()
     download("3", "7")
     assert totals(A + line)[0] == 30 and "Anna" not in capsys.readouterr().err
-    appeal, words = A + line + adjustment("anna", "points = 5"), "in place of 4, and the mark here is 9 now"
+    appeal, words = A + line + adjustment("anna", "points = 5"), "in place of 4, but the mark here is now 9"
     for _ in range(2):
         assert "anna" not in upload(appeal) and words in capsys.readouterr().err
         assert totals(appeal)[0] == 30 and words in capsys.readouterr().err

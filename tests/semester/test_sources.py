@@ -53,7 +53,7 @@ def test_stored_rules_count_once_and_the_folder_stays_as_it_is():
     for marks in ("appeal.csv", "copy.csv"):
         assert totals(work("a", 1, LATE + f'marks = "{marks}"\nstrike = "E2"\nworksheet = "a.csv"')) == expected
     assert totals(work("a", 1, "late_penalty = 5")) == [80, 70, 90, 100]
-    assert "<code>late_penalty</code> is 5 in the file, and was 10" in page("summary")
+    assert "<code>late_penalty</code> is 5 in the file, but was 10" in page("summary")
     assert totals("late_penalty = 50\n" + work("a", 1)) == expected
     assert totals(work("a", 1, 'drop = ["e2", "due"]')) == [60, 60, 70, 80]
     assert totals(work("a", 1) + '[[extension]]\nstudent = "Ben Roth"\nwork = "a"\ndays = 1\n') == [80, 70, 90, 100]

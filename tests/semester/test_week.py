@@ -166,24 +166,24 @@ def test_the_instructors_notebook_comes_from_the_sources_and_is_not_left_behind(
     [
         ("02-concensus in", 'did you mean "02-consensus"'),
         ("02 in", '"02-consensus"'),
-        ("09-midterm in", "no weekly work"),
+        ("09-midterm in", "not a weekly assignment"),
         ("02-consensus in --notebooks own", "has no sources"),
         ("02-consensus in --assignment own/sums.ipynb", "is not the notebook"),
-        ("sums in/u1.ipynb", "the whole class"),
+        ("sums in/u1.ipynb", "all the hand-ins"),
         ("sums in --gradebook lost.csv", "lost.csv"),
         ("sums in --marks lost.json", "lost.json"),
         ("sums in --extensions lost.csv", "lost.csv"),
         ("sums in --due Friday", "week: argument --due"),
         ("sums in --late-penalty 200", "from 0 to 100"),
-        ("02-consensus in --late-penalty 10", "need --due"),
+        ("02-consensus in --late-penalty 10", "require a deadline: pass --due"),
         ("sums in --drop nothing", "no such rule"),
         ("sums in --out class.csv", "is a file"),
         ("sums broken.zip", "download it again"),
-        ("sums in --out . --gradebook gradebook.csv", "under another name"),
-        ("03-storage in --out graded/sums", "not for 03-storage"),
-        ("sums in --notebooks own --out own/reports", "which students get"),
-        ("sums .", "semester.toml lies among the hand-ins"),
-        ("sums in own", "own/sums.ipynb lies among the hand-ins"),
+        ("sums in --out . --gradebook gradebook.csv", "under a different name"),
+        ("03-storage in --out graded/sums", "not 03-storage"),
+        ("sums in --notebooks own --out own/reports", "which students receive"),
+        ("sums .", "semester.toml is among the hand-ins"),
+        ("sums in own", "own/sums.ipynb is among the hand-ins"),
         *(
             (f"sums in --{flag} in/sums.ipynb", "among the hand-ins")
             for flag in ("semester", "assignment", "out", "gradebook", "marks", "extensions")
@@ -200,7 +200,7 @@ def test_a_mistake_is_refused_before_anything_is_written(week, arguments, messag
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot grade a class")
 def test_a_semester_file_from_an_unpacked_zip_is_refused(week):
     add_to_zip("semester.toml", SEMESTER)
-    assert "may be a student's" in week("sums all.zip", 2)
+    assert "may have come from a student" in week("sums all.zip", 2)
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="links need a privilege there")
@@ -210,7 +210,7 @@ def test_links_into_and_through_the_hand_ins_are_noticed(week):
     Path("class.csv").symlink_to("in/link.csv")
     Path("alias").symlink_to("in")
     Path("loop").symlink_to("loop")
-    assert "class.csv lies among the hand-ins" in week("sums alias", 2)
+    assert "class.csv is among the hand-ins" in week("sums alias", 2)
     assert lies_in(Path("alias/new"), Path("in"))
     assert not any(lies_in(Path(name), Path("in")) for name in ("in/../list.csv", "loop", "in-2"))
 

@@ -25,9 +25,9 @@ def _hollow(path: Path) -> None:
 BAD: list[tuple[str, bytes | Callable[[Path], Any], str]] = [
     ("empty", b"", "empty"),
     ("white-space", b" \n\n\t", "empty"),
-    ("text", b"Dear Sir or Madam", "not JSON"),
-    ("cut-short", b'{"nbformat": 4, "cells": [', "not JSON"),
-    ("another-json", b'{"a": [1, 2]}', "no notebook"),
+    ("text", b"Dear Sir or Madam", "not valid JSON"),
+    ("cut-short", b'{"nbformat": 4, "cells": [', "not valid JSON"),
+    ("another-json", b'{"a": [1, 2]}', "not a notebook"),
     ("deep-lists", b"[" * 100_000, "nested"),
     ("deep-objects", b'{"cells":' * 100_000, "nested"),
     ("binary", bytes(range(256)) * 40, "UTF-8"),
@@ -41,7 +41,7 @@ BAD: list[tuple[str, bytes | Callable[[Path], Any], str]] = [
     ("folder", Path.mkdir, "folder"),
     ("broken-link", lambda path: path.symlink_to("nowhere"), "link"),
     ("link-to-itself", lambda path: path.symlink_to(path.name), "cannot be opened"),
-    ("pipe", os.mkfifo, "ordinary file"),
+    ("pipe", os.mkfifo, "regular file"),
 ]
 
 
