@@ -128,7 +128,7 @@ def test_a_view_that_has_not_begun_has_no_primary_and_changes_no_count(page: Pag
 
 def test_a_read_that_writes_back_has_chosen_before_it_ends() -> None:
     lab, _ = open_labs(next(cell for cell in cells() if cell.name == "quorum_store/quorum-play-abd"))[0]
-    assert "earlier, and has written it back" in str(lab._run(None).says)
+    assert "earlier and has written it back" in str(lab._run(None).says)
 
 
 def test_sentences_speak_of_no_backup_message_or_server_that_is_not_there(page: Page) -> None:

@@ -41,6 +41,6 @@ def test_predict_then_drag_the_timeout(page: Page):
     charts.seek(page, chart.data.end)
     expect(page.locator(".ds-reply").first).to_contain_text("48 times")
     charts.drag(page, "dial", 900)
-    expect(page.locator(".dslab-chart")).to_contain_text("it raised no false alarm")
+    expect(page.locator(".dslab-chart")).to_contain_text("n2 raised no false alarm")
     page.get_by_role("switch", name="n1 only pauses").click()
     expect(page.locator(".dslab-chart")).to_contain_text("n1 was only paused")

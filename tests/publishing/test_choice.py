@@ -97,7 +97,7 @@ def test_a_result_is_linked_from_any_part_and_keeps_its_anchor(site):
 
 
 def test_own_parts_give_what_they_have(site):
-    assert "in the notebook 03-storage" in Page(site / "notes/3.10.html").text
+    assert "in the 03-storage notebook" in Page(site / "notes/3.10.html").text
     assert "Jobs wait. They form a row." in Page(site / "notes/12.1.html").text
     assert re.search(r"Gizmo,\s*\d", printed(site))
 

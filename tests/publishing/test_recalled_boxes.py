@@ -42,7 +42,7 @@ def test_a_deleted_box_stops_only_the_slides_that_show_it(tmp_path):
     shutil.rmtree(tmp_path / "source/02_consensus/raft")
     (part,) = parts_in(tmp_path)
     part.slides.write_text("## Votes\n@without R5\n", "utf-8")
-    with pytest.raises(BuildError, match='line 1: @without finds no "R5"'):
+    with pytest.raises(BuildError, match='line 1: @without cannot find "R5"'):
         plan_of(part)
 
 
