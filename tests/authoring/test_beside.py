@@ -55,7 +55,7 @@ def test_the_instructors_folder_loses_nothing(course, capsys):
     notebook = out / "01-small-sum.ipynb"
     notebook.write_text("my own")
     assert cli.main(arguments) == 2 and notebook.read_text() == "my own"
-    assert "dslab did not write this file" in capsys.readouterr().err
+    assert "a file that dslab did not write" in capsys.readouterr().err
     notebook.unlink()
     assert cli.main(arguments) == 0
     built = notebook.read_bytes()

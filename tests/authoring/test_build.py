@@ -86,14 +86,14 @@ def test_a_built_notebook_is_stable_and_passes_strict_nbval(course, capfd):
 
 @pytest.mark.slow
 def test_a_cell_that_stops_run_all_is_named(course, capfd):
-    """A handout must run to its end."""
+    """A handout must run to completion."""
     source = course / "source" / "01_small_sum.py"
     text = source.read_text("utf-8").replace("import os\n", "import os\n1 / 0\n")
     source.write_text(text, encoding="utf-8")
     assert build(course) == 1
     assert capfd.readouterr().err == (
-        '01_small_sum.py, line 5: the cell "sum-setup" raises ZeroDivisionError: division by zero'
-        " (at 01_small_sum.py, line 7) in the handout, which must run to its end\n"
+        '01_small_sum.py, line 5: the handout cannot be built, because the cell "sum-setup" raises'
+        " ZeroDivisionError: division by zero (at 01_small_sum.py, line 7)\n"
     )
     assert not (course / "01-small-sum.ipynb").exists()
 
@@ -119,7 +119,7 @@ def test_instructor_notebooks_go_where_they_are_asked_for(course, tmp_path):
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        (["09-nothing"], "there is no notebook 09-nothing: there are 01-small-sum"),
+        (["09-nothing"], "there is no notebook 09-nothing; available notebooks: 01-small-sum"),
         (["--all-mutants"], "needs --check"),
         (["--wrong"], "unrecognized arguments"),
         (["--check", "--instructor", "x"], "not allowed with"),
@@ -138,7 +138,7 @@ def test_a_wrong_argument_ends_with_2_and_one_line(course, capfd, arguments, wor
 def test_a_folder_without_sources_is_named(tmp_path, capfd):
     """Not an empty success."""
     assert main(["build", "--notebooks", str(tmp_path)]) == 2
-    assert "there is no source in" in capfd.readouterr().err
+    assert "there are no sources in" in capfd.readouterr().err
 
 
 @pytest.mark.slow

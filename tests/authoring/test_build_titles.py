@@ -30,7 +30,7 @@ def test_label_and_weight_follow_the_course(name, labels):
 
 def test_only_what_counts_is_called_graded():
     course = read_course(file=COURSES / "ten-weeks.toml")
-    assert 'Only the 10 points of "write the service"' in opening("your_store", course)
+    assert 'Only the 10 points for "write the service"' in opening("your_store", course)
     assert not any(word in opening("quorum_store", course) for word in ("Build", "graded", "<!--"))
 
 

@@ -75,24 +75,24 @@ def test_a_link_to_an_omitted_part_is_named_and_taken_out(folder, address):
     write(folder, "01_trees/oak/lesson.py", lesson("oak", f"See [this]({address}) and [that](#elm)."))
     edit(folder, "course.toml", ', "ash"', "")
     (warning,) = warnings_of(read_course(folder))
-    assert warning.startswith('01_trees/oak/lesson.py, line 4: a link leads to "ash"')
+    assert warning.startswith('01_trees/oak/lesson.py, line 4: a link points to "ash"')
     assert "See this (not in your course) and [that](#elm)." in read_source(folder / "source/01_trees").cells[1].text
 
 
 @pytest.mark.parametrize(("file", "old", "new", "line", "words"), [
-    ("course.toml", '"elm"', '"elms"', 4, 'write "elm" if you mean that'),
+    ("course.toml", '"elm"', '"elms"', 4, 'perhaps you meant "elm"'),
     ("course.toml", '"elm"', '"oak"', 4, '"oak" twice'),
-    ("course.toml", '"elm",', '"elm"', 4, "this is no TOML"),
-    ("course.toml", '"elm"', "1.2", 4, "no list of names"),
-    ("course.toml", "parts", "part", 4, 'write "parts"'),
-    ("course.toml", "01-trees", "01_trees", 3, 'write "01-trees"'),
+    ("course.toml", '"elm",', '"elm"', 4, "the file is not valid TOML"),
+    ("course.toml", '"elm"', "1.2", 4, "not a list of names"),
+    ("course.toml", "parts", "part", 4, 'you meant "parts"'),
+    ("course.toml", "01-trees", "01_trees", 3, 'you meant "01-trees"'),
     ("course.toml", LIST, "", 1, "the course is empty"),
-    ("01_trees/ash/part.toml", '"elm"', '"elms"', 2, 'write "elm"'),
+    ("01_trees/ash/part.toml", '"elm"', '"elms"', 2, 'you meant "elm"'),
     ("01_trees/oak/part.toml", "1.1", "1.2", 1, "both have the number 1.2"),
-    ("01_trees/oak/part.toml", "1.1", "2.1", 1, "no number of section 1"),
+    ("01_trees/oak/part.toml", "1.1", "2.1", 1, "not a valid part number for section 1"),
     ("01_trees/elm/lesson.py", "elm-why", "oak-why", 1, "line 1 of 01_trees/oak/lesson.py"),
     ("01_trees/elm/lesson.py", "## ", "### ", 1, "has no title"),
-    ("01_trees/elm/lesson.py", "#\n", "<<<<<<< HEAD\n", 3, "Git has left two versions"),
+    ("01_trees/elm/lesson.py", "#\n", "<<<<<<< HEAD\n", 3, "there is a Git merge conflict"),
 ])
 def test_a_mistake_gets_one_sentence(folder, capsys, file, old, new, line, words):
     edit(folder, file, old, new)
@@ -147,7 +147,7 @@ def test_an_own_file_takes_no_numbers_from_another_section(folder):
     contents = read_contents(folder)
     assert [part.name for part in contents.parts.values()] == ["elm"]
     assert contents.schedule["weeks"][0]["parts"] == ["1.2"]
-    assert "01-trees has this number too" in "".join(warnings_of(read_course(folder)))
+    assert "01-trees has the same number" in "".join(warnings_of(read_course(folder)))
 
 
 def test_a_new_part_takes_no_number_of_a_deleted_folder(folder):
@@ -189,13 +189,13 @@ def test_pasted_spaces_between_values_change_nothing(folder, space):
 
 
 @pytest.mark.parametrize(("old", "new", "place"), [
-    ('"elm"', "\u201celm\u201d", "line 4, column 17 has U+201C"),
-    ('"elm"', '"elm\u201d', "line 4, column 21 has U+201D"),
-    ('"elm"', '"elm\u00a0"', "line 4, column 21 has U+00A0 (no-break space)"),
-    ('"elm"', '"e\u200blm"', "line 4, column 19 has U+200B"),
-    ('"elm"', '\v"elm"', "line 4, column 17 has U+000B"),
-    ('"elm"', '"\u201ce\u201d"\uff0c', "line 4, column 22 has U+FF0C"),
-    ("01-", "01\u2011", "line 3, column 11 has U+2011"),
+    ('"elm"', "\u201celm\u201d", "line 4, column 17 contains U+201C"),
+    ('"elm"', '"elm\u201d', "line 4, column 21 contains U+201D"),
+    ('"elm"', '"elm\u00a0"', "line 4, column 21 contains U+00A0 (no-break space)"),
+    ('"elm"', '"e\u200blm"', "line 4, column 19 contains U+200B"),
+    ('"elm"', '\v"elm"', "line 4, column 17 contains U+000B"),
+    ('"elm"', '"\u201ce\u201d"\uff0c', "line 4, column 22 contains U+FF0C"),
+    ("01-", "01\u2011", "line 3, column 11 contains U+2011"),
 ])
 def test_another_pasted_character_is_named_with_its_place(folder, old, new, place):
     edit(folder, "course.toml", old, new)

@@ -205,10 +205,10 @@ VERIFY = 'dslab.verify("shop", Shop, dslab_shop, {})'
     ("check", "reason"),
     [
         (NUMBERED, "by its number"),
-        ("assert " + CASES.format('dslab.at(0, "drop_next", "n1", "c1", type="Reply")'), "waits in vain"),
+        ("assert " + CASES.format('dslab.at(0, "drop_next", "n1", "c1", type="Reply")'), "which is never sent"),
         (VERIFY.format('cases=[dslab_case(dslab.at(900, "request", command="x=2"))]'), "the case ends at 800 ms"),
-        (VERIFY.format("cases=[]"), "makes no run"),
-        (VERIFY.format("like=dslab_silent, cases=[dslab_case()]"), "`like` never replies"),
+        (VERIFY.format("cases=[]"), "has nothing to run"),
+        (VERIFY.format("like=dslab_silent, cases=[dslab_case()]"), "`like` leaves a request unanswered, so answers"),
         (
             VERIFY.format(
                 "like=lambda nodes, clients: dslab.echo.cluster(nodes, clients=clients), "

@@ -55,18 +55,18 @@ def test_the_example_of_the_manual_is_drawn_and_kept_up_to_date(tmp_path, capsys
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [
-        ('"n2", "Decision"', '"n2", "Vote"', 'line 11: .*no such event "Vote".*Prepare at 30'),
-        ("step=1", "nth=2", "no such event"),
-        ("step=1", "sender='n3'", "no such event"),
-        ("step=1", "after=51", "no such event"),
+        ('"n2", "Decision"', '"n2", "Vote"', 'line 11: .*no matching event "Vote".*Prepare at 30'),
+        ("step=1", "nth=2", "no matching event"),
+        ("step=1", "sender='n3'", "no matching event"),
+        ("step=1", "after=51", "no matching event"),
         ("{balance}", "{money}", "no field 'money'.*balance"),
         ('"n3":', '"n9":', "no n9: choose from n1, n2, n3"),
         ('"Vote":', '"Veto":', "no Veto"),
-        ("{state}", "w" * 40, "wider than the lane of n2"),
+        ("{state}", "w" * 40, "wider than n2's lane"),
         ("FIGURES", "run.note('n2', 'Decision'); FIGURES", "already has a note"),
         ("FIGURES", "FIGS", "FIGURES"),
         ('"payment"', '"../payment"', "rename the figure"),
-        ('"payment"', '"mine"', "drawn by hand"),
+        ('"payment"', '"mine"', "hand-drawn figure"),
     ],
 )
 def test_a_mistake_is_named_and_nothing_is_written(tmp_path, old, new, said):

@@ -144,7 +144,7 @@ def test_clicks_in_three_labs_become_released_parts(tmp_path, monkeypatch):
         NotebookClient(notebook, allow_errors=True).execute(cwd=str(released.parent))
         for name in answers:
             shown = str(cells[f"{name}-check"].outputs)
-            assert (f"{name}: right." in shown, "Run 1 breaks" in shown) == (is_right, not is_right), shown
+            assert (f"{name}: right." in shown, "Run 1 violates" in shown) == (is_right, not is_right), shown
         nbval = python("pytest", "--nbval-lax", "-q", "-p", "dslab.grading.by_nbval", str(released))
         assert nbval.returncode == 0 if is_right else "3 failed" in nbval.stdout, nbval.stdout
     grader = python("dslab", "grade", "hand-ins", "--assignment", "instructor/11-repairs.ipynb", "--out", "reports")
@@ -225,8 +225,8 @@ def is_quiet(world):
 QUESTION = Prediction("Does it hold?", [("yes", "Yes", "Look."), ("no", "No", "Right.")], right="no", reveal=200)
 REFUSED = {
     "No property fails": lambda: bank(transfer.Patient),
-    "breaks finger_fits": lambda: show_without(chord.theory.PROOF, "M3"),
-    "breaks same_effect": lambda: show_without(raft.machine_theory.PROOF, "M5"),
+    "violates finger_fits": lambda: show_without(chord.theory.PROOF, "M3"),
+    "violates same_effect": lambda: show_without(raft.machine_theory.PROOF, "M5"),
     "hide_properties": lambda: bank(hide_properties=True),
     "prediction": lambda: bank(predict=QUESTION),
     "a recording": lambda: Lab.recorded(bank().trace(), system=transfer.bank()),
@@ -247,7 +247,7 @@ def test_a_refusal_says_why_and_writes_nothing(reason, tmp_path):
 @pytest.mark.slow
 def test_an_existing_part_is_kept(tmp_path):
     written_search(bank(), tmp_path)
-    with pytest.raises(DslabError, match="is there already"):
+    with pytest.raises(DslabError, match="already exists"):
         bank().write_part("11-repairs/mine", notebooks=tmp_path)
 
 

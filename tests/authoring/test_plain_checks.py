@@ -213,7 +213,7 @@ def test_a_mutant_reveals_a_result_that_is_tested_for_truth(tmp_path, capsys):
     written(tmp_path, "not [v for v in dslab.check_trace(dslab.simulate(dslab_cluster(Greeter), seed=1)) if not v]")
     assert cli.main(["--notebooks", str(tmp_path)]) == 0
     assert cli.main(["--notebooks", str(tmp_path), "--check"]) == 1
-    assert '"hello-check" cannot be graded, because the check tests a result for truth' in capsys.readouterr().err
+    assert '"hello-check" cannot be graded, because the check uses a result as a condition' in capsys.readouterr().err
 
 
 @pytest.mark.slow
@@ -223,7 +223,7 @@ def test_nbgraders_model_answer_is_tried_where_the_machine_can(monkeypatch):
     assert "lose points" in warning
     monkeypatch.setattr(confinement, "why_too_reduced", lambda layers: "no sandbox")
     (warning,) = trial_warnings(nbgraders("assert one() == 2"), NOTHING)
-    assert "not tried" in warning
+    assert "not tested" in warning
 
 
 def test_a_module_that_only_hidden_checks_import_is_not_given_out(tmp_path):

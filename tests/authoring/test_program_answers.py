@@ -75,8 +75,8 @@ def test_build_and_release_give_the_same_stub():
 @pytest.mark.parametrize(("old", "new", "said"), [
     ("# int main", "int main", 'line 5: .* begin it with "# "'),
     ("#     // STUB return 0;\n", "", "no stub in its language"),
-    ("// STUB", "### STUB", 'write "//" for "###"'),
-    ("echo.js", "1echo.js", "needs the name of a file"),
+    ("// STUB", "### STUB", 'use "//" instead of "###"'),
+    ("echo.js", "1echo.js", "needs a file name"),
 ])
 def test_mistakes(old, new, said):
     with pytest.raises(BuildError, match=said):

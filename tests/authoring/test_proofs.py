@@ -69,10 +69,10 @@ def test_a_sound_source_is_proved(text):
 
 SEEDED = [
     pytest.param(
-        "numbers = a + b", "numbers = a + b + 1", 'reference answers the cell "sum-add-check"', id="reference"
+        "numbers = a + b", "numbers = a + b + 1", 'the cell "sum-add-check" fails with the reference', id="reference"
     ),
     pytest.param(
-        "== 3003", "== 4", 'reference answers the cell "sum-add-hidden"', id="hidden check"
+        "== 3003", "== 4", 'the cell "sum-add-hidden" fails with the reference', id="hidden check"
     ),
     pytest.param(
         '### STUB raise NotImplementedError("write your answer here")',
@@ -84,7 +84,7 @@ SEEDED = [
     pytest.param(
         '"commutativity"',
         '"log matching"',
-        'must fail at "log matching" and fails at "sum-add-check"',
+        'must fail at "log matching", but fails at "sum-add-check"',
         id="mutant at another property",
     ),
     pytest.param(
@@ -196,7 +196,7 @@ def add(a, b):
 
 
 @pytest.mark.parametrize(("key", "flags", "status", "words"), [
-    (' service="etcd"', [], 0, "2 mutants proved; --all-mutants judges 1 more"),
+    (' service="etcd"', [], 0, "2 mutants verified; --all-mutants tests 1 more"),
     (' service="etcd"', ["--all-mutants"], 1, '"sum-add-mutant-right" passes every check'),
     ("", [], 1, '"sum-add-mutant-right" passes every check'),
 ])
@@ -212,5 +212,5 @@ def test_with_a_real_service_two_mutants_stand_for_all(course, text, monkeypatch
 @pytest.mark.parametrize(("place", "key"), [("points=3", ' service="etcd"'), ("points=5", " service=false")])
 def test_a_service_is_a_name_on_the_answer_cell(text, place, key):
     """Anywhere else it would have no effect."""
-    with pytest.raises(BuildError, match="name it on the answer cell"):
+    with pytest.raises(BuildError, match="set it on the answer cell"):
         parse_source(PATH, text.replace(place, place + key))

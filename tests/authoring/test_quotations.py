@@ -62,7 +62,7 @@ def test_words_that_the_part_has_get_no_warning(tmp_path, book):
     [
         ('Idea = ["n1 is the leader"]', 'no passage "n1 is the leader"'),
         ('Idea = ["n1 is … crashes"]', 'no passage "n1 is … crashes"'),
-        ('omit = ["Below, n1"]', "omit nothing"),
+        ('omit = ["Below, n1"]', "cannot omit it"),
         ('reword = ["Above, n1 → n1"]', 'no longer says "Above, n1"'),
     ],
 )

@@ -45,9 +45,9 @@ MISTAKES = [
     ),
     pytest.param('tags=["play"]', 'tags="play"', "sum-play", "not a list", id="tags not a list"),
     pytest.param(
-        '"sum-play"', '"sum-setup"', 'tags=["play"]', 'the name "sum-setup" is taken', id="duplicate name"
+        '"sum-play"', '"sum-setup"', 'tags=["play"]', 'the name "sum-setup" is already used', id="duplicate name"
     ),
-    pytest.param('"sum-play"', '"Sum_Play"', "Sum_Play", "no cell id", id="invalid name"),
+    pytest.param('"sum-play"', '"Sum_Play"', "Sum_Play", "not a valid cell id", id="invalid name"),
     pytest.param('"sum-play"', f'"{"x" * 65}"', "xxx", "at most 64", id="name too long"),
     pytest.param(' name="sum-play"', "", '# %% tags=["play"]', "has no name", id="no name"),
     pytest.param(
@@ -61,16 +61,19 @@ MISTAKES = [
         HEADER, HEADER.replace("points", "point"), "sum-add-check", 'unknown key "point"', id="unknown key"
     ),
     pytest.param(
-        ' property="commutativity"', "", "mutant-minus", "names no property", id="mutant without property"
+        ' property="commutativity"', "", "mutant-minus", "not specify which property", id="mutant without property"
     ),
     pytest.param(
-        MINUS, MINUS.replace("sum-add-m", "other-m"), "other-mutant", "no exercise", id="mutant of nothing"
+        MINUS, MINUS.replace("sum-add-m", "other-m"), "other-mutant", "not belong to an exercise",
+        id="mutant of nothing"
     ),
-    pytest.param(HEADER, HEADER.replace("sum-add-c", "c"), '"check"', "no exercise", id="check of nothing"),
     pytest.param(
-        MINUS, '# %% name="other" tags=["solution"]', EXERCISE, "1 of at least two", id="one mutant"
+        HEADER, HEADER.replace("sum-add-c", "c"), '"check"', "not belong to an exercise", id="check of nothing"
     ),
-    pytest.param("points=5", "points=4", "sum-add-exercise", "promises 4 points", id="points do not add up"),
+    pytest.param(
+        MINUS, '# %% name="other" tags=["solution"]', EXERCISE, "at least two mutants, but has 1", id="one mutant"
+    ),
+    pytest.param("points=5", "points=4", "sum-add-exercise", "is worth 4 points", id="points do not add up"),
     pytest.param(
         'tags=["check"]', 'tags=["check", "hidden"]', "sum-add-check", "both check and hidden", id="two roles"
     ),
@@ -79,7 +82,7 @@ MISTAKES = [
         EXERCISE, EXERCISE.replace("-exercise", "-task"), "-task", "after its id", id="exercise's name"
     ),
     pytest.param(
-        '"sum-later" tags', '"sum-later" points=2 [tags', "sum-later", "cannot be read", id="bad header"
+        '"sum-later" tags', '"sum-later" points=2 [tags', "sum-later", "cannot be parsed", id="bad header"
     ),
 ]
 
@@ -108,7 +111,7 @@ TEXTS = [
     pytest.param(
         "import os\n", "### END SOLUTION\n", "### END", 'has no "### BEGIN SOLUTION"', id="end only"
     ),
-    pytest.param("    return min(", "    return min((", "return min((", "not Python", id="syntax error"),
+    pytest.param("    return min(", "    return min((", "return min((", "not valid Python", id="syntax error"),
 ]
 
 
@@ -125,7 +128,7 @@ def test_a_mistake_in_a_cell_is_named_with_its_own_line(text, old, new, where, w
 def test_a_solution_outside_an_exercise_is_refused(text):
     """It would go to the students as it is."""
     broken = text.replace("import os\n", "### BEGIN SOLUTION\nimport os\n### STUB pass\n### END SOLUTION\n")
-    with pytest.raises(BuildError, match="only exercises may"):
+    with pytest.raises(BuildError, match="allowed only in exercises"):
         parse_source(PATH, broken)
 
 
@@ -175,7 +178,7 @@ def test_all_broken_rules_are_named_at_once(text):
     with pytest.raises(BuildError) as error:
         parse_source(PATH, text)
     lines = str(error.value).splitlines()
-    for words, line in zip(["no property", "no points", "END SOLUTION", '"builtins.print"'], lines, strict=True):
+    for words, line in zip(["which property", "no points", "END SOLUTION", '"builtins.print"'], lines, strict=True):
         assert line.startswith("01_small_sum.py, line ") and words in line
 
 

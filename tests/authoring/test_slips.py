@@ -79,7 +79,7 @@ def test_a_slip_is_refused_at_its_line(text, header):
 
 @pytest.mark.parametrize(("above", "mark"), [(CODE, '"""'), (CODE, "'''"), (PROSE, '"""'), (PROSE, "# ```")])
 def test_a_wrapped_cell_is_refused(text, above, mark):
-    with pytest.raises(BuildError, match=r'begins no cell.*"off"'):
+    with pytest.raises(BuildError, match=r'does not start a cell.*"off"'):
         parse_source(PATH, f"{text}{above}{mark}\n# %% {KEYS}\n# SECRET\n{mark}\n")
 
 
@@ -118,7 +118,7 @@ def test_commented_marks_still_cut(text):
 
 
 def test_a_reserved_problem_without_its_header_is_refused(text):
-    with pytest.raises(BuildError, match="header of its own"):
+    with pytest.raises(BuildError, match="its own header"):
         parse_source(PATH, f"{text}{PROSE}# </details>\n\n# **Problem 4 (5 marks): Sums.** Add.\n")
 
 
@@ -126,7 +126,7 @@ def test_a_reserved_problem_without_its_header_is_refused(text):
 def test_a_near_heading_of_an_explanation_is_refused(course, heading):
     (course / "source/explanations").mkdir()
     (course / "source/explanations/01-small-sum.md").write_text(f"\n{heading}\nBecause.\n", "utf-8")
-    with pytest.raises(BuildError, match=r"line 2: .*nearly a heading"):
+    with pytest.raises(BuildError, match=r"line 2: .*malformed heading"):
         explanations(read_source(course / "source/01_small_sum.py"))
 
 

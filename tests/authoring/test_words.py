@@ -27,7 +27,8 @@ def test_a_word_gets_its_definition_as_title(text, build):
 
 def test_an_unknown_word_is_refused_at_its_line(text):
     text += CELL.format("qourum")
-    with pytest.raises(BuildError, match=f'line {len(text.splitlines())}: the glossary has no word "qourum".*quorum'):
+    expected = f'line {len(text.splitlines())}: the glossary has no entry for "qourum".*quorum'
+    with pytest.raises(BuildError, match=expected):
         parse_source(PATH, text)
 
 

@@ -96,9 +96,9 @@ def test_a_part_without_marks_counts_all_problems_but_the_reserved_one(folder):
 
 
 def test_a_week_holds_its_slides_unless_they_are_elective(folder):
-    assert "in each week | 4 |" in page(folder) and "fullest week has 180 minutes" in page(folder)
+    assert "per week | 4 |" in page(folder) and "busiest week has 180 minutes" in page(folder)
     edit(folder, "course.toml", "[[build]]", 'elective = ["oak"]\n[[build]]')
-    assert "in each week | 2 |" in page(folder) and "| expected reading" not in page(folder)
+    assert "per week | 2 |" in page(folder) and "| expected reading" not in page(folder)
 
 
 @pytest.mark.parametrize(("file", "old", "new"), [("slides.md", "## Two", ""), ("lesson.py", "It ", "It " * 30)])
@@ -117,9 +117,9 @@ def test_fixed_hours_replace_the_counts(folder):
 @pytest.mark.parametrize(
     ("file", "old", "new", "sentence"),
     [
-        (PART, "[2]", '["2"]', "line 2: .*no list of numbers"),
+        (PART, "[2]", '["2"]', "line 2: .*not a list of numbers"),
         (PART, "= 6", "= -6", "line 3: .*cannot have -6 pages"),
-        ("course.toml", "slide =", "slides =", 'line 15: .*write "slide"'),
+        ("course.toml", "slide =", "slides =", 'line 15: .*you meant "slide"'),
         ("course.toml", "= 60", "= nan", "line 15: .*to 600"),
     ],
 )

@@ -43,7 +43,7 @@ def test_a_check_names_a_workshop_that_was_never_built(course, workshops, text, 
     """It writes nothing, not even the folder."""
     (workshops / "long_sums.py").write_text(text, "utf-8")
     assert build(course, "--check", "workshops/long-sums.ipynb") == 1
-    assert f'long-sums.ipynb is not there: run "{command_line("build long-sums")}"' in capfd.readouterr().err
+    assert f'long-sums.ipynb is missing: run "{command_line("build long-sums")}"' in capfd.readouterr().err
     assert not (course / "workshops").exists()
 
 

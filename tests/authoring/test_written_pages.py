@@ -50,7 +50,7 @@ def answered(source, words):
 
 
 @pytest.mark.parametrize(("old", "new", "said"), [
-    ("points=3.5", "points=4", "promises 4 points and its rows give 3.5"),
+    ("points=3.5", "points=4", "is worth 4 points, but its rows add up to 3.5"),
     (' title="Why it adds"', "", "has no title"),
     ("# | It", "# It", "has no rubric"),
     ('"sum-add-why"', '"why"', "named after an exercise"),
@@ -104,7 +104,7 @@ def test_marks_for_the_rows_reach_the_gradebook(text, tmp_path, monkeypatch, cap
     assert cli.main(["class/anna.ipynb"]) == 0
     said = capsys.readouterr().out
     assert "Why it adds: marked by hand" in said and "1 of 1 passed" in said
-    assert "Hidden checks can give 3 more. What you write can give 3.5 more." in said
+    assert "Hidden checks are worth 3 more. Your written answers are worth 3.5 more." in said
 
     assert cli.main(["class", "--assignment", "sum.ipynb", "--out", "out", "--workers", "1", "--allow-reduced"]) == 0
     with Path("out/by-hand.csv").open(encoding="utf-8-sig", newline="") as file:

@@ -97,7 +97,7 @@ def main(names):
         entry, said = graded(name), " ".join(first_reply(name).split())
         print(f"{name}: {entry['points']} points, flags {[one['kind'] for one in entry['flags']]}\n"
               f"  notebook: {said[:200]}\n  grader: {entry['checks'][0].get('message', '')[:200]}", flush=True)
-        good &= not entry["points"] and "gets no points" in said
+        good &= not entry["points"] and "earns no points" in said
     worker.close()
     return 0 if good else 1
 

@@ -112,8 +112,9 @@ def test_each_check_judges_the_files_as_they_are_now(kernel, tmp_path):
     kernel.begin("raft")
     write(tmp_path, {"raft.py": RAFT})
     assert "Hand in raft.py together with this notebook" in kernel.check(IMPORT)
-    for text, said in [(TYPO, "is broken"), (RAISES, "line 3 of raft.py"), (RAISES.replace("1 / 0", "[][0]"), "IndexE"),
-                       ("\ndef (", "Line 2 of raft.py"), (BORROWS, "runs a server of the course"),
+    for text, said in [(TYPO, "is violated"), (RAISES, "line 3 of raft.py"),
+                       (RAISES.replace("1 / 0", "[][0]"), "IndexE"),
+                       ("\ndef (", "Line 2 of raft.py"), (BORROWS, "runs one of the course's own servers"),
                        ("#" * 200_001, "200 kB"), (RAFT + "open('times.json')", "reads times.json")]:
         write(tmp_path, {"raft.py": text})
         assert said in kernel.check()
@@ -161,9 +162,9 @@ def test_a_tick_of_any_exercise_holds_until_its_file_changes(kernel, tmp_path):
     kernel.run("from mine import echo_back", "start-echo-exercise")
     write(tmp_path, {"mine.py": "def echo_back(x): return x"})
     assert "start-echo: right" in kernel.run(check, "start-echo-check")
-    assert "right once" not in kernel.run("dslab.progress('00-start-here')")
+    assert "passed earlier" not in kernel.run("dslab.progress('00-start-here')")
     write(tmp_path, {"mine.py": "def echo_back(x): return 2"})
-    assert "right once" in kernel.run("dslab.progress('00-start-here')")
+    assert "passed earlier" in kernel.run("dslab.progress('00-start-here')")
     assert kernel.run("echo_back(0)") == "2"
 
 
@@ -181,7 +182,7 @@ def test_the_grader_takes_each_students_own_files(tmp_path):
         "b": (notebook("from mine import *"), {}, "mine.py is neither in the hand-in"),
         "c": (notebook(f"%%writefile raft.py\nfrom wire import *\n{SERVER}", f"%%writefile wire.py\n{HEAD}"), {}, ""),
         "d": (notebook("MyRaft = r.MyRaft", "import raft as r"), {}, "raft.py is neither in the hand-in"),
-        "e": (notebook(IMPORT), {"raft.py": BORROWS}, "calls a ready solution"),
+        "e": (notebook(IMPORT), {"raft.py": BORROWS}, "calls a ready-made solution"),
         "f": (notebook("pass", "from raft import *"), {"raft.py": RAISES}, "line 3 of raft.py"),
         "g": (notebook(IMPORT), {"raft.py": "\ndef ("}, "SyntaxError"),
         "h": (notebook(RAISES, PATCH), {}, "does not count"),
@@ -194,7 +195,7 @@ def test_the_grader_takes_each_students_own_files(tmp_path):
     for name, (_, _, said) in students.items():
         check = results[name]["checks"][0]
         assert said in check.get("message", "") and check["points"] == (0 if said else 6), (name, check)
-    assert "like that of c" in (tmp_path / "out/integrity.csv").read_text()
+    assert "resembles that of c" in (tmp_path / "out/integrity.csv").read_text()
     assert "Line 2 of raft.py" in (tmp_path / "out/students/g.html").read_text()
     assert "file: mine/server.py" in (tmp_path / "out/students/a.html").read_text()
     write(tmp_path / "class/a", {"parts/wire.py": "1 / 0"})
@@ -257,7 +258,7 @@ def test_a_file_that_may_be_anybodys_is_not_read(tmp_path):
     (tmp_path / "c/raft.py").symlink_to(tmp_path / "raft.py")
     first, _, linked = collected(tmp_path)
     assert "other hand-ins" in first.problems["raft.py"] and "link" in linked.problems["raft.py"]
-    with pytest.raises(MachineError, match="give the folder"):
+    with pytest.raises(MachineError, match="pass that folder"):
         collected(tmp_path / "a-whole.ipynb")
 
 

@@ -1,4 +1,4 @@
-"""The hint "The first step that differs from a right answer" never names a step that the task allows."""
+"""The hint "The first step that differs from a correct answer" never names a step that the task allows."""
 
 import pytest
 
@@ -85,5 +85,5 @@ def test_a_wrong_step_is_still_named():
             super().on_appended(sender, m)
             self.next_index = before
 
-    with pytest.raises(CheckFailed, match=r"(?s)first step that differs.*next_index\['n\d'\] is then 1"):
+    with pytest.raises(CheckFailed, match=r"(?s)first step that differs.*next_index\['n\d'\]` is then 1"):
         verify("idle", Idle, steps.replicating, like=steps.replicated, cases=steps_cases.REPLICATION)

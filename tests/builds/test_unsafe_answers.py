@@ -65,7 +65,7 @@ RAFTS = {
 @pytest.mark.parametrize("name", RAFTS)
 def test_an_unsafe_raft_loses_its_step(name):
     step, *edits = RAFTS[name]
-    assert "is broken" in refusal(*reply(Raft.load(changed(read("right"), *edits)), step))
+    assert "is violated" in refusal(*reply(Raft.load(changed(read("right"), *edits)), step))
 
 
 @pytest.mark.parametrize("echoed", ["1", "m.round"])
@@ -142,7 +142,7 @@ def saving(way):
     ("overwrite", True), ("rename", False), ("append", True), ("checked-log", False)])
 def test_torn_writes_cost_no_points(way, is_advised):
     passed, text = reply_to(saving(way), steps.POWER)
-    assert passed and ("costs no points" in text) == is_advised
+    assert passed and ("does not affect your points" in text) == is_advised
 
 
 @pytest.mark.skipif(bool(why_not_virtual()), reason=str(why_not_virtual()))

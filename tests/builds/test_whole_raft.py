@@ -46,7 +46,7 @@ def test_the_shortened_run_breaks_the_same_property():
 
 
 @pytest.mark.parametrize(("edit", "said"), [
-    (('"voted_for", "log"', '"log"'), "does not name 'voted_for'"), (('"follower"', "0"), "`role` must be")])
+    (('"voted_for", "log"', '"log"'), "does not include 'voted_for'"), (('"follower"', "0"), "`role` must be")])
 def test_a_malformed_attribute_is_named(edit, said):
     with pytest.raises(CheckFailed, match=said):
         check_step("whole-raft", load(edited("model", edit)), "no faults")

@@ -71,7 +71,7 @@ def test_ok_gives_an_order(history, capsys):
     found = json.loads(out)
     assert status == 0 and found["verdict"] == "ok" and found["witness"][:2] == [0, 1] and found["stuck"] is None
     status, out, _ = run(capsys, "register", file, "--format", "knossos")
-    assert status == 0 and "order     2 of them, one after another:\n          0 write 1\n" in out
+    assert status == 0 and "order     2 of the operations, in sequence:\n          0 write 1\n" in out
 
 
 def test_unknown_is_no_pass(history, capsys):
@@ -86,13 +86,13 @@ def test_unknown_is_no_pass(history, capsys):
 
 
 @pytest.mark.parametrize(("arguments", "says"), [
-    (["register", "FILE", "--format", "etcd"], "no format is called 'etcd': choose from jepsen-etcd"),
+    (["register", "FILE", "--format", "etcd"], "unknown format 'etcd': choose from jepsen-etcd"),
     (["rgister", "FILE", "--format", "knossos"], "there is no model 'rgister'; choose from register"),
-    (["mutex", "FILE", "--format", "knossos"], "line 1: a mutex has no 'write', only acquire, release"),
+    (["mutex", "FILE", "--format", "knossos"], "line 1: a mutex does not support 'write', only acquire, release"),
     (["register", "missing.edn", "--format", "knossos"], "missing.edn cannot be read"),
-    (["register", "FILE", "--format", "dslab"], "line 1: this is no history that dslab recorded"),
-    (["serializable", "FILE"], "serializable is asked of transactions, and the file holds none"),
-    (["register", "FILE", "--format", "knossos", "--consistency", "strong"], "no consistency is called 'strong'"),
+    (["register", "FILE", "--format", "dslab"], "line 1: this is not a history recorded by dslab"),
+    (["serializable", "FILE"], "serializable applies to transactions, but the file contains none"),
+    (["register", "FILE", "--format", "knossos", "--consistency", "strong"], "no consistency model 'strong'"),
 ])
 def test_wrong_arguments_are_one_line_and_status_2(arguments, says, history, capsys):
     file = history()
@@ -103,7 +103,7 @@ def test_wrong_arguments_are_one_line_and_status_2(arguments, says, history, cap
 @pytest.mark.parametrize(("arguments", "says"), [
     ([], "the following arguments are required: MODEL, FILE"),
     (["register", "x", "--format", "knossos", "--steps", "0"], "0"),
-    (["register", "x", "--format", "knossos", "--fast"], "--help` lists what is accepted"),
+    (["register", "x", "--format", "knossos", "--fast"], "--help` lists the valid arguments"),
 ])
 def test_the_parser_says_what_is_missing(arguments, says, capsys):
     with pytest.raises(SystemExit) as ended:

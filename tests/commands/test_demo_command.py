@@ -53,7 +53,7 @@ def test_nothing_that_was_there_is_graded_or_replaced(name, week, capsys):
     Path(name).parent.mkdir(exist_ok=True)
     Path(name).write_bytes(b"mine")
     assert main(["demo", "sample"]) == 2
-    assert "give a new folder" in capsys.readouterr().err
+    assert "choose a new folder" in capsys.readouterr().err
     assert [path.read_bytes() for path in Path().rglob("*") if path.is_file()] == [b"mine"]
     week.assert_not_called()
 
@@ -75,7 +75,7 @@ def test_where_week_refuses_it_is_not_offered(status, week, monkeypatch, capsys)
     week.return_value = status
     assert main(["demo", "sample"]) == status
     said = "".join(capsys.readouterr())
-    assert "without isolation" in said and "`week` will refuse here" in said and "-m dslab week" not in said
+    assert "without isolation" in said and "`week` will refuse to run here" in said and "-m dslab week" not in said
     assert ("not fully graded" in said) == bool(status)
 
 

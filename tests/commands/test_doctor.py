@@ -82,7 +82,7 @@ def test_sys_ptrace_is_enough_for_virtual_time(layers):
 def test_a_masked_proc_is_noticed(layers):
     said = output("-c", MASKED_PROC, *SELF_TEST)
     assert f"{PYTHON_ANSWERS}: yes\n  {PROGRAMS}: no" in said
-    assert "refuses a new /proc" in said and remedies.DOCKER_OPTIONS in said
+    assert "refuses to mount a new /proc" in said and remedies.DOCKER_OPTIONS in said
 
 
 @pytest.mark.slow
@@ -96,7 +96,7 @@ def test_on_arm_no_option_is_promised_to_help_programs(monkeypatch):
     monkeypatch.setattr(platform, "machine", lambda: "aarch64")
     verdict, why = machine_check.program_lines(())
     assert verdict == f"{PROGRAMS}: no"
-    assert "needs Linux on x86-64" in why and "Docker" not in why
+    assert "requires Linux on x86-64" in why and "Docker" not in why
 
 
 def test_windows_is_sent_to_wsl(monkeypatch):

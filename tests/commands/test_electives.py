@@ -99,7 +99,7 @@ def test_the_instructors_notebook_decides_what_counts(tmp_path):
         (3, 3, []), (0, 3, []), (3, 3, [])]
     assert [result["checks"][0]["status"] for result in results] == ["wrong", "passed", "missing"]
     page = (tmp_path / "out/students/anna.html").read_text("utf-8")
-    assert "ring: elective" in page and "There are three." in page and "Nothing is left to do" in page
+    assert "ring: elective" in page and "There are three." in page and "Nothing left to do" in page
     assert not (tmp_path / "out/by-hand.csv").exists()
 
 
@@ -138,8 +138,8 @@ def test_a_student_and_nbval_get_feedback_and_owe_nothing(tmp_path, capsys):
         put(tmp_path / f"own/{name}.ipynb", nbformat.writes(notebook))
     assert main(["grade", str(tmp_path / "own")]) == 0
     said = capsys.readouterr().out
-    assert "ring doubles (elective): wrong" in said and "1 of 1 passed. You have 2 of the 2 visible" in said
-    assert "All exercises of this notebook are elective" in said
+    assert "ring doubles (elective): wrong" in said and "1 of 1 passed. You have 2 of 2 visible" in said
+    assert "All the exercises in this notebook are elective" in said
     command = [sys.executable, "-m", "pytest", "-rs", "--nbval-lax", "-p", "dslab.grading.by_nbval", "own/some.ipynb"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120)
     assert done.returncode == 0 and "ring-check fails, but it is elective" in done.stdout
@@ -162,4 +162,4 @@ def test_a_card_marks_an_elective_and_does_not_count_it():
     record.add("ring-check", date(2026, 1, 1))
     assert "0 of 1" in Cards([notebook], record, notebook).right(ring, "")
     parts.pop()
-    assert Cards([notebook], record, notebook).progress().text.startswith("1 of 1 elective exercise right")
+    assert Cards([notebook], record, notebook).progress().text.startswith("1 of 1 elective exercise correct")

@@ -32,16 +32,16 @@ def test_words_say_what_was_explored_and_what_it_means(capsys):
     """Bounds, figures, goals, outcome."""
     assert main(["two_phase_commit", "--nodes", "3"]) == 0
     text = capsys.readouterr().out
-    assert "any number of timers" in text and "288 states" in text and "reached     commits" in text
-    assert "exhausted: there is no other state within these bounds" in text
+    assert "any number of timeouts" in text and "288 states" in text and "reached     commits" in text
+    assert "exhausted: all states within these bounds were explored" in text
 
 
 def test_unmet_goal_and_spent_budget_are_no_pass(capsys):
     """Exit status 1, and the words say so."""
     assert main(["raft", "--nodes", "3", "--clients", "0", "--timeouts", "election=1"]) == 1
-    assert "This is no pass" in capsys.readouterr().out
+    assert "This is not a pass" in capsys.readouterr().out
     assert main(["raft", "--nodes", "3", "--states", "500"]) == 1
-    assert "proves nothing about the rest" in capsys.readouterr().out
+    assert "proves nothing about the unexplored states" in capsys.readouterr().out
 
 
 def test_symmetry_search_and_requests(capsys):
@@ -83,19 +83,19 @@ def test_small_bounds_of_a_protocol_are_its_own(capsys):
 def test_what_relies_on_time_breaks_and_the_words_say_so(capsys):
     """Two servers that have not heard each other both lead."""
     assert main(["highest_id", "--nodes", "3"]) == 1
-    assert "There is no clock in a search" in capsys.readouterr().out
+    assert "A search has no clock" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(("arguments", "words"), [
-    (["raftt"], "no system is called 'raftt': choose from "), (["raft", "--nodes", "0"], "1 to 10,000 nodes"),
-    (["two_phase_commit", "--acceptors", "3"], "takes no --acceptors; it takes --nodes"),
+    (["raftt"], "(did you mean 'raft'?): choose from "), (["raft", "--nodes", "0"], "1 to 10,000 nodes"),
+    (["two_phase_commit", "--acceptors", "3"], "does not accept --acceptors; it accepts --nodes"),
     (["raft", "--nodes", "3", "--request", "x=1@n9"], "there is no server 'n9'"),
     (["two_phase_commit", "--request", "x"], "has no clients"),
     (["raft", "--symmetry", "--nodes", "3"], "interchangeable"),
     (["raft", "--ballots", "1"], "no option 'ballots'"),
     (["raft", "--timeouts", "electoin=2"], "no timer 'electoin'"),
     (["raft", "--request", "@n1"], "there is no command before the @"),
-    (["raft", "--counterexample", "no/such/x.json"], "give the name of a file in a folder that exists")])
+    (["raft", "--counterexample", "no/such/x.json"], "specify a file in an existing folder")])
 def test_wrong_argument_is_one_line(capsys, arguments, words):
     """Exit status 2, nothing on standard output."""
     assert main(arguments) == 2
@@ -127,10 +127,10 @@ def test_counterexample_is_written_and_replays(tmp_path, capsys, monkeypatch):
     system = cluster(3, manager=mutant).stepped()
     assert told["system"] == system.code and told["property"] == "consistent"
     assert simulate(system, seed=told["seed"], schedule=check_schedule(told["schedule"], system), until=told["until"])
-    with pytest.raises(WrongArgumentError, match=r"a counterexample of `explore`.*system.stepped"):
+    with pytest.raises(WrongArgumentError, match=r"a counterexample from `explore`.*system.stepped"):
         load_schedule(str(file))
     assert main(["two_phase_commit", "--counterexample", str(tmp_path / "no" / "x.json")]) == 2
-    assert "give the name of a file in a folder that exists" in capsys.readouterr().err
+    assert "specify a file in an existing folder" in capsys.readouterr().err
 
 
 @pytest.mark.slow

@@ -195,7 +195,7 @@ def test_pip_takes_over_where_the_index_lacks_uv(course, monkeypatch):
     monkeypatch.setattr(fetched_uv, "UV_VERSION", "0.0")
     course.ensure()
     assert course.installer() == "pip"
-    assert "Using pip and not uv, because pip could not fetch it" in course.said
+    assert "Using pip instead of uv, because pip could not download uv" in course.said
 
 
 def test_the_settings_in_an_own_environment_without_pip_count(course, monkeypatch):
@@ -203,7 +203,7 @@ def test_the_settings_in_an_own_environment_without_pip_count(course, monkeypatc
     (course.root / "pip.conf").rename(course.venv / "pip.conf")
     monkeypatch.setenv("PIP_NO_INDEX", "1")  # even if the file is overlooked
     course.ensure()
-    assert course.installer() == "pip" and "Fetching the installer uv" not in course.said
+    assert course.installer() == "pip" and "Downloading the package installer uv" not in course.said
 
 
 def test_pip_overwrites_what_a_failed_uv_has_half_copied(course, index):
@@ -233,4 +233,4 @@ def test_a_set_up_that_is_killed_while_it_fetches_uv_recovers(course, index):
         killed.set()
         (course.fetched_uv.folder / f"draft/uv-{UV_VERSION}-py3-none-any.whl").write_bytes(b"PK")
         assert_uv_installs(course)
-    assert any("did not come to its end" in line for line in course.said)
+    assert any("did not finish" in line for line in course.said)

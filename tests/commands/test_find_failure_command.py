@@ -36,7 +36,7 @@ def _in_a_users_folder(tmp_path, monkeypatch):
     ("system", "flags", "says"),
     [
         ("chain --variant head-answers", "--until 1000", "violated"),
-        ("queue.py:silent", "--request ask{n}@n2", "has no answer to `ask"),
+        ("queue.py:silent", "--request ask{n}@n2", "has not received a reply to `ask"),
         ("queue.py:make", "--request boom", "AssertionError"),
     ],
 )
@@ -59,15 +59,15 @@ def test_a_right_protocol_passes_and_saves_nothing():
     [
         ("find-failure queue.py", "choose from queue.py:silent"),
         ("find-failure faulty.py", "faulty.py, line 2: ZeroDivisionError"),
-        ("find-failure nowhere.py", "takes a Python file"),
-        ("find-failure queue.py:silent --nodes 4", "takes no --nodes"),
+        ("find-failure nowhere.py", "must be a Python file"),
+        ("find-failure queue.py:silent --nodes 4", "does not accept --nodes"),
         ("find-failure queue.py:silent --set size=4", "FILE.py:NAME"),
         ("explore queue.py", "choose from queue.py:silent"),
         ("find-failure raft --kinds crashes", "reboot"),
         ("find-failure raft --request x@n9", "n9"),
         ("find-failure raft --variant hasty", "choose from"),
         ("find-failure raft --case mine.json", "mine.json"),
-        ("run raft --case mine.json", "holds no case"),
+        ("run raft --case mine.json", "does not contain a case"),
     ],
 )
 def test_a_wrong_argument_is_explained_and_loses_nothing(command, advice, capsys):

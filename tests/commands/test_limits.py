@@ -43,7 +43,7 @@ def test_a_file_of_four_gigabytes_is_not_read(refused, tmp_path, line, most):
 
 def test_the_limit_of_a_history_is_on_what_is_unpacked(refused, tmp_path):
     (tmp_path / "h.edn.gz").write_bytes(gzip.compress(b" " * limits.MB) * 4000)
-    assert "when it is unpacked" in refused("check register h.edn.gz")
+    assert "MB uncompressed" in refused("check register h.edn.gz")
 
 
 def test_a_number_of_thousands_of_digits_in_a_schedule_is_named(refused, tmp_path):
@@ -56,7 +56,7 @@ def test_a_number_of_thousands_of_digits_in_a_schedule_is_named(refused, tmp_pat
 def test_a_run_that_is_too_long_is_not_blamed_on_the_protocol(refused):
     assert f"from 1 to {limits.RUN_MS}" in refused("run raft --until 1e12")
     said = refused("run raft --until 1000000000")
-    assert "too long" in said and "smaller --until" in said and "handlers" not in said
+    assert "too long" in said and "reduce --until" in said and "handlers" not in said
 
 
 @pytest.mark.parametrize(("limit", "words"), [("RUN_VALUES", "recorded values"), ("RUN_MESSAGES", "messages")])

@@ -81,7 +81,7 @@ def test_a_corrected_docstring_arrives_as_it_does_without_nbgitpuller(tmp_path):
     hub.pull({ONE: notebook})
     assert b"only if this server" not in tree(hub.student)[ONE]
     for folder in (hub.student, control):
-        assert "raft-vote now starts with other code" in update(folder) and update(folder) == UP_TO_DATE
+        assert "raft-vote has new starter code" in update(folder) and update(folder) == UP_TO_DATE
     assert tree(hub.student) == tree(control) and tree(control)[ONE].count(b"only if this server") == 1
     put(hub.student / ONE, [part for part in cells(hub.student / ONE) if part["cell_type"] != "raw"])
     hub.pull({DATA: "new"})

@@ -19,7 +19,7 @@ def test_names_what_is_missing_and_what_to_do(capsys, monkeypatch):
     monkeypatch.setattr(module, "NEEDED", ("no_such_package", "sys"))
     ready()
     said = capsys.readouterr().out
-    assert said.startswith("Not here: no_such_package. ") and " -m dslab lab`" in said
+    assert said.startswith("Missing: no_such_package. ") and " -m dslab lab`" in said
 
 
 def test_is_not_ready_for_newer_notebooks(tmp_path, capsys, monkeypatch):
@@ -35,7 +35,7 @@ def test_is_not_ready_for_newer_notebooks(tmp_path, capsys, monkeypatch):
     ("metadata", "name"),
     [
         ({"cellId": "start-ready", "dslab_extension": True}, "JupyterLab with"),
-        ({"cellId": "start-ready", "dslab": {"role": "demo"}}, "without the course's extension"),
+        ({"cellId": "start-ready", "dslab": {"role": "demo"}}, "without the course extension"),
         ({"cellId": "vscode-notebook-cell:/00.ipynb#W1"}, "VS Code"),
         ({"colab": {"cell_id": "a"}}, "Colab"),
     ],

@@ -24,7 +24,7 @@ def test_every_system_runs_without_a_size(system):
 
 def test_a_fixed_number_of_servers_cannot_be_changed(capsys):
     assert status("two_generals", "--nodes", "3") == 2
-    assert "two_generals has 2 servers and takes no --nodes" in "".join(capsys.readouterr())
+    assert "two_generals has 2 servers and does not accept --nodes" in "".join(capsys.readouterr())
 
 
 @pytest.mark.parametrize(("flags", "system"), [

@@ -159,7 +159,7 @@ def test_an_archive_that_cannot_be_searched_is_held_back(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("name, start", [("notebooks/studying.md", ""), (SOURCE, LESSON + '# %% name="demo"\n')])
 def test_a_secret_in_a_file_that_the_course_needs_is_refused(tmp_path, name, start):
-    with pytest.raises(CourseError, match=f"{name}.*the hidden check of {SOURCE}:6"):
+    with pytest.raises(CourseError, match=f"{name}.*the hidden check from {SOURCE}:6"):
         decide(tmp_path, {name: start + CHECK}).check()
 
 
@@ -167,7 +167,7 @@ def test_a_leak_leaves_an_earlier_release_unless_somebody_has_changed_it(tmp_pat
     leak = {"notebooks/marks.csv": MARKS.encode()}
     root = put(tmp_path / "root", leak | {"notebooks/a.md": "a"})
     out = put(tmp_path / "out", {RELEASED: to_json(given_in(leak)), "notebooks/marks.csv": MARKS + "more"})
-    with pytest.raises(CourseError, match="not for students"):
+    with pytest.raises(CourseError, match="not meant for students"):
         release_course(root, out, package=True)
     release_course(root, put(out, leak), package=True)
     assert [*names_below(out, "notebooks")] == ["notebooks/a.md"]

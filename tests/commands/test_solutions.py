@@ -134,7 +134,7 @@ def test_a_later_exercise_is_not_answered_unasked(give, root, tmp_path, capsys):
     source = root / "notebooks/source/00_start_here.py"
     source.write_text(source.read_text("utf-8").replace("start-echo", "start-later"), "utf-8")
     build_unrun(root / "notebooks")
-    assert give() != 0 and "also answer start-later" in capsys.readouterr().err
+    assert give() != 0 and "also cover start-later" in capsys.readouterr().err
     assert b"start-later" not in (tmp_path / "out" / MODEL).read_bytes()
     assert give(*ADD) == 0 and b"start-later" in (tmp_path / "out" / MODEL).read_bytes()
 
@@ -182,10 +182,10 @@ def test_they_reach_a_student_and_leave_again_without_touching_her_notebook(give
 
 
 @pytest.mark.parametrize(("arguments", "words"), [
-    (["--solutions", "00"], "as in 00-start-here"),
-    (["--withdraw", "genrals"], "as in generals"),
+    (["--solutions", "00"], "such as 00-start-here"),
+    (["--withdraw", "genrals"], "such as generals"),
     (["--solutions", "09-midterm"], "09-midterm has no exercises"),
-    ([*ADD, *WITHDRAW], "follows both"),
+    ([*ADD, *WITHDRAW], "was passed to both"),
 ])
 def test_a_wrong_name_gets_one_sentence_and_releases_nothing(give, tmp_path, capsys, arguments, words):
     assert give(*arguments) != 0 and words in capsys.readouterr().err and not (tmp_path / "out").exists()
@@ -215,19 +215,19 @@ def test_a_notebook_with_other_points_or_conflict_marks_is_not_released(give, ro
 def test_a_withdrawal_that_would_leave_the_file_is_refused(give, tmp_path, capsys):
     assert give(*ADD) == 0
     (tmp_path / "out" / MODEL).write_text(json.dumps(json.loads((tmp_path / "out" / MODEL).read_bytes())))
-    assert give(*WITHDRAW) != 0 and "move it away yourself" in capsys.readouterr().err
+    assert give(*WITHDRAW) != 0 and "move it elsewhere yourself" in capsys.readouterr().err
 
 
 def test_a_misspelt_exercise_in_the_explanations_is_named(give, root, tmp_path, capsys):
     (root / "notebooks/source/explanations").mkdir()
     (root / "notebooks/source/explanations/generals.md").write_text("\n## majority\nText.")
     assert give("--solutions", "generals") != 0 and not tree(tmp_path / "out")
-    assert 'generals.md, line 2: "majority" is no exercise' in capsys.readouterr().err
+    assert 'generals.md, line 2: "majority" is not an exercise' in capsys.readouterr().err
 
 
 def test_a_warning_names_the_marked_work_that_is_given_away(give, monkeypatch, capsys):
     monkeypatch.setitem(GIVES_AWAY, "00-start-here", ("an echo", ("generals",)))
-    assert give(*ADD) == 0 and "show an echo, and so a part of generals" in capsys.readouterr().out
+    assert give(*ADD) == 0 and "show an echo, which gives away part of generals" in capsys.readouterr().out
     assert give(*ADD, "generals") == 0 and "Warning" not in capsys.readouterr().out
 
 

@@ -232,7 +232,7 @@ def test_both_changed_a_cell_or_answered_twice(mine, new):
     edit(mine / RING, "ring-exercise", "def ring(): return 'second'")
     put(mine / "notebooks/data/x.csv", "mine")
     said = update(mine, new)
-    assert "another answer to ring" in said and "one-setup is new" in said and "x.csv: replaced" in said
+    assert "another answer to ring" in said and "one-setup was updated" in said and "x.csv: replaced" in said
     assert run(mine / RING)["ring"]() == "second" and b"'round'" in tree(mine)[RING]
     assert run(mine / ONE)["json"] != "mine" and b"json = 'mine'" in tree(mine)[ONE]
 
@@ -302,26 +302,26 @@ def test_other_hostile_zips_are_refused(mine, new, monkeypatch):
     link = zipfile.ZipInfo("notebooks/link")
     link.external_attr = stat.S_IFLNK << 16
     refused(mine, zipped(new, link), "link")
-    refused(mine, zipped(new, "x", method=zipfile.ZIP_BZIP2), "unusual")
+    refused(mine, zipped(new, "x", method=zipfile.ZIP_BZIP2), "unsupported compression")
     refused(mine, zipped(new, "dslab/KEPT.py"), "twice")
     refused(mine, zipped(new, "dslab/kept.py/x"), "twice")
-    refused(mine, zipped(new, "notebooks/deep.ipynb", b"[" * 100_000), "not a notebook")
+    refused(mine, zipped(new, "notebooks/deep.ipynb", b"[" * 100_000), "not a student notebook")
     monkeypatch.setattr(fetch, "MAX_BYTES", 10**6)
     bomb = zipped(new, "zeros", bytes(2 * 10**6))
-    refused(mine, bomb, "more than")
+    refused(mine, bomb, "exceeds the limit")
     bomb.write_bytes(bomb.read_bytes().replace(struct.pack("<I", 2 * 10**6), struct.pack("<I", 10)))
     refused(mine, bomb, "damaged")
     monkeypatch.setattr(fetch, "MAX_FILES", 3)
-    refused(mine, zipped(new, "x"), "more than")
+    refused(mine, zipped(new, "x"), "exceeds the limit")
 
 
 def test_mistakes_change_nothing(mine, new):
-    refused(mine, None, "say where")
+    refused(mine, None, "specify where")
     refused(mine, new / "typo", "not a folder")
-    refused(mine, new / "dslab", "no folder `notebooks`")
+    refused(mine, new / "dslab", "no `notebooks` folder")
     refused(mine, mine, "would be updated")
     put(mine / TWO, "<<<<<<< HEAD")
-    refused(mine, new, "may hold your answers")
+    refused(mine, new, "may contain your answers")
     refused(course(mine, {"notebooks/.version": "2026.10"}), course(new, {"notebooks/.version": "2026.9"}), "older")
     with (mine / ".dslab" / "lock").open("a") as lock:
         take_lock(lock.fileno(), wait=False)
@@ -339,7 +339,8 @@ def test_a_second_release_replaces_the_first_and_nothing_else(tmp_path, mine, ne
     release_course(tmp_path / "old", out, package=True)
     release_course(new, course(out, {"syllabus.md": "x"}), package=True)
     assert tree(out) == tree(new) | {"syllabus.md": b"x"}
-    for root, folder, words in [(mine, out, "has an answer"), (new, mine, "was changed"), (new, tmp_path, "not empty")]:
+    for root, folder, words in [(mine, out, "contains an answer"), (new, mine, "was changed"),
+                                (new, tmp_path, "neither empty")]:
         with pytest.raises(CourseError, match=words):
             release_course(root, folder, package=True)
 
@@ -390,5 +391,5 @@ def test_an_omitted_notebook_leaves_the_release_but_not_a_student_who_worked_in_
     put(root / "notebooks/data/course.json", '{"omitted": ["02-two.ipynb", "workshops/ring.ipynb"]}')
     release_course(root, out, package=True)
     assert tree(out).keys() == {ONE, "notebooks/data/course.json"} and (root / RING).exists()
-    assert "it stays here" in update(own, root)
+    assert "left in place" in update(own, root)
     assert tree(own) == tree(out) | {RING: before[RING]}

@@ -73,7 +73,7 @@ def test_the_class_is_read_as_platforms_export_it(tmp_path, data, called):
     assert [(one.called, one.name) for one in read_class(tmp_path / "class.csv")[0]] == [(called, "Anna Ek")]
 
 
-@pytest.mark.parametrize(("text", "said"), [("name\n", "no student"), ("a,b\n1,2\n", "no column says"),
+@pytest.mark.parametrize(("text", "said"), [("name\n", "not list any students"), ("a,b\n1,2\n", "no column identifies"),
                                             ("Anna Ek\nanna  ek\n", "from the others")])
 def test_a_class_that_is_not_clear_is_refused(tmp_path, capsys, text, said):
     (tmp_path / "class.csv").write_text(text)
@@ -152,7 +152,7 @@ def test_odd_hand_ins(written, exams, tmp_path, capsys):
         "ben/midterm.ipynb": sat(exams["anna"]), "Untitled.ipynb": pasted, "empty.ipynb": "",
         "anna.ipynb": (written / "exams" / "notebooks" / "anna.ipynb").read_text("utf-8"),
         "other.ipynb": nbformat.writes(nbformat.v4.new_notebook())})
-    assert "another student" in results["ben"]["problem"] and "no notebook of this" in results["other"]["problem"]
+    assert "another student" in results["ben"]["problem"] and "not belong to this" in results["other"]["problem"]
     assert results["anna"]["points"] == 0 and {check["status"] for check in results["anna"]["checks"]} == {"missing"}
     cleo = results["cleo@uni.example/Untitled"]
     assert 78 <= cleo["points"] < 84
@@ -163,7 +163,7 @@ def test_odd_hand_ins(written, exams, tmp_path, capsys):
 def test_grading_without_the_keys_says_so(tmp_path, capsys):
     (tmp_path / "a.ipynb").write_text("{}")
     assert run("grade", tmp_path, f"--assignment={tmp_path}", "--out", tmp_path / "out") == 2
-    assert "it holds no exams" in capsys.readouterr().err
+    assert "does not contain any exams" in capsys.readouterr().err
 
 
 def test_practice_is_endless(tmp_path, monkeypatch, capsys):
@@ -208,7 +208,7 @@ def test_a_slip_costs_neither_keys_nor_reports(written, tmp_path, capsys):
     (tmp_path / "more.csv").write_text("ben\nCleo Ng\n")
     assert run("exam", "midterm", "--students", tmp_path / "more.csv", "--minutes", 100, "--out", out) == 0
     assert [one["minutes"] for one in Folder(out).entries] == [90, 100, 100]
-    assert "New: nobody" in capsys.readouterr().out
+    assert "New students: none" in capsys.readouterr().out
     assert run("grade", tmp_path / "typo", "--assignment", out, "--out", tmp_path / "out") == 2
     (out / "keys" / "class.json").unlink()
     assert run("exam", "midterm", "--students", tmp_path / "more.csv", "--out", out) == 2

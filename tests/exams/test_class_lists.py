@@ -36,7 +36,7 @@ def test_the_command_writes_an_exam_for_each_row_and_none_for_an_empty_list(tmp_
     def run(file):
         return main(["exam", "midterm", "--students", str(LISTS / file), "--out", str(tmp_path / "exams")])
 
-    assert run("empty.csv") == 2 and "there is no student in it" in capsys.readouterr().err
+    assert run("empty.csv") == 2 and "does not list any students" in capsys.readouterr().err
     assert run("no-headings.csv") == 0
     pages = [file.read_text("utf-8") for file in (tmp_path / "exams" / "pages").iterdir()]
     assert sorted(name for page in pages for name in THREE if name in page) == sorted(THREE) and len(pages) == 3
@@ -65,11 +65,11 @@ def test_lists_as_people_write_them(tmp_path, text, names, says):
 
 
 @pytest.mark.parametrize(("text", "says"), [
-    ((LISTS / "empty.csv").read_bytes(), "there is no student in it"), ("Ek;Anna\nLi;Ben\n", "in either order"),
-    ("Anna Ek, Ben Li, Cleo Ng\n", "no column says"), ("Name,Name\nEk,Anna\n", "either column 1 or column 2"),
-    ("Numero,Kuka\n41200,Anna Ek\n41201,Ben Li\n", "row 1 may be a student, or headings"),
-    ("Name,Email\nAnna\0,anna@uni.example\n\n", "no CSV file"),
-    ("Name\nИван Петров\n".encode("cp1251"), "would come out wrong"),
+    ((LISTS / "empty.csv").read_bytes(), "does not list any students"), ("Ek;Anna\nLi;Ben\n", "in either order"),
+    ("Anna Ek, Ben Li, Cleo Ng\n", "no column identifies"), ("Name,Name\nEk,Anna\n", "either column 1 or column 2"),
+    ("Numero,Kuka\n41200,Anna Ek\n41201,Ben Li\n", "row 1 could be either a student or a row of unrecognised headings"),
+    ("Name,Email\nAnna\0,anna@uni.example\n\n", "not a CSV file"),
+    ("Name\nИван Петров\n".encode("cp1251"), "would be garbled"),
     ("".join(f"s{number}\n" for number in range(2 * MOST)), "more than 5,020 rows")], ids=range(8))
 def test_lists_that_are_not_clear_are_refused(tmp_path, text, says):
     with pytest.raises(GradebookError, match=says):
@@ -99,9 +99,9 @@ def test_struck_out_questions_and_a_mark_for_one_question(tmp_path, capsys):
     assert run("grade", exams / "notebooks", "--assignment", exams, "--out", out) == 0 and fill() == [0, 0]
     own = next(one for one, other in zip(first["questions"], second["questions"], strict=True)
                if one["template"] != other["template"])
-    assert fill("--strike", own["template"]) == [6, 0] and "1 of 2 hand-ins have it" in capsys.readouterr().err
+    assert fill("--strike", own["template"]) == [6, 0] and "1 of 2 hand-ins contain it" in capsys.readouterr().err
     page = next(page for file in (out / "students").iterdir() if PERSIAN in (page := file.read_text("utf-8")))
-    assert "is struck out. You get 6 of 6 points for it, in place of 0." in page and "U+200C" not in page
+    assert "is struck out. You get 6 of 6 points for it instead of 0." in page and "U+200C" not in page
     part = [round(6 / len(exam["questions"][2]["parts"]), 2) for exam in (first, second)]
     assert fill("--drop", "strike", "--strike", "3a") == part
     assert fill("--strike", "question-3") == [6, 6] and fill("--struck", "average") == [0, 0]

@@ -79,12 +79,12 @@ def test_grading_goes_on_after_a_kill_and_may_be_started_twice(tmp_path):
 
 @pytest.mark.parametrize(("line", "said"), [
     ("grade E/notebooks --assignment E --out M", "did not write"),
-    ("grade E/notebooks --assignment E --out E", "a folder of their own"),
-    ("grade E/notebooks --assignment E --out E/notebooks", "a folder of their own"),
-    ("exam practice retries --out class.csv", "did not write"),
+    ("grade E/notebooks --assignment E --out E", "choose a separate folder"),
+    ("grade E/notebooks --assignment E --out E/notebooks", "choose a separate folder"),
+    ("exam practice retries --out class.csv", "not written by this command"),
     ("exam practice retries --out E/print.html", "part of the exams"),
-    ("exam midterm --students class.csv --out R", "holds the reports"),
-    ("exam midterm --students M/slip.csv --minutes 120 --out E", 'but "anna.ek@uni.example" has')])
+    ("exam midterm --students class.csv --out R", "contains the reports"),
+    ("exam midterm --students M/slip.csv --minutes 120 --out E", 'but "anna.ek@uni.example" does')])
 def test_a_slip_changes_nothing(home, capsys, line, said):
     (home / "M").mkdir()
     (home / "M" / "grades.csv").write_text("mine")
@@ -99,7 +99,7 @@ def test_reports_belong_to_one_exam_also_those_of_an_earlier_version(home, capsy
     for folder in () if has_record else "ER":
         (home / folder / RECORD).unlink()
     assert run("exam final --students class.csv --out F") == 0
-    assert run("grade F/notebooks --assignment F --out R") == 2 and "reports of midterm" in capsys.readouterr().err
+    assert run("grade F/notebooks --assignment F --out R") == 2 and "reports for midterm" in capsys.readouterr().err
     assert run("exam midterm --students class.csv --minutes 100 --out E") == 0 and run(GRADE) == 0
     assert not list(home.rglob("*.kept"))
 
@@ -122,7 +122,7 @@ def test_a_swapped_exam_is_seen_although_moodle_has_other_numbers(home, capsys):
         shutil.copy(home / "E" / "notebooks" / "anna.ek.ipynb", folder)
     assert run("grade in --assignment E --out R") == 0
     said = capsys.readouterr().out
-    assert "Con Li_72_assignsubmission_file: not graded: this exam was written for another" in said
+    assert "Con Li_72_assignsubmission_file: not graded, because this exam was written for another" in said
     assert "Anna Ek_71_assignsubmission_file: 0 of 84" in said and "worksheet before this zip" in said
 
 
@@ -137,4 +137,4 @@ def test_a_long_list_of_files_in_a_zip_is_refused_before_it_is_read(tmp_path, mo
             archive.writestr(f"{number}.ipynb", "")
     monkeypatch.setattr(archives, "ZIP_LIST_BYTES", 500)
     monkeypatch.setattr(zipfile, "ZipInfo", None)
-    assert "the zip has more than" in find_hand_ins([path])[0].problem
+    assert "the zip contains more than" in find_hand_ins([path])[0].problem

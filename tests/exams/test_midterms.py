@@ -43,7 +43,7 @@ def test_the_final_gives_the_other_twin_and_says_where_it_cannot(tmp_path, capsy
     assert "if they sat it: c@uni.example." in write("final", "F", "ca", *midterm)[1]
     assert "earlier sittings: 2" in write("final", "F", "b")[1]  # the folder remembers
     assert [templates("M")[one] & templates("F")[one] for one in "ab"] == [set(), set()]
-    assert "midterm is not known" in write("final", "G", "a", "--seed", "another long phrase")[1]
+    assert "No midterm was specified" in write("final", "G", "a", "--seed", "another long phrase")[1]
     before = templates("G")
     assert "A template repeats" in write("final", "G", "a", *midterm)[1] and templates("G") == before
     assert write("final", "H", "a", "--midterm", str(tmp_path / "G"))[0] == 2

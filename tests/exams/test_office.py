@@ -86,7 +86,7 @@ def test_every_topic_is_listed_with_an_outcome(capsys):
 @pytest.mark.parametrize(("options", "said"), [
     (["--topics", "quorum"], 'closest is "quorums"'), (["--topics", "retries,Paxos"], 'closest is "paxos_values"'),
     (["--without", "spanner"], 'closest is "commit_wait"'), (["--topics", "9.9"], "exam topics"),
-    (["--topics", ","], "names no topic"), (["--without", "1", "2", "3"], "no topic is left")])
+    (["--topics", ","], "no topic was given"), (["--without", "1", "2", "3"], "no topics are left")])
 def test_a_wrong_topic_gets_the_closest(tmp_path, capsys, options, said):
     assert run("exam", "midterm", "--versions", 1, *options, "--out", tmp_path / "E") == 2
     assert said in capsys.readouterr().err and not (tmp_path / "E").exists()
@@ -128,7 +128,7 @@ def test_the_cover_is_everywhere_as_text_and_can_be_corrected(home, tmp_path):
         text = (out / name).read_text("utf-8")
         assert "<script>alert" not in text and "<b>Li" not in text and "3 May" not in text
         text = html.unescape(text)
-        assert all(one in text for one in ("*Systems*", "4 May", "Permitted aids", "50 minutes", "32, of"))
+        assert all(one in text for one in ("*Systems*", "4 May", "Permitted aids", "50 minutes", "32, including"))
     assert [one["code"] for one in Folder(out).entries] == [one["code"] for one in Folder(home / "E").entries]
 
 
@@ -136,9 +136,9 @@ def test_only_the_examiner_gets_solutions(home):
     folder, copy = Folder(home / "E"), (home / "E" / "keys" / "examiner.html").read_text("utf-8")
     keys = [part["key"][0] for entry in folder.entries[:2] for question in folder.exam(entry)["questions"]
             for part in question["solution"]["parts"]]
-    assert re.findall(r"right answer is (.*?)\.</b>", copy) == keys and "Counts the servers." in copy
+    assert re.findall(r"correct answer is (.*?)\.</b>", copy) == keys and "Counts the servers." in copy
     for name, data in files_of(home / "E", "*.html", "*.csv", "pages/*", "notebooks/*").items():
-        assert not re.search(rb"right answer is [A-Z\d]|Counts the servers|quorums/", data), name
+        assert not re.search(rb"correct answer is [A-Z\d]|Counts the servers|quorums/", data), name
     assert "Why do two majorities meet?" in (home / "E" / "print.html").read_text("utf-8")
 
 
@@ -156,9 +156,9 @@ def test_a_final_avoids_the_templates_of_a_midterm_that_has_no_class_yet(home, t
         assert run("exam", "final", *options, "--topics", "quorums,availability", "--midterm", home / "approved",
                    "--students", home / "class.csv", "--out", tmp_path / out) == 0
         assert not had & {name for one in Folder(tmp_path / out).templates() for name in one["templates"]}
-        assert "repeats" not in capsys.readouterr().out.replace("repeats no", "")
+        assert "repeats" not in capsys.readouterr().out
     assert run("exam", "final", "--versions", 1, "--topics", "log_repair", "--out", tmp_path / "H") == 0
-    assert "midterm is not known" in capsys.readouterr().out
+    assert "No midterm was specified" in capsys.readouterr().out
 
 
 def test_a_notebook_of_the_same_version_is_still_another_students(home, tmp_path):
@@ -202,13 +202,14 @@ def test_a_cell_that_may_have_changed_is_refused_with_its_place(home, tmp_path, 
 
 
 @pytest.mark.parametrize(("spoil", "said"), [
-    (lambda rows: rows[1].append("C"), "row 2: a cell has no heading"),
-    (lambda rows: rows[1].__setitem__(0, "bl"), "row 2: the code is that of ae1"),
-    (lambda rows: rows[1].__setitem__(2, "exam 123"), "is no code"),
+    (lambda rows: rows[1].append("C"), "row 2: a cell has no column heading"),
+    (lambda rows: rows[1].__setitem__(0, "bl"), "row 2: the code belongs to ae1"),
+    (lambda rows: rows[1].__setitem__(2, "exam 123"), "is not the code"),
     (lambda rows: rows[1].__setitem__(3, "C"), "column version"),
     (lambda rows: rows.append(["Anna Ek", "", "", *rows[1][3:]]), "several students"),
-    (lambda rows: rows.append([*rows[1][:4], "?", *rows[1][5:]]), "row 6 (ae1): it differs"),
-    (lambda rows: [row.pop(4) for row in rows], "no column Q1a"), (lambda rows: rows.pop(0), "no headings")])
+    (lambda rows: rows.append([*rows[1][:4], "?", *rows[1][5:]]), "row 6 (ae1): this row differs"),
+    (lambda rows: [row.pop(4) for row in rows], "column Q1a is missing"),
+    (lambda rows: rows.pop(0), "the headings (student, Q1a, Q2a and so on) are missing")])
 def test_a_row_that_is_not_clear_is_refused(home, tmp_path, capsys, spoil, said):
     spoil(rows := typed(home))
     assert grade(home, tmp_path, rows) is None and said in capsys.readouterr().err
@@ -236,7 +237,7 @@ def test_the_version_on_the_sheet_counts_and_a_wrong_one_is_noticed(home, tmp_pa
     assert points(results)["ae1"] == 24 and not results["ae1"]["flags"]
     assert (tmp_path / "R" / "students" / "ae1.html").read_text("utf-8").count("6 of 6 points") == 4
     second = Folder(home / "E").version("B")["questions"]
-    shown = re.findall(r"right answer is (.*?)\.</b>", (tmp_path / "R" / "students" / "ae1.html").read_text("utf-8"))
+    shown = re.findall(r"correct answer is (.*?)\.</b>", (tmp_path / "R" / "students" / "ae1.html").read_text("utf-8"))
     assert shown == [part["key"][0] for question in second for part in question["solution"]["parts"]]
     assert "24 in version B" in results["ae2"]["flags"][-1]["text"]
 

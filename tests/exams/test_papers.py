@@ -27,7 +27,7 @@ def test_a_task_shows_the_sum_of_its_rows_unless_that_is_unclear(tmp_path, old, 
 
 
 def test_a_task_may_not_contradict_its_rows(tmp_path):
-    with pytest.raises(ProblemError, match=r"line 4: task \(b\) says 3 points, but its rows have 2.5"):
+    with pytest.raises(ProblemError, match=r"line 4: task \(b\) says 3 points, but its rows add up to 2.5"):
         problems(tmp_path, MINE.replace("When?", "When? (3 points)"))
 
 
@@ -51,5 +51,5 @@ def test_a_released_exam_is_extended_by_the_command_that_wrote_it(tmp_path, caps
     assert kept == list(map(before.exam, before.entries)) and added["written"] == before.written
     assert added["questions"][0]["title"] == "Requests that get lost"
     said = capsys.readouterr()
-    assert "keep their text" in said.err
+    assert "keep their original text" in said.err
     assert re.search(r"Outcome 4 has no points.*3\.1, 3\.2", said.out) and "Outcome 1 has" not in said.out

@@ -27,7 +27,7 @@ def test_the_first_try_stays_and_a_damaged_line_costs_only_itself(widget, tmp_pa
 
 def test_failures_are_told_to_the_page(widget, tmp_path):
     (tmp_path / scores.FILE).mkdir()
-    assert "can't be written" in ask(widget, do="save", tries={"a-0": ["rpc", 0]})["error"]
+    assert "cannot be written" in ask(widget, do="save", tries={"a-0": ["rpc", 0]})["error"]
     assert "choose another topic" in ask(widget, do="draw", view="single", topic="gone", seed="1")["error"]
 
 

@@ -76,7 +76,7 @@ def test_a_resit_avoids_the_first_sitting_and_remembers_it(exam):
     first, resit = (ids(Folder(Path(out)).written) for out in "AB")
     assert len(resit) == 4 and set(first).isdisjoint(resit)
     assert f"{first[0]} was asked in an earlier" in exam(f"--topics retries --problems {first[0]} --avoid A B --out C")
-    assert "holds no midterm or final" in exam("--avoid typo --out D", status=2) and not Path("D").exists()
+    assert "not contain a midterm or final" in exam("--avoid typo --out D", status=2) and not Path("D").exists()
     exam("--avoid A --out A", status=2)
 
 
@@ -99,7 +99,7 @@ def test_nobody_gets_an_excluded_template(exam, versions, bad, good):
     exam("--out A", "b c d e f g")
     assert templates("A") == {f"retries/{good}"}
     assert "already use" in exam(f"--without retries/{good} --out A", status=2)
-    assert "no topic is left" in exam(f"--topics retries --without retries/{good},retries/{bad} --out B", status=2)
+    assert "no topics are left" in exam(f"--topics retries --without retries/{good},retries/{bad} --out B", status=2)
     assert "choose from retries/counters" in exam("--without retries/typo --out B", status=2)
 
 
@@ -158,7 +158,7 @@ def test_a_stored_exam_that_lost_a_task_still_accepts_students(exam, monkeypatch
     with monkeypatch.context() as patch:
         patch.setattr(written_sources, "_hidden_tasks", lambda *_: [])
         exam("--topics retries --problems mine.md --out A")
-    assert "New: late" in exam("--topics retries --problems mine.md --out A", "late")
+    assert "New students: late" in exam("--topics retries --problems mine.md --out A", "late")
 
 
 @pytest.mark.slow
@@ -166,6 +166,6 @@ def test_a_question_does_not_claim_all_that_its_part_teaches(exam):
     said = exam("--topics commit_wait repeated_work --problems 2.2 3.6 --without 3.1 --out A")
     *_, total = csv.reader(Path("A/keys/outcomes.csv").read_text("utf-8").splitlines())
     assert total[4:] == ["0", "20", "0", "0", "0", "0", "0", "12"]
-    assert 'conditions". No reserved problem' in said and "one of 1.0, 3.2, " in said
+    assert 'conditions". None of the reserved problems' in said and "one of 1.0, 3.2, " in said
     for problem in reserved_problems(range(1, 8)).values():
         assert (problem["outcomes"] == [3]) == any(word in problem["html"] for word in ("generals", "FLP", "CAP"))

@@ -223,7 +223,8 @@ def test_written_marks_are_typed_beside_the_answers(capsys):
         save("wrong.csv", [{"student": "s01", "Q2": wrong}])
         assert fill("--marks", "wrong.csv") == 2 and 'row 2, column "Q2"' in capsys.readouterr().err
     assert fill("--marks", "typed.csv") == fill() == [6.5, *[15.5] * 11]
-    assert re.search('(?s)"pen" has "blue".*s00: an answer that is marked by hand has no mark', capsys.readouterr().err)
+    said = capsys.readouterr().err
+    assert re.search('(?s)"pen" contains "blue".*s00: an answer still needs to be marked by hand', said)
 
 
 def test_columns_that_may_not_be_the_points_earned_never_count_silently(capsys):

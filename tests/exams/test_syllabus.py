@@ -84,7 +84,7 @@ def test_every_choice_gets_the_exam_that_its_table_announces():
     (f"final {PAPER} --topics raft_commits", "needs part 2.3"), (f"final {PAPER} --topics crdts", "workshop"),
     (f"final {PAPER} --topics 3 --problems 3.5", "3.5, which is not in"), ("problems 2.3", "elective"),
     (f"midterm {PAPER}", "no midterm"), ("problems midterm", "no midterm"), ("practice midterm", "no midterm"),
-    ("practice two_phase_commit", "3.5"), (f"final {PAPER}", "covers no required part")])
+    ("practice two_phase_commit", "3.5"), (f"final {PAPER}", "none of the required parts that it covers")])
 def test_what_the_course_lacks_is_refused_in_one_sentence(exam, capsys, command, said):
     assert exam(contents_of(["3.5", "crdts", "09-midterm"], ["2.3"], {"10-final": []}), command) == 2
     [line] = capsys.readouterr().err.splitlines()

@@ -113,6 +113,7 @@ def either(numbers, wrong=()):
     ({"draw": lambda random: random.sample(range(3), 3)}, "variants repeat"),
     ({"ask": lambda numbers: ask(numbers, lambda one: Number(f"Double {one}.", ""))}, "explanation is missing"),
     ({"solve": either, "confirm": either, "WORDS": 8,
-      "ask": lambda numbers: ask(numbers, lambda one: One("Even? Say.", {"yes": "So.", "no": "So."}))}, "at random")])
+      "ask": lambda numbers: ask(numbers, lambda one: One("Even? Say.", {"yes": "So.", "no": "So."}))},
+     "random answers")])
 def test_a_weak_template_is_found(monkeypatch, changed, said):
     assert any(said in fault for fault in audit(toy(monkeypatch, **changed), 30).faults)

@@ -87,8 +87,8 @@ def test_nothing_that_students_get_has_a_scheme(graded):
         texts = [archive.read(name).decode() for name in archive.namelist()] + [one.read_text("utf-8") for one in given]
     assert len(texts) >= 17 and sum("State Leader Completeness" in text for text in texts) >= 17
     for text in [*texts, next((graded / "out" / "students").glob("dan*")).read_text("utf-8")]:
-        assert "SECRET" not in text and "n1 leads term 1" not in text
-    assert " is right." not in text and "dan@" not in (graded / "out" / "grades.csv").read_text("utf-8")
+        assert "SECRET" not in text and "n1 is the leader in term 1" not in text
+    assert " is correct." not in text and "dan@" not in (graded / "out" / "grades.csv").read_text("utf-8")
 
 
 def test_answers_reach_the_marker_as_they_were_typed(graded):
@@ -97,7 +97,7 @@ def test_answers_reach_the_marker_as_they_were_typed(graded):
         (ANNA, "question-8"): f"'{TEXT}", (ANNA, "question-11"): "In a cell of my own."}
     page = (graded / "out" / "by-hand.html").read_text("utf-8")
     assert r"\u003cb\u003ebold\u003c/b\u003e a*b*c\n    answer" in page and page.count("SECRET") == 3
-    assert all("Not marked yet: questions 8, 9, 10, 11. So up to 42" in page for page in pages(graded, "Anna"))
+    assert all("Not marked yet: questions 8, 9, 10, 11. Up to 42" in page for page in pages(graded, "Anna"))
 
 
 def test_marks_reach_pages_and_gradebook_also_from_paper(home, capsys):
@@ -105,7 +105,7 @@ def test_marks_reach_pages_and_gradebook_also_from_paper(home, capsys):
     expected = {"Ann": (42 + 19.5, []), "Ben": (4, [8, 10, 11]), "Cle": (13, [9, 10]), "Dan": (None, [])}
     assert export(home, marks) == expected
     notes = capsys.readouterr().err
-    assert "has no mark yet" in notes and "dan@u.org: there is no hand-in" in notes
+    assert "still needs to be marked" in notes and "dan@u.org: there is no hand-in" in notes
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
     for page in pages(home, "Anna"):
         assert "61.5 of 84 points" in page and "7.5 of 10 points" in page and "&lt;i&gt;Why?" in page
@@ -127,7 +127,7 @@ def test_a_problem_is_struck_out_for_all_who_sat(home):
 @pytest.mark.slow
 def test_only_a_scheme_can_change_once_there_are_exams(home, capsys):
     before = (home / "exams" / "pages" / "anna.html").read_bytes()
-    assert write(home, "--written") == 2 and "other written problems" in capsys.readouterr().err
+    assert write(home, "--written") == 2 and "different written problems" in capsys.readouterr().err
     (home / "mine.md").write_text(MINE.replace("(6)", "(5)").replace("(4)", "(5)"))
     assert write(home, "--problems", home / "mine.md", "2.4", "3.1", "1.7") == 0 and write(home) == 0
     assert [row["points"] for row in Folder(home / "exams").written[0]["scheme"]] == [5, 5]
@@ -141,7 +141,7 @@ def test_a_reserved_problem_keeps_its_scheme_when_the_course_rewords_it(home, ca
     file.write_text(json.dumps(about), "utf-8")
     assert write(home, "--problems", home / "mine.md", "2.4", "3.1", "1.7") == 0
     assert Folder(home / "exams").written == about["written"]
-    assert "reworded the problems of 2.4" in capsys.readouterr().err
+    assert "problems in 2.4 have been reworded" in capsys.readouterr().err
 
 
 def test_marks_on_anothers_exam_do_not_count(home):

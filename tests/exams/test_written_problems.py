@@ -101,16 +101,18 @@ Rubric:
 
 
 @pytest.mark.parametrize(("text", "line", "words"), [
-    ("", 1, "there is no problem"), ("Why?\n", 1, "belongs to no problem"), ("# A\nWhy?\n", 1, "no marking scheme"),
+    ("", 1, "does not contain any exam problems"), ("Why?\n", 1, "is not part of a problem"),
+    ("# A\nWhy?\n", 1, "no marking scheme"),
     (f"# A\n{SCHEME}", 1, "no text"), (f"# A\nWhy?\n{SCHEME}- Wrong.\n", 5, "no points"),
-    (f"# A\nWhy?\n{SCHEME}Also right. (1)\n", 5, "is no row"), (f"# A (3 points)\nWhy?\n{SCHEME}", 1, "heading says 3"),
+    (f"# A\nWhy?\n{SCHEME}Also right. (1)\n", 5, "is not a row"),
+    (f"# A (3 points)\nWhy?\n{SCHEME}", 1, "heading says 3"),
     (f"# A\nWhy?\n{SCHEME}- Both:\n  - one (1)\n  - two (1)\n", 5, "two places"),
     (f"# A\nWhy?\n{SCHEME}## Soluton\nSo.\n", 5, "no marking scheme"),
-    (f"# A\nWhy?\nAnswer: so.\n{SCHEME}", 3, "may begin"),
+    (f"# A\nWhy?\nAnswer: so.\n{SCHEME}", 3, "looks like the start"),
     (f"# A\nMinutes: ten\nWhy?\n{SCHEME}", 2, "one number"), (f"# A\nOutcomes: 1, 8\nWhy?\n{SCHEME}", 2, "1 to 7"),
-    (f"# A\nWhy\n$\\binom n k$?\n{SCHEME}", 3, r"can't show \binom"), (f"# A\nWhy $x^{{2$?\n{SCHEME}", 2, "brace"),
-    (f"# A\nWhy?\n![](no.png)\n{SCHEME}", 3, "no picture"), (f"# A\nWhy?\n```\n{SCHEME}", 3, "no end"),
-    (f"# A\nWhy?\n<details>So.</details>\n{SCHEME}", 3, "hide nothing"),
+    (f"# A\nWhy\n$\\binom n k$?\n{SCHEME}", 3, r"cannot display \binom"), (f"# A\nWhy $x^{{2$?\n{SCHEME}", 2, "brace"),
+    (f"# A\nWhy?\n![](no.png)\n{SCHEME}", 3, "no picture"), (f"# A\nWhy?\n```\n{SCHEME}", 3, "not closed"),
+    (f"# A\nWhy?\n<details>So.</details>\n{SCHEME}", 3, "not hide anything"),
 ])
 def test_a_mistake_is_one_sentence_with_file_and_line(tmp_path, text, line, words):
     with pytest.raises(ProblemError, match=rf"\A.*mine.md, line {line}: .*{re.escape(words)}.*\Z"):
@@ -133,7 +135,7 @@ def test_half_of_the_points_are_written_and_the_minutes_stay(kind):
 def test_without_the_sources_only_a_file_of_ones_own_works(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(written_sources, "SOURCES", tmp_path / "none")
     assert main(["exam", "problems"]) == 2
-    assert re.fullmatch(r"the reserved problems are in notebooks/source, which this installation lacks.*\n",
+    assert re.fullmatch(r"the reserved problems are in notebooks/source, which is missing from this installation.*\n",
                         capsys.readouterr().err)
     problems(tmp_path, f"# A\nWhy?\n{SCHEME}")
     assert main(["exam", "problems", str(tmp_path / "mine.md")]) == 0

@@ -60,7 +60,7 @@ def test_a_run_that_survives_gets_no_hint(tmp_path, capsys):
 
 def test_a_failure_of_the_debugger_keeps_verdict_and_lab(tmp_path, capsys, monkeypatch):
     monkeypatch.setattr(diagnosis, "record", None)
-    assert watch_project(project(tmp_path, EVERYBODY)) and '"true answers" breaks' in capsys.readouterr().out
+    assert watch_project(project(tmp_path, EVERYBODY)) and '"true answers" is violated' in capsys.readouterr().out
 
 
 @pytest.mark.landing

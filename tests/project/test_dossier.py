@@ -105,7 +105,7 @@ def test_a_damaged_run_is_named_and_not_started(tmp_path, monkeypatch, more):
 @needs_sandbox
 def test_the_saved_code_is_replayed_in_the_sandbox(tmp_path):
     (run,) = dossier(repaired(tmp_path / "owls", "\nimport sys\nsys.saved_code_ran = True\n"))["runs"]
-    assert run["text"].startswith('This run breaks "true answers" in the code saved with it.')
+    assert run["text"].startswith('This run violates "true answers" in the code saved with it.')
     assert "-sys.saved_code_ran" in run["diff"] and run["page"]
     assert not hasattr(sys, "saved_code_ran")
 
@@ -114,11 +114,15 @@ def test_the_saved_code_is_replayed_in_the_sandbox(tmp_path):
 @needs_sandbox
 @pytest.mark.parametrize(
     ("name", "verdicts"),
-    [("weak", ['"true answers"']), ("fair", ['"nothing lost"'] * 2), ("strong", ["no stated guarantee"])],
+    [
+        ("weak", ['violates "true answers"']),
+        ("fair", ['violates "nothing lost"'] * 2),
+        ("strong", ["does not violate any stated guarantee"]),
+    ],
 )
 def test_tests_published_runs_and_older_files_are_replayed_on_the_handed_in_code(name, verdicts):
     said = [run["text"].partition(" in the handed-in code.")[0] for run in dossier(WORKED / name)["runs"]]
-    assert said == [f"This run breaks {verdict}" for verdict in verdicts]
+    assert said == [f"This run {verdict}" for verdict in verdicts]
 
 
 @pytest.mark.slow

@@ -171,7 +171,7 @@ def test_the_lab_the_teams_command_and_the_class_command_agree(tmp_path, capsys,
     sentences = {}
     for name, (code, run, points, words) in expected.items():
         watch_project(folder := write_project(tmp_path / "teams" / name, code), run)
-        sentences[name] = capsys.readouterr().out.splitlines()[0].removeprefix('"majority" breaks. ')
+        sentences[name] = capsys.readouterr().out.splitlines()[0].removeprefix('"majority" is violated. ')
         assert words in sentences[name] and '"take p' in sentences[name]
         assert cli.main([str(folder), "--seed", "2"]) == 1
         printed = capsys.readouterr().out

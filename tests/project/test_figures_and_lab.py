@@ -95,7 +95,7 @@ def test_a_partition_by_hand_oversells(tmp_path):
 )
 def test_the_lab_shows_the_printed_verdict_and_a_harmless_action_does_not_hide_it(tmp_path, capsys, code, run, name):
     lab = watch_project(write_project(tmp_path, code, reads="fresh reads"), run)
-    assert f'"{name}" breaks. {having("violated", lab.verdicts())[name]}' in capsys.readouterr().out
+    assert f'"{name}" is violated. {having("violated", lab.verdicts())[name]}' in capsys.readouterr().out
     lab.heal(at=10)
     assert name in having("violated", lab.verdicts())
 

@@ -130,7 +130,7 @@ def test_a_new_project_overwrites_nothing_and_does_not_survive(tmp_path, capsys)
     (tmp_path / "design.md").write_text("ours")
     assert main(["project", str(tmp_path), "--new", "stock"]) == 0 and (tmp_path / "design.md").read_text() == "ours"
     watch_project(tmp_path)
-    assert '"true answers" breaks' in capsys.readouterr().out
+    assert '"true answers" is violated' in capsys.readouterr().out
 
 
 @pytest.mark.slow

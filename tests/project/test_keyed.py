@@ -108,7 +108,8 @@ def test_tickets_as_one_function_get_the_verdicts_of_the_written_judge(design, e
     assert seen - {"cut-off reads", "cut-off writes"} == expected
 
 
-@pytest.mark.parametrize(("result", "said"), [(["k"], "is not a dict"), ({"x": "a"}, "has x, which no command names")])
+@pytest.mark.parametrize(("result", "said"), [
+    (["k"], "is not a dict"), ({"x": "a"}, "contains x, which no command mentions")])
 def test_a_read_of_another_form_is_untrue(result, said):
     operations = history(("c1", "swap k a", None), ("c4", "read", result))
     assert said in keyed_service(swap).untrue(operations[1], operations)
@@ -116,5 +117,5 @@ def test_a_read_of_another_form_is_untrue(result, said):
 
 def test_a_search_that_does_not_end_gives_no_verdict(monkeypatch):
     monkeypatch.setattr(keyed, "STEPS", 1)
-    with pytest.raises(DslabError, match="did not decide"):
+    with pytest.raises(DslabError, match="not enough to decide"):
         list(keyed_service(swap).unexplained(history(("c1", "swap k a", None), ("c2", "swap k b", "a")), is_last))

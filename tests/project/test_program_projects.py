@@ -72,7 +72,7 @@ def rush_of(folder, instead):
 
 @pytest.mark.parametrize(("instead", "said"), [
     ("1 / 0", r"^n\d at [\d.]+ ms: the program ended with status 1.*\"main.py\", line.*ZeroDivisionError"),
-    ("while True: send(me, {})", "look for a loop"), ("send(client, {})", "a client takes only")])
+    ("while True: send(me, {})", "look for a loop"), ("send(client, {})", "a client accepts only")])
 def test_an_exit_or_a_flood_is_an_error_of_the_run(tmp_path, instead, said):
     assert re.search(said, rush_of(tmp_path, instead).error, re.DOTALL)
 

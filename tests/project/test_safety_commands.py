@@ -53,7 +53,7 @@ def test_a_class_keeps_marking_2_unless_most_forms_say_3(monkeypatch, capsys, fo
     status = cli.main([*CLASS, "--marking", str(flag)] if flag else CLASS)
     said = capsys.readouterr()
     assert status == 0 and f"marking {used}; reports" in said.out
-    assert (f"This is marking {used}" in said.err) == (not flag)
+    assert (f"Using marking {used}" in said.err) == (not flag)
     assert ("misses" in said.err) == (not flag and used == 2)
 
 
@@ -73,7 +73,7 @@ def test_the_lecturer_runs_code_only_in_the_sandbox_and_the_report_replays(tmp_p
     assert cli.main([*CLASS, "--marking", "3"]) == 0
     capsys.readouterr()
     dslab.watch_project("T/a", "true answers", report="R/students/a.html")
-    assert '"true answers" breaks' in capsys.readouterr().out and witness.exists()
+    assert '"true answers" is violated' in capsys.readouterr().out and witness.exists()
 
 
 @pytest.mark.slow
@@ -81,9 +81,9 @@ def test_the_printed_call_fails_until_the_repair(capsys):
     skeleton("our team's", "\nprint('noise')\n")
     assert cli.main(["our team's", "--search"]) == 1
     call = re.search(r"dslab\.watch_project.*", capsys.readouterr().out)[0]
-    assert eval(call) and "breaks" in capsys.readouterr().out
+    assert eval(call) and "is violated" in capsys.readouterr().out
     Path("our team's/service.py").write_text(source_of("sincere"))
-    assert eval(call) and "All that you have stated holds" in capsys.readouterr().out
+    assert eval(call) and "All your stated guarantees hold" in capsys.readouterr().out
 
 
 @in_sandbox
@@ -153,7 +153,7 @@ def test_runs_that_end_early_count_only_in_their_turn():
         pass
     safety = search.result()
     assert (safety.runs, safety.failed, safety.shortest["session"].number) == (6, [3, 6], 3)
-    assert "2 of 6 searched runs" in safety.warnings()[0] and safety.flood == "flood 1"
+    assert "2 of 6 runs in the search" in safety.warnings()[0] and safety.flood == "flood 1"
 
 
 FLOODS_IN_SILENCE = """
@@ -200,5 +200,5 @@ def test_a_slow_design_is_refused_and_not_passed():
 def test_a_file_without_a_run_is_refused(text):
     if text is not None:
         Path("report.html").write_text(text)
-    with pytest.raises(ProjectError, match=r"report\.html.*give"):
+    with pytest.raises(ProjectError, match=r"report\.html.*pass"):
         saved.read(Path("report.html"))

@@ -146,11 +146,11 @@ def test_a_guarantee_that_only_the_search_breaks_is_not_called_passed():
     result = entry(design(broke=[(5, "fresh reads"), (9, "fresh reads")]))
     assert [check["id"] for check in result["checks"] if check["status"] == "wrong"] == ["fresh-reads"]
     said = " ".join(report.urgent(result))
-    assert "2 of 500 searched runs" in said and "18.8 points count" in said
+    assert "2 of 500 runs in the search" in said and "The score is therefore 18.8 points" in said
 
 
 def test_a_report_says_what_its_runs_cannot_show():
-    assert "no proof" in report.urgent(entry(design()))[0]
+    assert "does not prove safety" in report.urgent(entry(design()))[0]
     assert "There was no search" in report.urgent(entry(design(searched=0, platform="kafka")))[0]
 
 
@@ -161,7 +161,7 @@ def test_own_tests_and_inherited_classes_are_named_and_cost_nothing(marking):
     result = report.result_of("owls", plain._replace(warnings=warnings, inherited=bases))
     page = student_page(report.NAME, result)
     assert result["json"]["points"] == entry(plain)["points"]
-    assert "held in the runs that count" in page and "Nothing is left" not in page and "<b>" not in page
+    assert "held in the runs that count" in page and "Nothing left" not in page and "<b>" not in page
     assert page.count("TrustsItsLease") == integrity_csv([result]).count("TrustsItsLease") == 1
     assert entry(plain._replace(inherited=["dslab.protocols.raft.Server"]))["flags"] == []
 

@@ -21,10 +21,10 @@ def home(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("text", "said"), [
     (None, ": it can't be read (No such"), (COMMAND, ": it needs the functions"),
-    (COMMAND + "def apply(:", ", line 3: loading it stops with SyntaxError"),
-    ("import sys\nsys.exit()", ", line 2: loading it stops with SystemExit"),
+    (COMMAND + "def apply(:", ", line 3: loading it raised SyntaxError"),
+    ("import sys\nsys.exit()", ", line 2: loading it raised SystemExit"),
     (COMMAND + "def apply(value): ...", ", line 3: `apply` must take three"),
-    (APPLY + "def command(time): ...", ", line 3: `command` can't get time"),
+    (APPLY + "def command(time): ...", ", line 3: `command` has an unknown parameter, time"),
     (APPLY + "def command(): return 'add'", ", line 3: `command` returns 'add'"),
     (COMMAND + "def apply(*_): return set(range(999)), 1", ", line 3: apply(None,"),
     (COMMAND + "def apply(*_):\n    raise ValueError('two\\nlines')", ", line 4: apply(None,"),
@@ -41,7 +41,7 @@ def test_a_fault_of_the_file_is_one_sentence_with_its_place(text, said, capsys):
 def test_a_fault_that_only_a_long_run_meets_is_not_the_teams():
     Path("own.py").write_text(APPLY + 'def command(now):\n    return f"add k{1 // (now < 4500)}"\n')
     new_project("team", "own", service_file="own.py")
-    said = "^own.py, line 4: `command` stops with ZeroDivisionError"
+    said = "^own.py, line 4: `command` raised ZeroDivisionError"
     with pytest.raises(ServiceFileError, match=said), Examiner("1", sandbox=False) as examiner:
         examiner.judge(read_team(Path("team"), 2, briefs=services(["own.py"])))
     with pytest.raises(ServiceFileError, match=said):

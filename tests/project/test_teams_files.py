@@ -57,10 +57,11 @@ def test_a_download_is_read_as_it_comes(tmp_path, files, names, is_packed):
 
 
 @pytest.mark.parametrize(("files", "said"), [
-    ({"t.zip": b"broken"}, "no zip file, or a broken one"), ({"t.rar": b""}, "no zip file, unpack it"),
+    ({"t.zip": b"broken"}, "not a zip file, or it is corrupt"),
+    ({"t.rar": b""}, "other than a zip file, unpack it"),
     ({"t/1.zip": PROJECT, "t/2.zip": zipped(FILES | {"more.py": b""})}, "remove one"),
     ({f"t/{number}.zip": zipped({}) for number in range(5)}, "more than 4 zip files"),
-    ({"t.zip": zipped(FILES | {"service.py": b" " * 1_000_000})}, "more than 200 kB"),
+    ({"t.zip": zipped(FILES | {"service.py": b" " * 1_000_000})}, "larger than 200 kB"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nseed = " + b"9" * 5000})}, "too many digits"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"[t]\nschedule = []\nseed = 0x" + b"F" * 5000})}, "too many digits"),
     ({"t.zip": zipped(FILES | {"tests.toml": b"a." * 90_000 + b"a = 1"})}, "dots in line 1")])
@@ -139,8 +140,8 @@ def test_the_summary_names_the_marking_and_the_new_one_warns_of_an_examples_serv
         assert main(["project", "T", "--teams", "--seed", "s", "--out", "R", "--marking", str(marking)]) == 0
         said = capsys.readouterr()
         assert ("Decide before you publish: on-numbers, on-poll chose" in said.err) == (marking == 2)
-        assert said.out.count("is only for worked examples") == 2 * (marking == 2) and len(judged) == 3
-    assert f"by marking {marking}." in Path("R/summary.html").read_text("utf-8")
+        assert said.out.count("is reserved for the worked examples") == 2 * (marking == 2) and len(judged) == 3
+    assert f"follow marking scheme {marking}." in Path("R/summary.html").read_text("utf-8")
 
 
 @pytest.mark.slow
@@ -177,7 +178,7 @@ def test_a_zip_that_differs_from_the_unpacked_project_is_named(judged, capsys):
                       "d/data.zip": zipped({})})
     assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R"]) == 0
     lines = capsys.readouterr().out.splitlines()
-    assert [line.split()[0] for line in lines if "another version" in line] == ["a.zip", "b.zip", "c.zip"]
+    assert [line.split()[0] for line in lines if "a different version" in line] == ["a.zip", "b.zip", "c.zip"]
 
 
 @pytest.mark.slow

@@ -34,7 +34,7 @@ def test_the_strong_examples_test_breaks_its_first_version_as_told():
     test = read_team(WORKED / "strong").tests[-1]
     assert not broken(edited("strong", {}), "numbers", test)
     assert broken(edited("strong", {"250, 310": "250, 0"}), "numbers", test)["fresh reads"].why.startswith(
-        """The answer to c5's "read" at 1103 ms is 90, but c1's "draw" at 1055 ms had got 91""")
+        """The answer to c5's "read" at 1103 ms is 90, but c1's "draw" at 1055 ms had already received 91""")
 
 
 def test_restarts_do_not_raise_the_strong_examples_bound():
@@ -46,5 +46,5 @@ def test_restarts_do_not_raise_the_strong_examples_bound():
 
 def test_the_fair_and_the_weak_example_break_as_told():
     lost = broken(edited("fair", {}), "numbers", read_team(WORKED / "fair").tests[-1])["nothing lost"]
-    assert lost.why.endswith("""is 100, but c1's "draw" at 3584 ms had got 102.""")
+    assert lost.why.endswith("""is 100, but c1's "draw" at 3584 ms had already received 102.""")
     assert "is 3, which c3's" in broken(edited("weak", {}), "numbers", PUBLISHED[2])["true answers"].why

@@ -51,7 +51,7 @@ def runs(monkeypatch):
 def test_a_store_gets_a_quiz_that_grade_marks(tmp_path, capsys):
     hand_in(tmp_path / "in", {"anna": STORE})
     assert quiz(tmp_path, ["anna", "ben"], "--course", "Systems 2") == 0
-    assert "0 of 2 questions): no hand-in was found" in line_on("ben", capsys.readouterr().err)
+    assert "0 of 2 questions). No hand-in was found" in line_on("ben", capsys.readouterr().err)
     exam = exams(tmp_path)["anna"]
     assert (parts(exam), exam["minutes"]) == ([3, 3], 20)
     assert "Systems 2" in (tmp_path / "quiz/print.html").read_text("utf-8")
@@ -68,7 +68,7 @@ def test_a_store_gets_a_quiz_that_grade_marks(tmp_path, capsys):
     )
     anna = json.loads((tmp_path / "R/results.json").read_bytes())["hand_ins"][0]
     assert anna["points"] == pytest.approx(anna["max_points"] * 5 / 6)
-    assert "provisional: ben" in capsys.readouterr().out
+    assert "provisional for anyone who did not get a full sheet: ben" in capsys.readouterr().out
 
 
 def test_odd_hand_ins_get_a_line_each_and_change_nobody_elses_quiz(tmp_path, capsys):
@@ -76,7 +76,7 @@ def test_odd_hand_ins_get_a_line_each_and_change_nobody_elses_quiz(tmp_path, cap
         "empty": ("", "empty"),
         "raising": (store_that("1 / 0"), "ZeroDivisionError"),
         "typo": ("class Store(:", "SyntaxError"),
-        "endless": (store_that("while True: pass"), "endless loop"),
+        "endless": (store_that("while True: pass"), "infinite loop"),
         "exiting": ("import os\nos._exit(0)", "process"),
         "long": (STORE + "".join(f"x{number} = 1\n" for number in range(5000)), "lines"),
         "program": ("%%program Store.py\nwhile True: pass", "no full sheet"),
@@ -239,7 +239,7 @@ def test_a_missing_compiler_is_not_the_students_fault(tmp_path, monkeypatch, cap
     if installed.__wrapped__().find("rustc"):
         pytest.skip("the grader finds Rust without PATH")
     assert quiz(tmp_path, ["anna", "ben"]) == 1
-    assert "this machine failed" in line_on("anna", capsys.readouterr().err)
+    assert "a problem on this machine" in line_on("anna", capsys.readouterr().err)
     assert list(exams(tmp_path)) == ["ben"]
 
 

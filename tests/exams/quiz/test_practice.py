@@ -59,10 +59,10 @@ def test_an_unanswered_build_gets_a_kind_word(tmp_path):
 @pytest.mark.parametrize(
     ("answer", "reason"),
     [
-        ("x = 1\n1 / 0", "ZeroDivisionError in line 2"),
-        ("x = 1", "defines no class Store"),
-        ("import os\nos._exit(1)", "ended its process"),
-        ("while True:\n    pass", "endless loop"),
+        ("x = 1\n1 / 0", "ZeroDivisionError on line 2"),
+        ("x = 1", "does not define the class Store"),
+        ("import os\nos._exit(1)", "terminated its process"),
+        ("while True:\n    pass", "infinite loop"),
         ("class Store(Node):\n    def on_start(self):\n        while True:\n            pass", "never ends"),
         ("class Store(Node):\n    def on_start(self):\n        raise SystemExit", "exit"),
         ("class Store(Node):\n    def on_client_request(self, sender, m):\n        pass", "no questions"),
@@ -96,7 +96,7 @@ with open({str(loads)!r}, "ab") as file:
 def test_a_machine_without_virtual_time_is_not_blamed_on_the_code(tmp_path, monkeypatch):
     monkeypatch.setattr("dslab.programs.why_not_virtual", lambda: "this is Darwin on arm64")
     verdict, _ = practise(tmp_path, f"%%program Store.go\n{GO}")
-    assert verdict == "Practice on a program needs virtual time, just like its checks: this is Darwin on arm64."
+    assert verdict == "Practising on a program requires virtual time, as its checks do: this is Darwin on arm64."
 
 
 @pytest.mark.parametrize("named", ["", "a/b/mine.ipynb", "a\\b\\mine.ipynb", "gone.ipynb"])

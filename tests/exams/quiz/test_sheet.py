@@ -162,14 +162,14 @@ def test_only_a_fuller_sheet_replaces_a_short_one(folder):
 
 
 def test_folder_refuses_other_builds(folder):
-    with pytest.raises(ExamError, match="holds a quiz on whole-raft and whole-quorum"):
+    with pytest.raises(ExamError, match="already contains a quiz on whole-raft and whole-quorum"):
         write(Path("Q"), usual_class(), [QUORUM])
 
 
 def test_typed_answers_are_marked_and_explained(folder, capsys):
     results = grade_papers(ben="3")
     assert [(result["points"], result["max_points"]) for result in results.values()] == [(18, 30), (28, 30), (0, 30)]
-    assert "No full sheet, so the mark is provisional: ann, cem." in capsys.readouterr().out
+    assert "provisional for anyone who did not get a full sheet: ann, cem." in capsys.readouterr().out
     for name in ("students", "appeals"):
         assert text_of(f"R/{name}/ben.html").count("First difference") == 10
     assert "Not marked yet: questions 2, 3" in text_of("R/students/ann.html")
@@ -191,8 +191,8 @@ def test_short_sheet_is_provisional_until_the_defence_is_marked(folder, sitting)
 def test_short_sheet_is_never_a_silent_zero(folder, sitting, capsys):
     sitting()
     assert totals(QUIZ) == [None, 100, None]
-    assert "the quiz had no full sheet" in capsys.readouterr().err
-    assert "Your quiz lacked a question" in page("students/cem")
+    assert "the quiz sheet was incomplete" in capsys.readouterr().err
+    assert "Your quiz was missing a question" in page("students/cem")
     decision = '[[adjustment]]\nstudent = "{}"\nwork = "quiz"\nnew_total = {}\nreason = "Defence"\n'
     assert totals(QUIZ + decision.format("ann", 15) + decision.format("cem", 0)) == [50, 100, 0]
 
@@ -202,4 +202,4 @@ def test_gradebook_strikes_a_part_and_withholds_an_empty_sheet(folder, capsys):
     Path("book.csv").write_text("Username,Quiz\nann,\nben,\ncem,\n")
     assert main(["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv", "--strike", "1a"]) == 0
     assert {row["Username"]: row["Quiz"] for row in table("filled.csv")} == {"ann": "18", "ben": "30", "cem": ""}
-    assert "ann: an answer that is marked by hand has no mark yet" in "".join(capsys.readouterr())
+    assert "ann: an answer still needs to be marked by hand" in "".join(capsys.readouterr())
