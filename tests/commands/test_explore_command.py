@@ -87,7 +87,8 @@ def test_what_relies_on_time_breaks_and_the_words_say_so(capsys):
 
 
 @pytest.mark.parametrize(("arguments", "words"), [
-    (["raftt"], "(did you mean 'raft'?): choose from "), (["raft", "--nodes", "0"], "1 to 10,000 nodes"),
+    (["raftt"], "unknown system 'raftt' (did you mean 'raft'?): choose from "),
+    (["raft", "--nodes", "0"], "1 to 10,000 nodes"),
     (["two_phase_commit", "--acceptors", "3"], "does not accept --acceptors; it accepts --nodes"),
     (["raft", "--nodes", "3", "--request", "x=1@n9"], "there is no server 'n9'"),
     (["two_phase_commit", "--request", "x"], "has no clients"),

@@ -177,7 +177,7 @@ def test_wrong_answers_fail_at_what_they_break(check, answer, title, catalogue):
                cases=[failed.case._replace(shows="", question="")])
     assert len(short.value.case.schedule) <= 8
     text = str(failed)
-    assert "Question:" in text and "state is then" not in text and "state[" not in text
+    assert "Question:" in text and "state` is then" not in text and "state[" not in text
     assert failed.system.code.startswith("crdt.steps.")
 
 
