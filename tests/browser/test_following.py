@@ -71,7 +71,7 @@ def test_a_lab_that_opens_before_its_failure_says_when_it_comes(page: Page) -> N
 
     lab = Lab(raft.cluster(3), until=600, speed=2, properties=[nobody_leads])
     show(page, lab)
-    chips, when = page.get_by_role("group", name="Violated properties"), lab.verdicts()[-1].time_us // 10_000 / 100
+    chips, when = page.get_by_role("group", name="Property alerts"), lab.verdicts()[-1].time_us // 10_000 / 100
     expect(chips.get_by_text(f"Breaks at {when:.2f}")).to_be_visible()
     press(page, lab, "Play")
     expect(chips).to_contain_text("Violated")

@@ -103,8 +103,8 @@ def test_a_search_opens_its_lab_at_the_failure(page: Page, write_notebook: Calla
     write_notebook("workshops/failure.ipynb", CELL.replace("'raft'", "'paxos', variant='own-value'"))
     assert [errors for *_, errors in run_notebook("workshops/failure.ipynb")] == [0]
     page.get_by_role("button", name="Find a failure").click()
-    outcome = page.get_by_role("status").filter(has_text="breaks at")
+    outcome = page.get_by_role("status").filter(has_text="is violated at")
     expect(outcome).to_be_in_viewport()
-    seconds = float(re.search(r"breaks at (\S+) s", outcome.inner_text())[1])
+    seconds = float(re.search(r"is violated at (\S+) s", outcome.inner_text())[1])
     page.wait_for_function("us => Math.abs(document.querySelector('.dp-labs .dslab-lab')?.dataset.timeUs - us) <= 500",
                            arg=seconds * 1_000_000)

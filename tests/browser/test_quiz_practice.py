@@ -15,7 +15,7 @@ def test_practice_shows_both_tables_and_leaves_the_kernel_alone(page, write_note
     page.set_viewport_size({"width": 1366, "height": 650})
     write_notebook("renamed.ipynb", *kept[:2], "before = Store", kept[2], "assert Store is before")
     assert not any(errors for *_, errors in run_notebook("renamed.ipynb"))
-    expect(page.get_by_text("Your code yields a full sheet.")).to_be_visible()
+    expect(page.get_by_text("Your code yields a full sheet of questions.")).to_be_visible()
     question = page.locator(".dslab-practice section:visible")
     part = question.locator("fieldset").first
     part.get_by_role("button", name="Show line").click()

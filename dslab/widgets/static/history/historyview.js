@@ -59,7 +59,7 @@ export function createHistoryView(ctx) {
           shown = "";
           draw();
         });
-      } else asked.set(key, { error: `Python is needed to check the operations, but ${ctx.noKernel ?? "there is no kernel"}.` });
+      } else asked.set(key, { error: `Checking the operations requires Python, but ${ctx.noKernel ?? "there is no kernel"}.` });
     }
     return asked.get(key);
   }

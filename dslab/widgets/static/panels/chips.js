@@ -57,7 +57,7 @@ function comingFailureChip(doc, breaksUs, stalledUs) {
 /** @param {Context} ctx */
 export function createChips(ctx) {
   const { doc, store, spec } = ctx;
-  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Violated properties" });
+  const el = h(doc, "div", { class: "ds-chips", role: "group", "aria-label": "Property alerts" });
   const list = h(doc, "div", { class: "ds-chip-list", role: "group", "aria-label": "Properties" });
   const bar = h(doc, "div", { class: "ds-bar-violation", role: "group", "aria-label": "About this property", hidden: true });
   const seen = new Map();        // for each branch, the furthest time and event

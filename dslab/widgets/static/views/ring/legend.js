@@ -70,7 +70,7 @@ function legendEntries(scene) {
     lookup?.hops.some((hop) => silent(lookup, hop)) && sample("ds-hop is-silent", "no answer"),
     room.shape === "ring" && !choice && lookup?.hops.some((hop) => hop.role !== "replica" && (hop.asked ? hop.parent !== lookup.node : !hop.walked)) && sample("ds-referral", "names the next"),
     contacts.length && sample("ds-chord", `contact of ${focus}`),
-    contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "stale contact"),
+    contacts.some(({ name }) => !["up", "joining"].includes(model.states.get(name))) && sample("ds-chord is-stale", "unavailable contact"),
   ].filter(Boolean);
   if (race) race.racers.forEach((racer, n) => items.push(sample(`ds-hop is-racer${n + 1}`, racer.name)));
   return items;
