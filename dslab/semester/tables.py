@@ -175,7 +175,7 @@ def changes(course: Class, now: list[dict[str, Any]], path: Path) -> list[str] |
             lines.append(f"{course.shown(row)}: new to the class, with {one['mark']}")
             continue
         _, mark, works = before[row]
-        why = [f"{name}: was {works.get(name, 'not listed')}, now {cell}" for name, cell in one["work"].items()
+        why = [f"{name}: {works.get(name, 'not listed')} -> {cell}" for name, cell in one["work"].items()
                if works.get(name) != cell]
         if mark != one["mark"] or why:
             lines.append(f"{course.shown(row)}: " + (f"{mark} before, {one['mark']} now" if mark != one["mark"]

@@ -102,7 +102,7 @@ def test_a_later_run_says_what_has_changed_and_keeps_what_is_not_its_own(capsys)
     write("class.csv", CLASS.replace("Li Wei,li2,li2@uni.example", "Cleo Null,cleo,cleo@uni.example"))
     run(A + f"[[adjustment]]\n{ANNA}points = 1")
     assert [line.strip() for line in capsys.readouterr().out.splitlines() if line.startswith("  ")] == [
-        "Anna Ek (anna): 50.00 before, 60.00 now [a: was 50.00, now 60.00]",
+        "Anna Ek (anna): 50.00 before, 60.00 now [a: 50.00 -> 60.00]",
         "Cleo Null (cleo): new to the class, with 0.00",
         "li2: no longer in the class (previously 0.00)"]
     assert Path("OUT/marks.csv.kept").read_text() == "edited" and Path("OUT/notes.txt").read_text() == "mine"
