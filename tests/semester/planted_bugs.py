@@ -65,7 +65,7 @@ BUGS = [
     Bug(Comparison._is_doubtful, "return cell.is_typed", "return False", "no line to settle it", 1),
     Bug(Newest.filled, "self.gradebook.get(row), ", "None, ", "final despite the last download", 0),
     Bug(Settled._disputed_lateness, '{ours}" if days', '" if False', "unnamed lateness", 20),
-    Bug(Questions.on_difference, "theirs + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 2),
+    Bug(Questions.on_difference, "shown + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 2),
     Bug(Comparison.not_exported, "if not is_same_mark", "if False and is_same_mark", "unnamed difference", 2),
     Bug(Cell.observe, "first, False", "first, True", "wrong cell", 0),
     Bug(Comparison.not_uploaded, "downloaded > self.uploads.exported", "downloaded", "false alarm", 18),
