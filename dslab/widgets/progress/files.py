@@ -252,6 +252,8 @@ class Workspace:
             present = {code for code in present if code == answer.strip() or exercise.id not in _MARKER.findall(code)}
         if screen:      # a cell may have been emptied, or have run before its id could be noted
             earlier = {answer.strip(), *(self._text_by_id.get(cell) for cell, code in screen.items() if not code)}
+            if set(exercise.names) <= _names(screen.get(f"{exercise.id}-exercise", ""))[0]:
+                earlier.discard(answer.strip())     # the answer is only edited, and the verdict shows what ran
             present -= earlier - set(screen.values())
         for name in sorted({*exercise.names, *_names(answer)[1]} & self.shell.user_ns.keys() - vars(builtins).keys()):
             for code in reversed(self.shell.history_manager.input_hist_raw):
