@@ -129,7 +129,8 @@ def _executed(source: Source, folder: Path, labs: Labs | None = None) -> Noteboo
         what = _QUESTION.sub("", str(error))
         words = f'the handout cannot be built, because the cell "{cell.name}" {what}{place}'
         if cell.is_code("check") and (_JUDGE.search(cell.text) or what.startswith("raises CheckFailed")):
-            words += ": the answer is still the stub, so look for the mistake in the check, its cases or the given code"
+            words = (f"{words.rstrip().removesuffix('.')}. This happened with the untouched stub, "
+                     "so look for the mistake in the check, its cases or the given code")
         elif cell.is_code("check") and "assert" not in cell.text:
             words += (": test the answer with `assert` in the check's own cell, so that a stub is reported as \"not "
                       'answered yet"')

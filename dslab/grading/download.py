@@ -124,5 +124,5 @@ def _refuse_other_work(assignment: Assignment, found: Sequence[Found], before: S
         count = f"only {right} of the {len(found)} hand-ins" if right else "no hand-in"
         raise OutputError(
             f'{count} can be graded as "{assignment.name}"{"" if wrong else problem}, so nothing was changed: check '
-            "the assignment name and pass its download for the whole class"
+            "the assignment name, and use the download that contains the whole class's hand-ins"
         )

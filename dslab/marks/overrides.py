@@ -307,12 +307,12 @@ class Ledger:
             same = (mark.points, key(mark.remark), sets[0]) == (other.points, key(other.remark), sets[1])
             if place == table and other.where != mark.where and (any(sets) or key(mark.remark) == key(other.remark)):
                 raise GradebookError(f"{mark.where}: this student appears twice (see {other.where}); keep one row"
-                                     + ("" if any(sets) else ", or give them different remarks if both count"))
+                                     + ("" if any(sets) else ", or give each a different remark if both count"))
             if place != table and "excused" not in (mark.kind, other.kind):
                 if same and (checks or not any(sets)):
                     raise GradebookError(f"{mark.where}: the same mark also appears in another file (see "
                                          f"{other.where}); if this file replaces that one, add --drop {other.table}"
-                                         + ("" if any(sets) else ", and if both count, give them different remarks"))
+                                         + ("" if any(sets) else ", and if both count, give each a different remark"))
                 if all(sets) and (checks or not (same or {mark.table, other.table} <= self._in_order)):
                     raise GradebookError(f"{mark.where}: there is another mark for this in {other.where}; change it "
                                          'there, or enter the difference in a "bonus" column')

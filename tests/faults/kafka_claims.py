@@ -84,7 +84,7 @@ CLAIMS = {
     r"high-water mark to (\d+) / Consumers may read partition (\d)": lambda t, mark, partition: (
         me(t).high_water[int(partition)] == int(mark)
     ),
-    rf"is stored (?:only )?on {BROKERS}": stored_on,
+    rf"is stored (?:only |in partition \d )?on {BROKERS}": stored_on,
     r"The number of in-sync replicas was below the minimum": was_below_minimum,
     r"(c\d) ships (?:\S+ )?order (\w+)( again)?": ships,
     rf"(c\d) is assigned {PARTITIONS}": lambda t, name, listed: received(t).fields["assigned"] == numbers(listed),

@@ -36,7 +36,7 @@ def test_an_answer_after_a_wait_is_a_reply() -> None:
     ("chord_and_kademlia/chord-never-mends-play", [], "n1 drops 5 fingers"),
     ("chord_and_kademlia/chord-churn-play", [at(962, "crash", node="n5"), at(992, "partition", groups=[["n6"]])],
      "n6 sets finger 5 to itself"),
-    ("your_own_protocol/cache-search", [at(1, "cut", source="store", target="cache")], "bound to be lost"),
+    ("your_own_protocol/cache-search", [at(1, "cut", source="store", target="cache")], "due to be dropped"),
 ])
 def test_a_sentence_keeps_its_condition(name: str, faults: list[Action], words: str) -> None:
     assert any(words in " / ".join(said) for said in narrate(read_after(name, *faults)).values())

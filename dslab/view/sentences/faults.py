@@ -33,7 +33,7 @@ def tell_action(event: Event, scene: Scene, reading: Reading) -> Said | None:
         why = why.replace("is loyal", "is not faulty")  # the trace's words are part of its digest
         why = why.replace("is absent", "is offline")
         why = re.sub(r"no timer (.+) running", r"no `\1` timer running", why.replace("is crashed", "is down"))
-        why = why.replace("is not in flight", "is not in transit, or is bound to be lost")    # it is still drawn then
+        why = why.replace("is not in flight", "is not in transit, or is due to be dropped")    # it is still drawn then
         if event.kind == "restart":
             why = scene.condition(event.node or "") or why      # the trace calls a paused node running
             why = why.replace("is running", "is already running")
