@@ -160,7 +160,7 @@ def participants(t):
 CLAIMS = {
     r"There is no leader\.": nobody_leads,
     r"(\w+) is leader\.": lambda t, name: leads(t, name) and is_newest(t, name),
-    r"(\w+) is leader and can reach all the other servers\.": lambda t, name: (
+    r"(\w+) is leader and can reach all the others\.": lambda t, name: (
         leads(t, name)
         and members(t, name) <= set(t.reach(name))
         and loses_nothing(t, name)

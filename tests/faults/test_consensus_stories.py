@@ -52,7 +52,7 @@ RUNS = {
         [at(400, "link", source="n2", target="n1", loss=1)],
         450,
         ["n1 is leader."],
-        ["n1 is leader and can reach all the other servers."],
+        ["n1 is leader and can reach all the others."],
     ),
     "gap": (
         multi_paxos.cluster(3, clients=3),

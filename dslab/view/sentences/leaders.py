@@ -71,7 +71,7 @@ class Leaders(Teller):
         if why:
             return f"{why}, but {leader} is leader and can reach a majority."
         misses_client = any(scene.is_cut(leader, client) for client in scene.clients)
-        return f"{leader} is leader." if misses_client else f"{leader} is leader and can reach all the other servers."
+        return f"{leader} is leader." if misses_client else f"{leader} is leader and can reach all the others."
 
     def _leaderless(self) -> str:
         scene = self.scene
