@@ -162,7 +162,7 @@ def test_a_misspelt_type_is_pointed_out():
 
 @pytest.mark.parametrize("wrong", [{"rank": 0}, {"rank": 1.5}, {"rank": True}, {"type": Count}, {"type": ""}])
 def test_a_wrong_type_or_rank_is_refused(wrong):
-    with pytest.raises(ScheduleError, match=f"{next(iter(wrong))} must be"):
+    with pytest.raises(ScheduleError, match=f"{next(iter(wrong))!r} must be"):
         run(at(0, "drop_next", **LINK, **wrong))
 
 
