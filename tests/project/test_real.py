@@ -4,6 +4,7 @@ from functools import partial
 
 import pytest
 
+from dslab import Harness, System
 from dslab.project.briefs import BRIEFS
 from dslab.project.faults import PUBLISHED, RUSH, on_a_cluster
 from dslab.project.guarantees import broken_in
@@ -11,7 +12,7 @@ from dslab.project.hosting import loaded_here
 from dslab.project.real import kafka as on_kafka
 from dslab.project.real import zookeeper as on_zookeeper
 from dslab.project.real.gateway import on_cluster
-from dslab.project.real.messages import Call
+from dslab.project.real.messages import Call, Called
 from dslab.project.real.processes import as_processes
 from dslab.project.reference import serving
 from dslab.project.team import read_team
@@ -23,6 +24,19 @@ from tests.project.designs import write_design
 def check(run, brief):
     assert not broken_in(run, brief).keys() & {"no errors", "true answers", "fresh reads"}
     assert any(one["completed"] for one in run.trace.history)
+
+
+def test_a_duplicated_reply_from_zookeeper_confirms_no_unwritten_command():
+    system = System(serving(on_zookeeper.Reference, BRIEFS["tickets"]), nodes=3, clients=2)
+    system.clients.append("zk")
+    system.classes["zk"] = system.classes["c1"]
+    server = Harness(system)
+    [(_, read)] = server.request("buy s1", client="c1").sent
+    empty = Called(read.tag, "", {"state": {}, "done": {}}, 0)
+    [(_, write)] = server.deliver("zk", empty).sent
+    server.request("buy s2", client="c2")
+    server.deliver("zk", empty)
+    assert [target for target, _ in server.deliver("zk", Called(write.tag, "", None, 1)).sent] == ["c1", "zk"]
 
 
 @pytest.mark.slow

@@ -119,6 +119,7 @@ class Reference(Node):
         self.on_round_timeout()
 
     def _run(self, state: dict[str, Any], done: dict[str, Any], version: int) -> None:
+        self.round += 1  # or a duplicate of the reply to "get" would replace the replies that this "set" confirms
         self.replies = {}
         for client, m in self.waiting.items():
             if m.command != READ and m.number > done.get(client, [0])[0]:
