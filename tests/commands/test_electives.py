@@ -138,7 +138,7 @@ def test_a_student_and_nbval_get_feedback_and_owe_nothing(tmp_path, capsys):
         put(tmp_path / f"own/{name}.ipynb", nbformat.writes(notebook))
     assert main(["grade", str(tmp_path / "own")]) == 0
     said = capsys.readouterr().out
-    assert "ring doubles (elective): wrong" in said and "1 of 1 passed. You have 2 of 2 visible" in said
+    assert "ring doubles (elective): wrong" in said and "1 of 1 passed. You have 2 of the 2 visible" in said
     assert "All the exercises in this notebook are elective" in said
     command = [sys.executable, "-m", "pytest", "-rs", "--nbval-lax", "-p", "dslab.grading.by_nbval", "own/some.ipynb"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120)
