@@ -82,6 +82,21 @@ def test_a_program_that_fills_the_memory_is_stopped(run, monkeypatch):
         run("memory 32")
 
 
+def test_the_callers_memory_does_not_count_against_a_program(run, monkeypatch):
+    """Between fork and exec, the child is a copy of this process, which is far larger than the limit."""
+    from dslab.programs.tracer.threads import Scheduler  # imports only on Linux
+
+    release = Scheduler.release
+
+    def look_and_release(tracer):
+        tracer.watch._check(0)
+        release(tracer)
+
+    monkeypatch.setattr(Scheduler, "release", look_and_release)
+    monkeypatch.setattr(limits, "MEMORY_BYTES", 16 * limits.MIB)
+    assert run("threads 2")["value"] == 2
+
+
 def test_a_wait_that_the_tracer_does_not_know_gets_a_sentence(run, monkeypatch):
     monkeypatch.setattr(limits, "BLOCKED_CALLS", 2)
     with pytest.raises(NodeError, match="keeps blocking in Linux system call 73"):

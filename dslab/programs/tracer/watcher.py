@@ -76,6 +76,8 @@ class Watch:
         self.asleep = (step, tid) if sleeps else None
 
     def _check(self, step: int) -> None:
+        # The disk is set at the first exec. Until then the process is a copy of ours, however large that is.
+        has_started = self.disk is not None
         used, pages = {}, 0
         for pid in list(self.pids):
             with contextlib.suppress(OSError):
@@ -93,7 +95,7 @@ class Watch:
                             "sleep, or pass --time real to `maelstrom test`")
         if self.walled and self.total > limits.WALLED_SECONDS:
             raise NodeError(f"the program has used more than {limits.WALLED_SECONDS} seconds of processor time")
-        if pages * os.sysconf("SC_PAGE_SIZE") > limits.MEMORY_BYTES:
+        if has_started and pages * os.sysconf("SC_PAGE_SIZE") > limits.MEMORY_BYTES:
             raise NodeError(f"the program uses more than {limits.MEMORY_BYTES // limits.MIB:,} MiB of memory")
         if self.disk and self.looks % LOOKS_FOR_DISK == 0:
             for _ in walk(self.disk.folder):
