@@ -147,7 +147,7 @@ def test_under_all_the_public_data_may_be_missing_but_none_of_its_files(sample, 
     monkeypatch.setattr(components, "find", components.find.__wrapped__)
     outcome = command.pytest("pytest", sample, strict=True, reports=tmp_path)
     assert (outcome.note, command.summary([outcome], strict=True)) == (note, status)
-    assert (f"{folder} is not a folder" in capfd.readouterr().out.splitlines()[-1]) != there
+    assert (f'"{folder}" is not a folder' in capfd.readouterr().out.splitlines()[-1]) != there
     assert "test_reads" in (tmp_path / "pytest.xml").read_text("utf-8") and [*outcome.durations] == ["test_sample"]
 
 
