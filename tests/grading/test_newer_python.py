@@ -128,7 +128,7 @@ def test_an_own_module_may_have_the_name_of_a_new_one(course):
     assert "problem" not in graded(course, "from profiling import add", "%%writefile profiling.py\ndef add(a, b): pass")
 
 
-def test_notebooks_that_newer_pythons_have_saved_pass_or_wait(tmp_path):
+def test_notebooks_that_newer_pythons_have_saved_pass_or_wait(tmp_path, isolation):
     assignment = tmp_path / "00-start-here.ipynb"
     assignment.write_text(json.dumps(instructor_notebook(section("00-start-here"))))
     hand_ins = Path(__file__).parents[1] / "inputs" / "newer-python"
