@@ -89,7 +89,7 @@ def test_the_callers_memory_does_not_count_against_a_program(run, monkeypatch):
     release = Scheduler.release
 
     def look_and_release(tracer):
-        tracer.watch._check(0)
+        tracer.watch._check(step=1)
         release(tracer)
 
     monkeypatch.setattr(Scheduler, "release", look_and_release)
