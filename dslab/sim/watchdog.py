@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import os
 import signal
 import sys
 import threading
@@ -185,3 +186,13 @@ def _interrupt(thread: int, overdue: int) -> None:
     elif overdue in (0, 1):
         # A truth test in C passes an exception on to the handler. A callback of ctypes would swallow it.
         ctypes.pythonapi.Py_AddPendingCall(ctypes.pythonapi.PyObject_IsTrue, ctypes.py_object(_PENDING_CALL))
+
+
+def _renew_locks() -> None:
+    """Replaces the locks in a forked child, where the thread that may have held them no longer exists."""
+    global _lock, _wake
+    _lock, _wake = threading.Lock(), threading.Event()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_renew_locks)
