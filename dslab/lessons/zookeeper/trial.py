@@ -63,8 +63,7 @@ class Trial:
         """As `Stage.wait_for`, with an eye on the rules."""
         def looked() -> object:
             holds = condition()
-            for one in self.stage.programs.values():
-                self._look_at(one)
+            self._check_rules()
             return holds
         return self.stage.wait_for(looked, programs, patience)
 
@@ -117,7 +116,9 @@ class Trial:
         if count >= len(client.lines):
             self._wrong_lines(client, "keeps writing after its last line")
         client.allow()
-        if not self.wait(lambda: len(client.writes) > count, client):
+        # The write is judged before the rules, or a quick client would be blamed for stopping after a rejected line.
+        if not self.stage.wait_for(lambda: len(client.writes) > count, [client], PATIENCE):
+            self._check_rules()
             self._stuck([client], "")
         write = client.writes[count]
         if write.line != client.lines[count]:
@@ -126,6 +127,7 @@ class Trial:
             raise WrongError(f"the file accepts lines from {client.name}, which holds the lock",
                              f"{client.name}'s token is lower than an earlier one, so its line is rejected",
                              "Clients do not share a clock. Which number from ZooKeeper grows with each new holder?")
+        self._check_rules()
         return write.stored
 
     def is_fenced(self, late: Program, holder: Program) -> None:
@@ -183,6 +185,10 @@ class Trial:
     def lock_nodes(self) -> list[Znode]:
         """The holder's node, and then those that wait."""
         return self.stage.nodes(LINE) if self._in_line else [one for one in self.stage.nodes() if one.path == LOCK]
+
+    def _check_rules(self) -> None:
+        for client in self.stage.programs.values():
+            self._look_at(client)
 
     def _look_at(self, client: Program) -> None:
         name, ended = client.name, client.ended

@@ -3,6 +3,7 @@
 import pytest
 
 from dslab import judge_lock, judge_lock_service, judge_queue
+from dslab.lessons.zookeeper.stage import Stage
 from tests.lessons.lab_answers import complaint, edited
 from tests.lessons.zookeeper.locks import answers
 
@@ -104,3 +105,21 @@ def test_a_design_gets_its_verdict(design, servers, monkeypatch):
     clients = 4 if trials == "watches" else 3
     said = complaint(judge, IMPORTS + edited(text, changes), function, *trials.split(), clients=clients)
     assert words in said and bool(said) == bool(words), said
+
+
+@pytest.mark.parametrize("reaction", ["break", "raise RuntimeError"])
+def test_a_rejected_line_is_reported_before_the_reaction_to_it(reaction, monkeypatch):
+    monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")
+    wait_for = Stage.wait_for
+
+    def wait_too_long(stage, condition, programs, patience):
+        """Look only after c2 has reacted to its write, as can happen on a busy machine."""
+        second = stage.programs["c2"]
+        if second.writes or second._allowed:
+            assert wait_for(stage, lambda: second.ended, [second], patience)
+        return wait_for(stage, condition, programs, patience)
+
+    monkeypatch.setattr(Stage, "wait_for", wait_too_long)
+    judge, function, text = SERVICE
+    answer = edited(text, {TOKEN: "int(mine[-1])", "break": reaction})
+    assert "token is lower" in complaint(judge, IMPORTS + answer, function, "pause")
