@@ -20,7 +20,8 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    # A full run can take over two and a half hours on two cores.
+    timeout-minutes: 240
     env:
       # Weekly and by hand, everything runs. Pushes and pull requests get the selection for a landing.
       SIZE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}

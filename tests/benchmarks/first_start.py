@@ -4,7 +4,7 @@
 
 lab    the first `lab` until its server has sent a page, and then the cells of NOTEBOOKS that show a lab, run by it
 test   the first `test`, with its set-up
-ci     `.ci/run full`, then `.ci/run`, both of the last commit; it takes about two hours, so you must name it
+ci     `.ci/run full`, then `.ci/run`, both of the last commit; it takes two to three hours, so you must name it
 
 `lab` and `test` begin with empty caches, without uv, and with the `python3` of PATH. A command counts with all its
 descendants, because this process adopts those that a sandbox leaves behind. It needs Linux and a package index.
