@@ -105,6 +105,17 @@ def test_the_old_answers_are_those_that_the_linearizability_checker_rejects(serv
             assert verdict.verdict == ("ok" if kept is None else "violation")
 
 
+@pytest.mark.parametrize("acknowledged, stale", [(4, True), (9, False), (None, False)])
+def test_only_an_acknowledged_write_makes_a_read_stale(acknowledged, stale):
+    """Another client's read of the newer price does not, as Problem 1 of part 3.1 explains."""
+    history = [
+        {"command": "price=1", "result": "1" if acknowledged else None, "invoked": 1, "completed": acknowledged},
+        {"command": "price", "result": "1", "invoked": 2, "completed": 3},
+        {"command": "price", "result": None, "invoked": 5, "completed": 6},
+    ]
+    assert stores.is_old(history[-1], history) == stale
+
+
 def counted(store, kind, begin=0, end=9_999):
     return Counter(one.client for one in store.outcomes if one.kind == kind and begin <= one.sent < end)
 

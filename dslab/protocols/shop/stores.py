@@ -54,6 +54,7 @@ def always_answers() -> System:
 
 
 def is_old(operation: dict[str, Any], history: list[dict[str, Any]]) -> bool:
-    """Whether some client had a newer value before this answered operation began. Newer values must be higher."""
-    return any(int(other["result"] or 0) > int(operation["result"] or 0) for other in history
+    """Whether a newer price had been written and acknowledged before this answered operation began. Prices rise."""
+    writes = [other for other in history if "=" in other["command"]]
+    return any(int(other["result"] or 0) > int(operation["result"] or 0) for other in writes
                if other["completed"] is not None and other["completed"] < operation["invoked"])

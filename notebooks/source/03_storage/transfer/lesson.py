@@ -429,7 +429,7 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 # - A participant is *prepared*, or *in doubt*, from the time it votes yes until it learns the decision.
 # - *Blocking* means that a running server cannot decide until a failed one recovers.
 # - *Three-phase commit* adds a round between the votes and the commit, so that participants can decide without a
-#   crashed coordinator. It assumes bounded delays and no partitions.
+#   crashed coordinator. It assumes a synchronous system with reliable links.
 
 # %% [markdown] name="transfer-notes-theorem" tags=["notes"]
 # #### The theorems
@@ -527,7 +527,8 @@ show_without(transfer.theory.PROOF, "M3")
 # yes, so it repeats that round and commits. If none has, it concludes that nobody can have committed, and aborts.
 #
 # This avoids blocking as long as some participant stays up, but it treats every silent server as crashed. That is
-# justified only if delays are bounded and the network is never partitioned. Under M2, the following run is possible:
+# justified in a synchronous system with reliable links (part 1.5). Otherwise, a pause, a lost message or a partition
+# can make a running server look crashed. Under M2, the following run is possible:
 #
 # 1. n2 and n3 both vote yes, and n1 sends `PreCommit`.
 # 2. The message reaches n2, but a partition cuts off n3 before its copy arrives. Then n1 crashes.

@@ -18,8 +18,8 @@ from dslab.protocols.shop.comparison import two_shops, two_stores
 # ### Two ways to store a price
 #
 # Three cities each have a server and a client. Client c1 keeps raising a price, while c2 and c3 read it. Each client
-# contacts the server in its own city and gives up after 200 ms. We count a read as stale if some client had already
-# received a newer price when the read began.
+# contacts the server in its own city and gives up after 200 ms. A read is stale if a newer price had been written and
+# acknowledged before the read began.
 #
 # ![](cities.svg)
 #

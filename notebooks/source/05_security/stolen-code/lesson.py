@@ -690,9 +690,10 @@ oauth.show_verifiers()
 # then check the nonce before using any token. The shop in our charts relies on PKCE and does not send a nonce.
 #
 # OAuth 2.0 (RFC 6749) also defines two grants that new applications should not use. In the *implicit grant*, which was
-# designed for clients that run in the browser, the callback carries the access token itself instead of a code. The
-# token can therefore leak from the URL, for example through the browser's history, and an attacker can inject a stolen
-# token into her own login. PKCE cannot help, because there is no token request in which to present a verifier.
+# designed for clients that run in the browser, the access token itself comes back in the fragment of the redirect URI,
+# instead of a code. The token can therefore leak from the URL, for example through the browser's history, and an
+# attacker can inject a stolen token into her own login. PKCE cannot help, because there is no token request in which to
+# present a verifier.
 #
 # In the *password grant* (in full, the resource owner password credentials grant), the user gives her password to the
 # client, which exchanges it for an access token. This exposes the password to the client, which is what OAuth was
