@@ -111,6 +111,12 @@ class Trial:
 
     def writes(self, client: Program) -> bool:
         """It writes its next line; False if the file refuses it."""
+        stored = self._write_line(client)
+        self._check_rules()
+        return stored
+
+    def _write_line(self, client: Program) -> bool:
+        """Lets the client write its next line, and judges that write but not what the client does afterwards."""
         self.gets_turn(client)
         count = len(client.writes)
         if count >= len(client.lines):
@@ -127,16 +133,17 @@ class Trial:
             raise WrongError(f"the file accepts lines from {client.name}, which holds the lock",
                              f"{client.name}'s token is lower than an earlier one, so its line is rejected",
                              "Clients do not share a clock. Which number from ZooKeeper grows with each new holder?")
-        self._check_rules()
         return write.stored
 
     def is_fenced(self, late: Program, holder: Program) -> None:
         """A former holder writes its next line, which the file must refuse."""
-        if self.writes(late):
+        # The write is judged before the rules, or a quick client would be blamed for its next step, not for its token.
+        if self._write_line(late):
             token = late.writes[-1].ticket
             which = "no" if token is None else "the same" if token == holder.writes[-1].ticket else "a higher"
             raise WrongError(f"the file rejects {late.name}'s late line",
                              f"the file accepts it between {holder.name}'s lines, because it has {which} token", TOKEN)
+        self._check_rules()
 
     def finishes(self, client: Program) -> None:
         """It writes the rest of its lines, and its function returns."""

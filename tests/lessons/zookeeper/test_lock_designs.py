@@ -123,3 +123,28 @@ def test_a_rejected_line_is_reported_before_the_reaction_to_it(reaction, monkeyp
     judge, function, text = SERVICE
     answer = edited(text, {TOKEN: "int(mine[-1])", "break": reaction})
     assert "token is lower" in complaint(judge, IMPORTS + answer, function, "pause")
+
+
+@pytest.mark.parametrize("reaction", ["continue", "raise RuntimeError"])
+def test_an_accepted_late_line_is_reported_before_the_clients_next_step(reaction, monkeypatch):
+    monkeypatch.setenv("DSLAB_ZOOKEEPER", "none")
+    wait_for = Stage.wait_for
+
+    def wait_too_long(stage, condition, programs, patience):
+        """Look only after c1 has moved on from its late write, as can happen on a busy machine."""
+        holds, first = wait_for(stage, condition, programs, patience), stage.programs["c1"]
+        if len(first.writes) == 2:
+            assert wait_for(stage, lambda: first.ready or first.ended, [first], patience)
+        return holds
+
+    monkeypatch.setattr(Stage, "wait_for", wait_too_long)
+    answer = f"""
+def lock_service(zk, job):
+    mine = zk.create("/line/n-", ephemeral=True, sequence=True)
+    wait_for_turn(zk, mine)
+    for line in job.lines:
+        job.write(line, 1)
+        if job.name == "c1" and line == job.lines[1]:
+            {reaction}
+"""
+    assert "it has the same token" in complaint(judge_lock_service, IMPORTS + answer, "lock_service", "pause")
