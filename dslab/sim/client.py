@@ -2,6 +2,10 @@
 
 A retry keeps its number, so a service can recognise it (at most once); an operation that is never answered stays open
 in the history, because nobody knows whether it took effect.
+
+A restarted client must not reuse a number, or a service would take its new request for a retry and answer without
+running it. A real client avoids this by registering under a new name each time it starts. Ours keep their names, so
+the runtime tells them where to continue. Keeping the number on disk would not survive a wiped disk.
 """
 
 from __future__ import annotations
@@ -64,6 +68,7 @@ class Client(Node):
 
     The action "request" of a schedule gives it a command. It sends a `ClientRequest`, and waits 300 ms for the
     `ClientReply`. Its operations are the history of a run. `System(client=...)` takes a subclass in its place.
+    After a restart, it abandons its open operation and continues with the next `number`, even on an empty disk.
 
     Example:
         >>> from dslab import Client, System, at, echo, simulate
@@ -77,7 +82,7 @@ class Client(Node):
     shown_as: ClassVar[tuple[str, ...]] = ("client",)
 
     def on_start(self) -> None:
-        self.number = 0                      # of the newest operation
+        self.number = self._host.last_request  # of the newest operation, even if it began before a crash
         self.command: Any = None             # of the open operation
         self.contact = self.peers[0]         # the server to ask
         self._waiting: list[tuple[Any, str | None]] = []

@@ -52,8 +52,8 @@ class Host:
     """The `Runtime` of a node in the simulator and in a process of its own."""
 
     __slots__ = ("backlog", "clock_from", "clock_rate", "clock_start", "disk", "disk_dice", "disk_free", "handlers",
-                 "id", "incarnation", "latest", "links", "mixed_word", "node", "outbox", "sends_left", "sim", "status",
-                 "timer_names", "timer_plans", "timers", "treason", "unsent", "word", "write")
+                 "id", "incarnation", "last_request", "latest", "links", "mixed_word", "node", "outbox", "sends_left",
+                 "sim", "status", "timer_names", "timer_plans", "timers", "treason", "unsent", "word", "write")
 
     def __init__(self, sim: Engine, node_id: str) -> None:
         self.sim, self.id = sim, node_id
@@ -61,6 +61,7 @@ class Host:
         self.mixed_word = self.word * 0x9E3779B1             # as target; differs from the word as source
         self.status = ABSENT if node_id in sim.system.absent else CRASHED
         self.incarnation = 0
+        self.last_request = 0
         self.outbox: list[tuple[Link, Message]] = []
         self.timers: dict[str, int] = {}                     # name -> sequence number of the entry that will fire
         self.timer_names: dict[str, Callable[[], None]] = {}
@@ -164,6 +165,7 @@ class Host:
         self.clock_start, self.clock_from, self.clock_rate = now + round(offset_ms * 1000), now, rate
 
     def record_invoke(self, number: int, command: Any, to: str) -> None:
+        self.last_request = number
         self.sim.invoked(self.id, number, command, to)
 
     def record_complete(self, number: int, result: Any) -> None:

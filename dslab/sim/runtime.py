@@ -28,11 +28,13 @@ class Runtime(Protocol):
         links: {receiver: link}, as far as they are made. A link is whatever the runtime needs to reach a receiver.
         outbox: (link, message) for each send of the running handler. `Node.send` appends to it without a call to the
             runtime, because nothing is done more often.
+        last_request: the number of the latest operation that this client began, or 0. No crash erases it.
     """
 
     id: str
     links: dict[str, Any]
     outbox: list[tuple[Any, Message]]
+    last_request: int
 
     @property
     def nodes(self) -> list[str]:

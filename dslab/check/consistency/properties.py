@@ -156,7 +156,7 @@ def _earlier_readers(model: Model, history: list[dict[str, Any]], client: str, k
 def _give_up(model: Model, memory: dict[Any, Any], one: tuple[str, int]) -> None:
     """Notes that an open operation will never be answered; if it only reads, it does not matter any more.
 
-    It is renumbered, from -1 down: a client that was restarted counts from 1 again.
+    It is renumbered, from -1 down: a restarted client of your own may count from 1 again.
     """
     open_: Waiting = memory["open"]
     do, key, argument, _ = open_.pop(one)

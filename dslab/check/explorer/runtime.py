@@ -88,6 +88,8 @@ class NoDice(Dice):
 class ExplorerRuntime:
     """The `Runtime` of a node while the explorer looks at it."""
 
+    last_request = 0  # the explorer crashes only servers, so a client starts once
+
     def __init__(self, system: System, node_id: str) -> None:
         self.id, self.cls = node_id, system.classes[node_id]
         self.peers = system.peers(node_id)

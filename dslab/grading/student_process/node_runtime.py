@@ -76,6 +76,7 @@ class SandboxRuntime:
     """The `Runtime` of a student's node: notes timers and messages, which the grader's simulator then applies."""
 
     ask: Callable[..., Any]  # puts a question to the grader
+    last_request = 0  # a student's node begins no operations
 
     def __init__(self, node_id: str, names: list[str], peers: Iterable[str] = ()) -> None:
         self.id, self.nodes, self.peers = node_id, names, tuple(peers)

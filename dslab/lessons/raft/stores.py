@@ -155,8 +155,8 @@ class Trial:
     def killed_history(self, server: Any, seed: int = 1, seconds: float = SECONDS) -> list[Request]:
         """What the clients are told by real processes, while each server in turn gets SIGKILL and is restarted.
 
-        A leader comes first, because its death makes clients ask again. Clients are not killed: the service leaves
-        out clients that restart. The run ends early if a batch of requests is not answered within so many seconds.
+        A leader comes first, because its death makes clients ask again. Clients are not killed. The run ends early
+        if a batch of requests is not answered within so many seconds.
 
         Raises:
             LiveError, NodeError: see `dslab.live.start`.

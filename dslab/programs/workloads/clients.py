@@ -37,7 +37,6 @@ class Asker(Client):
         simulation = simulation_of(self)
         servers, clients = [name for name in self.peers if name not in SERVICES], simulation.system.clients
         self._home = self.contact = servers[clients.index(self.id) % len(servers)]
-        self.number = sum(entry["client"] == self.id for entry in simulation.history)      # also after a restart
         self.finished = False
         self._stage = "asking"                             # then "calm", "last reads" and "over"
         self._own: int | None = None                       # the number of the newest request that no user gave

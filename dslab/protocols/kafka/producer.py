@@ -32,9 +32,7 @@ class Producer(Client):
     partitions, partitioner = 1, "key"
 
     def on_start(self) -> None:
-        number = self.number
         super().on_start()
-        self.number = number  # or a leader would take its next order for a retry
         self.brokers = named("b", self.peers)
         self.leaders = [replicas_of(partition, self.brokers)[0] for partition in range(self.partitions)]
         self.epochs = [0] * self.partitions

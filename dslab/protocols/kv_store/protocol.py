@@ -4,7 +4,7 @@ A service has no Raft of its own. A server inherits from a service and then from
 or the ready one, as `Server` does.
 
 Source: D. Ongaro, J. Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014, extended
-version, section 8. Left out: snapshots, reads that bypass the log, and clients that restart and count from 1 again.
+version, section 8. Left out: snapshots, and reads that bypass the log.
 """
 
 from __future__ import annotations

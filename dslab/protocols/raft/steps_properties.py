@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Violation, title, violation
+from dslab.sim.properties import is_unanswered
 from dslab.sim.wording import listed
 
 
@@ -236,7 +237,7 @@ def answered_is_committed(world):
         number, command = world.memory.get(node.id, (0, None))
         world.memory[node.id] = node.number, node.command
         done = command is not None and (number, command) != (node.number, node.command)
-        if done and (node.id, number) not in world.memory:
+        if done and (node.id, number) not in world.memory and not is_unanswered(world, node.id, number):
             return violation(f"{node.id} was told by {node.contact} that `{command}` is done, but no server has "
                              "applied it", nodes=[node.id, node.contact])
     return None

@@ -132,12 +132,7 @@ class Server(raft.Server):
 class Buyer(Client):
     """Stays with the server that it has asked."""
 
-    durable = {"number": 0}      # otherwise a new request after a restart would look like an old one
-
-    def on_start(self) -> None:
-        saved = self.number
-        super().on_start()
-        self.number = saved
+    durable = {"number": 0}      # stored runs contain the writes to its disk
 
     def _ask(self) -> None:
         self.send(self.contact, ClientRequest(self.number, self.command))

@@ -95,15 +95,11 @@ class Timed(Node):
 class User(Timed, Client):
     """Runs one transaction at a time. Its result has the timestamp, and the values that it wrote or read."""
 
-    durable = {"used": 0}                         # a restart must not repeat the name of a transaction
+    durable = {"used": 0}                         # the number of the latest transaction that it has begun
     shows = ("number", "command")
     shown_as = ("client", "shard")
     staging = Staging(role={"c1": "Ada", "c2": "her boss"})
     used: int
-
-    def on_start(self) -> None:
-        super().on_start()
-        self.number = self.used
 
     @property
     def name(self) -> str:
