@@ -115,9 +115,9 @@ def try_editor(student):
 
 
 def try_nbval(student):
-    """Plain nbval passes over the exercise, and names a line that fails it. The README's line passes an answer."""
+    """Plain nbval skips the exercise, and names a line that fails it. The README's line passes an answer."""
     said = student.run(student.program("pytest"), "--nbval", FIRST)
-    assert "not answered yet: start-echo." in said, said
+    assert "not answered yet: start-echo." in said and "1 skipped" in said, said
     program, *arguments = grading_line(said)
     failed = student.run(student.folder / program, *arguments, status=1)
     assert "1 failed" in failed, failed

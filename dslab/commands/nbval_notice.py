@@ -1,16 +1,18 @@
 """A plugin of pytest that keeps a plain run of nbval from being taken for a grade.
 
-Every pytest beside the package loads it, so it changes no verdict. It is installed as a copy outside the package,
+Every pytest beside the package loads it, so it changes no exit status. It is installed as a copy outside the package,
 and imports nothing from it, because a student's folder may hold an older one.
 """
 
 from __future__ import annotations
 
+import logging
 import shlex
 import subprocess
 import sys
 from collections.abc import Generator
 from pathlib import Path
+from pprint import pformat
 from typing import Any
 
 import pytest
@@ -28,6 +30,19 @@ def _is_whole_course(config: pytest.Config) -> bool:
     return (config.rootpath / "dslab/notebooks.sha256").is_file() and config.args_source is config.ArgsSource.TESTPATHS
 
 
+def _format_if_logged(message: object) -> str:
+    """Formats a kernel's message for nbval's debug log, unless that log is off."""
+    return pformat(message) if logging.getLogger("nbval").isEnabledFor(logging.DEBUG) else ""
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Stops nbval from formatting every message for a log that is off, which takes about a tenth of a run."""
+    if _is_nbval(session.config):
+        import nbval.kernel
+
+        nbval.kernel.pformat = _format_if_logged
+
+
 def pytest_configure(config: pytest.Config) -> None:
     """Without a path, nbval takes the course's notebooks, and plain pytest the maintainers' tests."""
     if not _is_whole_course(config):
@@ -40,31 +55,31 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(hookwrapper=True)  # the older kind, which a hub's pytest knows too
 def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
-    """Notes in a check's report whether it found no answer. Reports reach the summary from other processes too."""
+    """Reports a check that found no answer as skipped. Reports reach the summary from other processes too."""
     report = (yield).get_result()
-    if report.when != "call" or type(item).__name__ != "IPyNbCell":
+    if report.when != "call" or type(item).__name__ != "IPyNbCell" or item.config.pluginmanager.has_plugin(GRADER):
         return
     about = item.cell.metadata.get("dslab")
     if isinstance(about, dict):
         report.dslab_notebook = _from_here(item.path)
         if report.passed and about.get("role") == "check" and "not answered yet" in str(item.test_outputs):
             report.dslab_unanswered = str(about.get("exercise"))
+            # The reason names no exercise, so that pytest lists each notebook's skipped checks on one line.
+            report.outcome, report.longrepr = "skipped", (str(item.path), None, "not answered yet")
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
     """Says what a run of nbval has passed over, and names the line that grades."""
     if _is_whole_course(config) and not _is_nbval(config) and "tests" not in config.args:
         terminalreporter.line("This copy of the course has no tests. `pytest --nbval NOTEBOOK` runs a notebook.")
-    if config.pluginmanager.has_plugin(GRADER):
-        return
-    unanswered = [report for report in terminalreporter.getreports("passed") if hasattr(report, "dslab_unanswered")]
+    unanswered = [report for report in terminalreporter.getreports("skipped") if hasattr(report, "dslab_unanswered")]
     failed = [report for report in terminalreporter.getreports("failed") if hasattr(report, "dslab_notebook")]
     if not (unanswered or failed):
         return
     terminalreporter.section("this run does not grade your answers", yellow=True)
     if exercises := list(dict.fromkeys(report.dslab_unanswered for report in unanswered)):
         more = f" and {len(exercises) - MOST_NAMED} more" if len(exercises) > MOST_NAMED else ""
-        terminalreporter.line(f"Counted as passed, but not answered yet: {', '.join(exercises[:MOST_NAMED])}{more}.")
+        terminalreporter.line(f"Skipped, because not answered yet: {', '.join(exercises[:MOST_NAMED])}{more}.")
     if failed and config.getoption("nbval"):
         terminalreporter.line("--nbval also fails a cell whose output differs from the saved one, even if it is "
                               "correct.")

@@ -1,4 +1,4 @@
-"""What a plain run of nbval says at its end. tests/student_day.py tries the installed copy of the plugin."""
+"""What a plain run of nbval reports. tests/student_day.py tries the installed copy of the plugin."""
 
 import subprocess
 import sys
@@ -8,13 +8,53 @@ import pytest
 
 pytestmark = pytest.mark.slow
 
+CHECK = {"dslab": {"role": "check", "exercise": "votes"}}
+UNANSWERED = "print('This exercise is not answered yet.')"
+PLUGINS = ["--disable-plugin-autoload", "-p", "nbval.plugin", "-p", "dslab.commands.nbval_notice"]
 
-def test_only_the_courses_unanswered_checks_are_named(tmp_path):
-    for name, metadata in ("my work", {"dslab": {"role": "check", "exercise": "votes"}}), ("foreign", {}):
-        cell = nbformat.v4.new_code_cell("print('This exercise is not answered yet.')", metadata=metadata)
-        nbformat.write(nbformat.v4.new_notebook(cells=[cell]), tmp_path / f"{name}.ipynb")
-    plugins = ["--disable-plugin-autoload", "-p", "nbval.plugin", "-p", "dslab.commands.nbval_notice"]
-    said = subprocess.check_output([sys.executable, "-m", "pytest", *plugins, "--nbval-lax", "--nbval-current-env"],
-                                   cwd=tmp_path, text=True)
-    assert "2 passed" in said and "not answered yet: votes." in said
+
+def write(path, *sources, metadata=CHECK):
+    cells = [nbformat.v4.new_code_cell(source, metadata=metadata) for source in sources]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells), path)
+
+
+def nbval(folder, *options):
+    command = [sys.executable, "-m", "pytest", *PLUGINS, "--nbval-current-env", *options]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
+    return done.returncode, done.stdout
+
+
+@pytest.mark.parametrize("options", ["--nbval-lax", "--nbval", "--nbval-lax -p xdist.plugin -n 1"])
+def test_only_the_courses_unanswered_checks_are_skipped_and_named(tmp_path, options):
+    write(tmp_path / "my work.ipynb", UNANSWERED, UNANSWERED, "print('votes: right.')")
+    write(tmp_path / "foreign.ipynb", UNANSWERED, metadata={})
+    status, said = nbval(tmp_path, *options.split(), "-ra", "--junitxml=report.xml")
+    assert status == 0 and "2 passed, 2 skipped" in said and "not answered yet: votes." in said, said
+    assert "SKIPPED [2] my work.ipynb: not answered yet" in said
     assert "-p dslab.grading.by_nbval 'my work.ipynb'\n" in said.replace('"', "'")
+
+
+def test_a_check_that_fails_is_never_skipped(tmp_path):
+    write(tmp_path / "mine.ipynb", f"{UNANSWERED}; assert False")
+    status, said = nbval(tmp_path, "--nbval-lax")
+    assert status == 1 and "1 failed in" in said, said
+
+
+@pytest.mark.parametrize("level", ["INFO", "DEBUG"])
+def test_kernel_messages_are_formatted_only_for_the_debug_log(tmp_path, level):
+    write(tmp_path / "mine.ipynb", "1 + 1")
+    (tmp_path / "conftest.py").write_text("""
+import pprint
+
+original = pprint.PrettyPrinter.pformat
+
+def spy(printer, value):
+    if isinstance(value, dict) and "msg_type" in value:
+        open("formatted", "w").close()
+    return original(printer, value)
+
+pprint.PrettyPrinter.pformat = spy
+""")
+    status, said = nbval(tmp_path, "--nbval-lax", f"--log-cli-level={level}")
+    assert status == 0, said
+    assert (tmp_path / "formatted").exists() == ("'msg_type': 'execute_result'" in said) == (level == "DEBUG")

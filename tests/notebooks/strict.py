@@ -11,6 +11,7 @@ import pytest
 from jupyter_client.provisioning import local_provisioner
 
 NBVAL = ["--disable-plugin-autoload", "-p", "nbval.plugin", "-p", "no:cacheprovider", "--nbval", "-q", "--assert=plain",
+         "-p", "dslab_nbval_notice",  # the installed copy, which speeds nbval up and imports nothing from dslab
          "--nbval-cell-timeout=240"]  # before the test's own limit, so that the failure names a cell that hangs
 
 
