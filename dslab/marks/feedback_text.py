@@ -193,7 +193,8 @@ def adjustments(result: Entry) -> list[str]:
         lines.append("These are the team's points. If a member's points differ, the gradebook shows them.")
     if (late := result.get("late")) and not is_accepted:
         days = f"{late['days']} day{'s' * (late['days'] > 1)}"
-        lines.append(f"This hand-in was {days} late. Points deducted: {points_text(late['penalty'])}.")
+        how = "marked as late in Canvas, which counts as one day" if result.get("marked_late") else f"{days} late"
+        lines.append(f"This hand-in was {how}. Points deducted: {points_text(late['penalty'])}.")
     if "replaced_by" in result:
         lines.append(f"Another of your hand-ins counts instead of this one: {result['replaced_by']}.")
     return lines

@@ -19,11 +19,12 @@ from dslab.marks.marking.answers import answers_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
-from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
+from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS, can_return_in_canvas
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.report_pages import TEMPLATES, page_from
 from dslab.marks.results import MACHINE, by_hand, unmarked, waiting_for_python
+from dslab.marks.text import some, visible
 from dslab.outputs import Output, record_of
 
 HandIns = Sequence[Mapping[str, Any]]
@@ -74,6 +75,8 @@ def _rows(
             row["page"] = f"students/{files[name]}.html"
         if row["state"] not in ("excused", "does not count"):
             row["to_mark"] = count_unmarked(hand_in)
+        if row["state"] == "not graded" and origin.platform == "canvas":
+            row["lacks_feedback"] = not can_return_in_canvas(hand_in)
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(match.rows)
@@ -164,6 +167,11 @@ class Overview:
         self.notes = list(map(named, _other_notes(settled))) if settled else []
         if any("is_anonymous" in row for row in self.rows):
             self.notes.insert(0, ANONYMOUS_ADVICE)
+        if unreached := [visible(row["label"], 120) for row in self.rows if row.get("lacks_feedback")]:
+            self.notes.append(
+                f"{some(unreached, 40)}: left out of the feedback zip, because Canvas can return our feedback only "
+                "for an .ipynb or .zip file; write to them yourself."
+            )
         self.differences = list(map(named, settled.differences)) if settled else []
         self.changes = None if changes is None else list(map(named, changes))
 

@@ -44,7 +44,7 @@ from dslab.marks.platforms.lists import Scope, Target
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.platforms.tables import GradebookError, Rows, saved_marks
-from dslab.marks.results import ANOTHERS_EXAM, Entry, by_hand, unmarked, waiting_for_python
+from dslab.marks.results import ANOTHERS_EXAM, MACHINE, Entry, by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
@@ -163,12 +163,14 @@ class Settled:
         for row, names in self._claims.items():
             if row not in waiting:
                 self._count(row, [name for name in names if has_points(self.hand_ins[name])], rules.best)
+        self._replace_ungraded()
         for row, marks in own.items():
             self._give_own(row, marks, on_time)
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
         self.zone_dependent, self.on_zone = self._check_zone(rules.deadline) if rules.deadline else (set(), [])
         self._note_on_rules(*self.on_zone)
         self._note_excused(excused)
+        self._note_marked_late()
         self._note_submissions()
         self._note_rows(self._note_the_rest)
 
@@ -428,6 +430,7 @@ class Settled:
         if team:
             self.hand_ins[team["name"]] = self.hand_ins[team["name"]] | {"members_differ": True}
             if "late" in team and self._rules.deadline:
+                one = one | {"marked_late": True} if "marked_late" in team else one
                 one = self._late(marks[0][1].student, one, team["late"]["days"], self._rules.deadline)
         self.counted[row] = one
 
@@ -451,7 +454,9 @@ class Settled:
             elif not has_points(one) and waiting_for_python(one):
                 self._note_state(f"{shown}: no points were filled in ({visible(one['problem'], 400)}).")
             elif not has_points(one):
-                instead = "another file from this student counts" if student in graded else "no points were filled in"
+                instead = "no points were filled in"
+                if student in graded or "replaced_by" in one:
+                    instead = "another file from this student counts"
                 self._note_state(f"{shown}: it could not be graded ({visible(one['problem'], 200)}), and {instead}.")
             elif not rows and self.roster.participants and self.roster.find(self.origins[name].names, ["words"]):
                 self.notes.append(f"{shown}: the gradebook lists this name with a different participant number, so it "
@@ -470,7 +475,7 @@ class Settled:
         late = with_penalty(one, days, deadline.penalty)
         if "late" in late:
             self.lines.append(f"{called}: {sum_text(one['points'], -late['late']['penalty'], late['points'])} "
-                              f"({days} day{'s' * (days > 1)} late)")
+                              f"({_lateness(late)})")
         elif days and one.get("total_by_hand"):
             self.notes.append(f"{called}: the hand-in was late, but no penalty is deducted from a new total.")
         return late
@@ -564,11 +569,12 @@ class Settled:
                 notes.append(f"{self._called(name)}: Moodle has an extension or an override without a clear date, so "
                              "no late penalty was applied; put the date in a table passed with --extensions.")
             lateness += [days] if time else []
+            if days and not time:
+                one = one | {"marked_late": True}
             self.hand_ins[name] = one = self._late(self._called(name), one, days, deadline)
             if "late" in one:
-                how = f"{days} day{'s' * (days > 1)} late" if time else "marked as late, which counts as one day"
                 taken = points_text(one["late"]["penalty"])
-                self._note_state(f"{visible(name, 120)}: {how}; points deducted: {taken}.")
+                self._note_state(f"{visible(name, 120)}: {_lateness(one)}; points deducted: {taken}.")
             elif not time and origin.platform != "canvas" and not one.get("problem") and match.rows:
                 unknown.append(name)
         self._note_on_rules(*notes, *deadline_slips(deadline, lateness, list(self.times.values())))
@@ -602,6 +608,40 @@ class Settled:
                 which = "last" if not best and len({self.origins[name].time for name in names}) > 1 else "best"
                 self._note_state(f"{visible(counted, 120)}: this one counts, because it is the {which} of {len(names)} "
                                  "hand-ins.")
+                self._note_blank_attempt(row, max(self.hand_ins[name]["points"] for name in names))
+
+    def _note_blank_attempt(self, row: int, best: float) -> None:
+        """Warns if the attempt that counts earns nothing, since the student may have uploaded the wrong copy."""
+        counted = self.counted[row]
+        if counted["points"] < best and not any(check["points"] for check in counted.get("checks", [counted])):
+            self._note_on_rules(f"{visible(self.roster.called(row), 120)}: the last attempt counts, but it earns "
+                                f"nothing and may be blank, whereas an earlier one has {points_text(best)} points; if "
+                                "that one should count, add an adjustment with a new total.")
+
+    def _replace_ungraded(self) -> None:
+        """Sets aside each file that could not be graded, once its students have another hand-in that counts."""
+        for name, hand_in in self.hand_ins.items():
+            match = self.matches[name]
+            is_open = "on_paper" in hand_in or "typed" in hand_in or hand_in.get("problem", "").startswith(MACHINE)
+            if has_points(hand_in) or is_open or not (match.rows and match.clear and {*match.rows} <= {*self.counted}):
+                continue
+            counted = self.counted[match.rows[0]]["name"]
+            self.hand_ins[name] = hand_in | {"replaced_by": counted}
+            failed, graded = self.origins[name], self.origins[counted]
+            is_later = failed.time and graded.time and graded.time.timestamp() > failed.time.timestamp()
+            if not is_later and failed.platform == graded.platform:  # otherwise, the student has already corrected it
+                self._note_on_rules(f"{visible(name, 120)}: this could not be graded "
+                                    f"({visible(hand_in['problem'], 200)}), so another hand-in counts, which may be "
+                                    "an older version.")
+
+    def _note_marked_late(self) -> None:
+        """Names the students who lose one day's points although nobody knows how late they were."""
+        late = [visible(self.roster.called(row), 120) for row, hand_in in sorted(self.counted.items())
+                if "marked_late" in hand_in and hand_in.get("late", {}).get("penalty") and row not in self.excused]
+        if late:
+            self._note_on_rules(f"{some(late, 40)}: Canvas's download says that the work was late, but not by how "
+                                "much, so it counts as one day and no grace applies. Look up the times in Canvas; an "
+                                "adjustment can deduct more, and an extension of any length waives the penalty.")
 
     def _note_submissions(self) -> None:
         """Names the hand-ins that count although they were not submitted, or perhaps not for the right students."""
@@ -671,6 +711,13 @@ class Settled:
         else:
             self.on_states.add(note)
         return note
+
+
+def _lateness(hand_in: Data) -> str:
+    days = hand_in["late"]["days"]
+    if "marked_late" in hand_in:
+        return "marked as late, which counts as one day"
+    return "1 day late" if days == 1 else f"{days} days late"
 
 
 def _some(names: Sequence[str]) -> str:

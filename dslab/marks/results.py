@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from typing import Any, NotRequired, TypedDict
 
 MACHINE = "this machine could not judge it"  # how a "problem" begins that is not the student's
+NOT_A_NOTEBOOK = "this is not a notebook"  # how the "problem" of an upload such as a PDF begins
+MISNAMED = "the name of this notebook does not end in .ipynb: add that ending to it"
 ANOTHERS_EXAM = "this exam was written for another student: hand in your own"
 NO_FULL_SHEET = "no-full-sheet"  # the flag for a question that a quiz could not generate
 DESIGN = "design.md"  # among the "answers" of a project
@@ -81,6 +83,7 @@ class Submission(TypedDict, total=False):
     handed_in: str
     submitters: list[list[str]]
     nbgrader_folder: str
+    nbgrader_secret: str  # under which the student fetches the feedback
     digest: str  # of the file; only `week` notes it
     zipped: bool  # it was uploaded to Canvas as a zip
     canvas_user: str  # from the gradebook, if the name has several parses; "" if several students fit
@@ -123,6 +126,7 @@ class Entry(_Entry, Submission, total=False):
     total_by_hand: bool
     added: list[dict[str, Any]]
     late: dict[str, float]
+    marked_late: bool           # by Canvas, which gives no time, so the day in "late" was not measured
     excused: bool
     members_differ: bool
     replaced_by: str

@@ -65,6 +65,9 @@ DOUBTS = {
     "whose": ("It is not clear yet which hand-in is yours, if any.",
               "a hand-in without a clear owner may be theirs; name its `owners`, or turn off anonymous grading and "
               "download Canvas's hand-ins or Moodle's `worksheet` again"),
+    "download": ("Moodle lists a submission of yours, which has not been graded yet.",
+                 "Moodle lists a submission that the download lacks; download the hand-ins again, or add an "
+                 "adjustment of 0 points to count it as missing"),
     "unassigned": ("It is not clear yet whether this work was assigned to you.",
                    "Canvas shows N/A, so the work is not assigned to them or is still anonymous; add an [[excused]] "
                    "entry, add an adjustment of 0 points to count it as missing, or export the gradebook again"),
@@ -373,6 +376,7 @@ class _Reports:
         no_sheet = {row for name in self.blank if has_no_full_sheet(settled.hand_ins[name])
                     for row in settled.matches[name].rows}
         lacks_members = not self.has_teams and any(map(settled.is_canvas_group, settled.matches.keys() - people.owners))
+        submitted = {row for at, row in people.own_rows.items() if self.book and self.book.worksheet.has_submission(at)}
         for row in self.course.students:
             names, one = self.hand_ins.get(row, []), settled.counted.get(row)
             found = self._counted(one, most) if one else Points(ABSENT, most=most, is_unlisted=people.is_unlisted(row))
@@ -391,6 +395,7 @@ class _Reports:
                 "unread": not one and any(unmarked(their) for their in theirs if "marking" in their),  # a project
                 "whose": any(not settled.matches[name].clear for name in names) or not is_decided and (
                     not all(problems) or not names and (stray or foreign and people.is_unlisted(row))),
+                "download": not (is_decided or names or stray) and row in submitted,
                 "unassigned": not (is_decided or names) and row in self.comparison.uploads.newest.unassigned,
                 "group": not (is_decided or names) and lacks_members,
                 "unfit": row in settled.unfit,
@@ -499,7 +504,7 @@ class _Reports:
         if name and self.deadline and self.deadline.penalty and name not in self.settled.times:
             waits += ["time"] * (self.settled.origins[name].platform != "canvas" and not one.get("total_by_hand")
                                  and "problem" not in one)
-        own = {part: one[part] for part in ("struck", "added", "late") if part in one}
+        own = {part: one[part] for part in ("struck", "added", "late", "marked_late") if part in one}
         said = adjustments(cast("Entry", own))
         if name in self.settled.extended:
             said.insert(0, f"Your deadline was {time_text(self.settled.extended[name])}.")

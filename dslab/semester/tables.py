@@ -92,14 +92,17 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
     column, grades, notes = plan.section.text("column") or COLUMN, plan.section.text("grade_column"), []
     book = Book(text, path.name)
     platform = platform_of(book.roster)
-    if "column" not in plan.section and _OVERRIDE in book.roster.written and book.place_of(COLUMN) is None:
+    periods = [heading for heading in book.roster.written if heading.startswith(f"{_OVERRIDE} (")]  # grading periods
+    has_override = _OVERRIDE in book.roster.written or len(periods) == 1
+    if "column" not in plan.section and has_override and book.place_of(COLUMN) is None:
         column = _OVERRIDE
     for one in filter(None, (column, grades)):
         if book.place_of(one) is None:
-            notes += [book.add_column(one)[1]] * (one != COLUMN)
-            if platform == "canvas" or (platform == "blackboard" and one == COLUMN):
-                notes.append(_ON_NEW_COLUMN[platform].format(visible(one, 80)))
+            added, said = book.add_column(one)
+            notes += [said] * (one != COLUMN)
             book = Book(book.table.text, path.name)
+            if (platform == "canvas" and not book.ignored(added)) or (platform == "blackboard" and one == COLUMN):
+                notes.append(_ON_NEW_COLUMN[platform].format(visible(one, 80)))
     place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
     if place is None or place == for_grades:
         raise GradebookError("`column` and `grade_column` must be separate columns; specify their full headings")

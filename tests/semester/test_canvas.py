@@ -223,3 +223,15 @@ def test_brightspace_has_its_times_in_the_folder_names(week):
     files = {f"10{at}-55 - Student {name} - {times[name]}/hw1.ipynb": RIGHT for at, name in enumerate(times, 1)}
     week(files | {"index.html": "x"}, [[*headings, "End-of-Line Indicator"], *rows])
     assert final_marks() == [100, 90, 90, 0]
+
+
+@pytest.mark.slow
+def test_a_grading_periods_override_is_filled_and_an_ignored_column_is_no_assignment(week):
+    week({"astudent_11_701_hw1.ipynb": RIGHT}, gradebook(more=["Override Score (Autumn)"]))
+    assert final_marks() == [100, 0, 0, 0]
+    headings, _, first, *_ = csv.reader(read("marks/gradebook.csv").splitlines())
+    assert (headings[4:], first[4:]) == (["Override Score (Autumn)"], ["100"])
+    Path("semester.toml").write_text(f'column = "Final Grade"\n{PLAN}')
+    assert semester_main(["semester.toml", "--out", "other"]) == 0
+    assert "ignores the column" in read("other/summary.html")
+    assert "as a new assignment" not in read("other/summary.html")

@@ -16,10 +16,11 @@ from zipfile import ZipInfo
 
 from dslab.grading.reading import archives
 from dslab.grading.reading.duplicates import Owner, Work, cells_digest, code_beside, owners, uses_folder
-from dslab.grading.reading.hand_in_file import HandInError, read_bytes
+from dslab.grading.reading.hand_in_file import HandInError, notebook_of, read_bytes
 from dslab.limits import HAND_IN_BYTES, HAND_IN_NOTEBOOKS, HAND_IN_ZIPS, MB
 from dslab.marks.platforms.origins import split_upload
 from dslab.marks.reports_folder import written_in
+from dslab.marks.results import MISNAMED, NOT_A_NOTEBOOK
 from dslab.marks.text import some, visible
 from dslab.moved import keep_names
 
@@ -31,6 +32,7 @@ _DOCUMENT = re.compile(r"(?!\.|index\.html$).*\.(pdf|html?|docx?|odt|pages|py|ra
 _PLUGIN = re.compile(r"(?<=\d_assignsubmission_).*")  # Moodle has a folder for files, another one for online text
 _ADVICE = "hand in the file created by the Hand in button"
 _EMPTY = f"there is no .ipynb file in this folder: {_ADVICE}"
+_RECEIPT = f"the download has Blackboard's receipt, but no file: check the attempt in Blackboard, or {_ADVICE}"
 _OUTSIDE = f"its path points outside the zip: {_ADVICE}"
 _TOO_MUCH = (f"it contains more than {HAND_IN_ZIPS} zips, {HAND_IN_NOTEBOOKS} notebooks or {HAND_IN_BYTES // MB} MB of "
              f"such files: unpack it, or {_ADVICE}")
@@ -250,7 +252,7 @@ def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
 
 
 def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path], search: _Search) -> list[Found]:
-    """Each hand-in below a folder, and each student's folder or zip without one.
+    """Each hand-in below a folder, and each student's folder, zip or upload without one.
 
     Args:
         files: by their places relative to the folder, without those in folders that were left behind.
@@ -281,23 +283,48 @@ def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path]
             found.append(replace(files[place], name=place.with_suffix("").as_posix(), problem=problem))
         else:
             search.on_unread(Path(files[place].place))
-    for place in _lone_documents([place for place in files if place.parent == level], candidates):
-        if split_upload(place.name)[0][:1] == ("canvas",):  # its student is known, and must not count as absent
-            found.append(replace(files[place], name=place.as_posix(), problem=f"this is not a notebook: {_ADVICE}"))
-        else:
-            search.on_unread(Path(files[place].place))
+    for place in _other_uploads(files, [*candidates, *problems], level):
+        found.append(replace(files[place], name=place.as_posix(), problem=_why_not_graded(files[place])))
+    unnamed = [place for place in files if place.parent == level and not split_upload(place.name)[0]]
+    for place in _lone_documents(unnamed, candidates):
+        search.on_unread(Path(files[place].place))
     return found
+
+
+def _other_uploads(places: Iterable[PurePath], hand_ins: Collection[PurePath], level: PurePath) -> list[PurePath]:
+    """Returns one file of each upload that has no notebook or zip, so that its student does not count as absent."""
+    uploads = {(place.parent, upload) for place in hand_ins if (upload := split_upload(place.name)[0])}
+    # Other files can look like uploads, as "marks_2026_10_30.csv" does, so a download is known by its notebooks.
+    counts = Counter((folder, upload[0]) for folder, upload in uploads)
+    downloads = {(folder, platform) for (folder, platform), count in counts.items() if folder == level or count > 1}
+    chosen = {}
+    for place in sorted(places):  # Blackboard's receipt sorts first, so any other file takes its place
+        upload = split_upload(place.name)[0]
+        if not upload or place.name.startswith(".") or (place.parent, upload) in uploads:
+            continue
+        if (place.parent, upload[0]) in downloads or (place.parent == level and _DOCUMENT.match(place.name)):
+            chosen[place.parent, upload] = place
+    return list(chosen.values())
+
+
+def _why_not_graded(file: Found) -> str:
+    """Says what is wrong with an upload whose name is not that of a notebook or a zip."""
+    upload, own_name = split_upload(file.place.name)
+    if upload[0] == "blackboard" and own_name == ".txt":
+        return _RECEIPT
+    try:
+        notebook_of(file.read())
+    except HandInError:
+        return f"{NOT_A_NOTEBOOK}: {_ADVICE}"
+    return MISNAMED
 
 
 def _lone_documents(places: Iterable[PurePath], candidates: Mapping[PurePath, _Candidate]) -> list[PurePath]:
     """Finds the files, such as a PDF, that may have been handed in instead of a notebook."""
-    def sender(place: PurePath) -> object:
-        return split_upload(place.name)[0] or without_ending(place)
-
-    senders = set(map(sender, candidates))
+    notebooks = set(map(without_ending, candidates))
     code = {place for candidate in candidates.values() for place in candidate.code.values()}
     return sorted(place for place in places
-                  if _DOCUMENT.match(place.name) and place not in code and sender(place) not in senders)
+                  if _DOCUMENT.match(place.name) and place not in code and without_ending(place) not in notebooks)
 
 
 def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],

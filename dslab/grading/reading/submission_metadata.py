@@ -31,7 +31,7 @@ class _File(NamedTuple):
 def described(hand_ins: Sequence[Found]) -> dict[str, Submission]:
     """What results.json gets beside the points, by hand-in.
 
-    Such files count only if most hand-ins have them. Otherwise a student may have made them.
+    Such files count only if most notebooks have them. Otherwise a student may have made them.
     """
     @cache
     def entries(archive: Path) -> dict[PurePosixPath, ZipInfo]:
@@ -57,7 +57,10 @@ def described(hand_ins: Sequence[Found]) -> dict[str, Submission]:
                   for name, (archive, place) in files.items() if len(place.parts) > 2}
         found = {name: {"handed_in": stamp, "nbgrader_folder": "/".join(files[name].place.parts[-3:-1])}
                  for name, stamp in stamps.items() if time_of(stamp)}
-    if 2 * len(found) <= len(files):
+        for name, about in found.items():
+            if secret := read(files[name].archive, files[name].place.parent / "submission_secret.txt"):
+                about["nbgrader_secret"] = _text(secret.decode("utf-8", "replace"))
+    if 2 * len(found) <= sum(not hand_in.problem for hand_in in hand_ins):
         found = {name: {"zipped": True} for name, (_, place) in files.items() if is_zip(place) and parses(place.name)}
     return {name: found.get(name, {}) for name in files}
 

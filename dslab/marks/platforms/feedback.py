@@ -10,12 +10,13 @@ import json
 import re
 import zipfile
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from dslab.marks.platforms.origins import Origin, origins
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.results import Entry
+from dslab.marks.results import MISNAMED, NOT_A_NOTEBOOK, Entry
 from dslab.outputs import Output
 
 PLATFORMS = ("moodle", "canvas", "brightspace", "nbgrader")
@@ -46,7 +47,8 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
                 first = {found[hand_in["name"]].number: hand_in for hand_in in reversed(theirs)}
                 theirs = [hand_in for number, hand_in in sorted(first.items()) if number]
             elif platform == "canvas":
-                theirs = [hand_in for hand_in in theirs if found[hand_in["name"]].number]
+                theirs = [hand_in for hand_in in theirs
+                          if found[hand_in["name"]].number and can_return_in_canvas(hand_in)]
             if not theirs:
                 folder.remove(name)
                 continue
@@ -60,6 +62,11 @@ def write_feedback(out: Path | Output, assignment: str, hand_ins: Sequence[Entry
                         archive.writestr(entry, data, zipfile.ZIP_DEFLATED)  # with a fixed date
             written.append(folder.path / name)
     return written
+
+
+def can_return_in_canvas(hand_in: Mapping[str, Any]) -> bool:
+    """Whether feedback would be readable under the name of the student's own file. A link or a text has no file."""
+    return not hand_in.get("problem", "").startswith((NOT_A_NOTEBOOK, MISNAMED))
 
 
 def moodle_name(student: str, participant: str, file: str) -> str:
@@ -97,3 +104,5 @@ def _files(assignment: str, hand_in: Entry, origin: Origin, page: Callable[[Entr
     else:  # what `nbgrader release_feedback` expects in the course's folder
         yield f"feedback/{origin.prefix}/{assignment}", ".html", page(hand_in)
         yield f"feedback/{origin.prefix}/timestamp", ".txt", hand_in["handed_in"].encode()
+        if "nbgrader_secret" in hand_in:
+            yield f"feedback/{origin.prefix}/submission_secret", ".txt", hand_in["nbgrader_secret"].encode()
