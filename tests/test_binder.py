@@ -169,13 +169,29 @@ def test_post_build_runs(tmp_path):
     assert json.loads((tmp_path / ".jupyter/labconfig/page_config.d/binder.json").read_bytes()) == {"dslabBinder": True}
 
 
-def test_compression_is_added_to_the_hosts_own_settings(tmp_path):
-    """mybinder.org keeps settings of tornado in a folder that ranks below the environment's."""
-    (tmp_path / "jupyter_server_config.json").write_text('{"ServerApp": {"tornado_settings": {"theirs": 1}}}')
-    server = ServerApp()
-    Application.load_config_file(server, "jupyter_server_config", path=[str(BINDER), str(tmp_path)])
-    assert server.tornado_settings == {"theirs": 1, "compress_response": True}
+def server_with(*folders: Path) -> ServerApp:
+    """Returns a server that has read the settings in these folders, of which the first ranks highest."""
+    server = ServerApp(raise_config_file_errors=True)
+    Application.load_config_file(server, "jupyter_server_config", path=list(map(str, folders)))
+    return server
+
+
+def test_the_settings_work_on_a_hub_that_has_none_of_its_own():
+    server = server_with(BINDER)
+    assert "log_function" not in server.config.ServerApp.tornado_settings  # jupyterhub-singleuser asks this
+    assert server.tornado_settings == {"compress_response": True}
     assert server.websocket_compression_options == {}
+
+
+@pytest.mark.parametrize("is_appended", [False, True])
+@pytest.mark.parametrize("theirs", [" = {'log_function': print}", ".update({'log_function': print})"])
+def test_compression_is_added_to_the_hosts_own_settings(tmp_path, theirs, is_appended):
+    """mybinder.org keeps its settings in a folder that ranks lower, and an administrator may append ours to theirs."""
+    ours = (BINDER / "jupyter_server_config.py").read_text("utf-8") if is_appended else ""
+    (tmp_path / "jupyter_server_config.py").write_text(f"c.ServerApp.tornado_settings{theirs}\n{ours}", "utf-8")
+    server = server_with(tmp_path) if is_appended else server_with(BINDER, tmp_path)
+    assert "log_function" in server.config.ServerApp.tornado_settings
+    assert server.tornado_settings == {"log_function": print, "compress_response": True}
 
 
 @pytest.mark.skipif(os.name == "nt", reason="repo2docker itself needs a Unix system")
