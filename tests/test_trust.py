@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
+import subprocess
+import sys
 from pathlib import Path
 
 import nbformat
@@ -13,7 +16,9 @@ from nbformat.sign import NotebookNotary
 from dslab.authoring.cli import LIST, list_notebooks
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import notebook_place
-from dslab.commands.trust import trust_notebooks
+from dslab.commands.course.files import RELEASED
+from dslab.commands.course.given import given_in, to_json
+from dslab.commands.trust import trust_course_in_use, trust_notebooks
 
 ROOT = Path(__file__).resolve().parents[1]
 
@@ -56,3 +61,46 @@ def test_what_is_unchanged_is_signed_once(course):
 def test_no_list_no_trust(tmp_path):
     """An installed package has no notebooks beside it."""
     assert trust_notebooks(tmp_path / "dslab" / "notebooks.sha256") == []
+
+
+@pytest.fixture
+def release(tmp_path, monkeypatch) -> Path:
+    """The notebooks' folder of a release that the installed package does not know, as the current folder."""
+    monkeypatch.setenv("JUPYTER_DATA_DIR", str(tmp_path / "data"))
+    (tmp_path / "notebooks").mkdir()
+    names = [f"notebooks/{name}.ipynb" for name in ("01-newer", "02-changed", "03-deleted")]
+    for name in names:
+        write_notebook(tmp_path / name, name)
+    (tmp_path / RELEASED).write_bytes(to_json(given_in({name: (tmp_path / name).read_bytes() for name in names})))
+    monkeypatch.chdir(tmp_path / "notebooks")
+    return Path.cwd()
+
+
+def write_notebook(path: Path, text: str) -> None:
+    nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_markdown_cell(text)]), path)
+
+
+def test_a_release_that_is_newer_than_the_package_is_trusted_where_it_is_unchanged(release):
+    write_notebook(release / "02-changed.ipynb", "something else")
+    write_notebook(release / "strange.ipynb", "a stranger's")
+    (release / "03-deleted.ipynb").unlink()
+    trust_course_in_use()
+    assert [path.name for path in release.glob("*.ipynb") if trusted(path)] == ["01-newer.ipynb"]
+
+
+def test_without_a_release_the_packages_own_list_counts(release):
+    first = Path(shutil.copy(ROOT / "notebooks/00-start-here.ipynb", release))
+    (release.parent / RELEASED).write_text("damaged", "utf-8")
+    trust_course_in_use()
+    assert [path for path in release.glob("*.ipynb") if trusted(path)] == [first]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("user", "data", "is_trusted"), [("anna", "", True), ("", "", False), ("anna", "file", False)])
+def test_a_kernels_import_signs_only_on_a_hub_and_survives_a_failure(release, user, data, is_trusted):
+    variables = os.environ | {"JUPYTERHUB_USER": user}
+    if data:
+        (release / data).touch()  # no signature can be stored below a file
+        variables["JUPYTER_DATA_DIR"] = str(release / data / "jupyter")
+    subprocess.run([sys.executable, "-c", "import ipykernel, dslab"], env=variables, check=True, timeout=120)
+    assert trusted(release / "01-newer.ipynb") == is_trusted
