@@ -21,21 +21,33 @@
     }
   };
 
-  const sayTooOld = async (app) => {
+  // JupyterLab shortens a notice that has more than 140 characters.
+  const TOO_OLD = "The course's buttons need JupyterLab 4.2 or newer. " +
+    "To learn how to work without them, run: import dslab; dslab.ready()";
+  const BLOCKED = "This server's Content-Security-Policy blocks the course's labs. Ask its administrator to allow blob: in script-src.";
+
+  const warn = async (app, message) => {
     await app.restored; // an earlier notice would only be counted beside the bell
     const { Notification } = await load("@jupyterlab/apputils");
-    const message = "The course's buttons need JupyterLab 4.2 or newer. " +
-      "To learn how to work without them, run: import dslab; dslab.ready()";
-    Notification.warning(message, { autoClose: false });
+    const isShown = Notification.manager.notifications.some((notice) => notice.message === message);
+    if (!isShown) Notification.warning(message, { autoClose: false });
   };
 
+  /** Widgets import their programs from blob: addresses. If a policy forbids that, they stay empty without an error. */
+  const warnWhenBlocked = (app) =>
+    document.addEventListener("securitypolicyviolation", ({ blockedURI, disposition, effectiveDirective }) => {
+      if (disposition === "enforce" && blockedURI.startsWith("blob") && effectiveDirective.startsWith("script-src"))
+        guarded("say that the labs are blocked", () => warn(app, BLOCKED));
+    });
+
   const activate = async (app) => {
+    warnWhenBlocked(app);
     const panels = new Set(), preparers = [];
     const [{ NotebookActions }, ...features] = await Promise.all([
       load("@jupyterlab/notebook"), ...FEATURES.map((name) => guarded(`load ${name}.js`, () => import(new URL(`${name}.js`, here).href)))]);
     // JupyterLab 4.0 lacks this function. announce.js stays off too, so the kernel knows that there are no buttons.
     if (!NotebookActions.runCells) {
-      guarded("say that this JupyterLab is too old", () => sayTooOld(app)); // awaiting it would block `restored`
+      guarded("say that this JupyterLab is too old", () => warn(app, TOO_OLD)); // awaiting it would block `restored`
       return;
     }
     const lab = {
