@@ -641,15 +641,15 @@ dslab.judge_server("serve-clients", serve, seed=4817)
 # act as its client.
 #
 # 1. Run the cell and open two terminals with *File > New > Terminal*.
-# 2. In each, type `nc 127.0.0.1 1234` to connect to your server. If the cell shows a different port, use that one.
+# 2. In each, type the `nc` command that the cell shows. Its last number is your server's port.
 # 3. Type `ben 1 add 3` in one terminal, and then `get` in the other. Both show 18.
 # 4. Send ben's request again. The counter stays at 18. Press Ctrl-C to exit `nc`.
 #
-# If you don't have `nc`, use `socat - TCP:127.0.0.1:1234`, or call `server.ask("get")` in a new cell. When you have
-# finished, run `server.stop()` below.
+# If you don't have `nc`, use `socat - TCP:127.0.0.1:PORT` with your server's port, or call `server.ask("get")` in a new
+# cell. When you have finished, run `server.stop()` below.
 
 # %% name="many-serve" tags=["play"]
-server = start_server(serve, port=1234)
+server = start_server(serve, port=0)  # 0 asks for any free port
 server.ask("anna 1 add 5")
 
 # %% name="many-stop" tags=["play"]
