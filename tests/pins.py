@@ -3,6 +3,7 @@
     python -m tests.pins [--upgrade-package NAME]
 
 It writes requirements.txt, and two parts of it: binder/requirements.txt, and the group `course` of pyproject.toml.
+It also writes tests/hubs/running-hub.txt, which adds JupyterHub. To upgrade that, delete its line there first.
 """
 
 import re
@@ -18,6 +19,8 @@ from tests.places import ROOT
 COMPILE = ["uv", "pip", "compile", "--quiet", "--universal", "--python-version", "3.11", "--no-header"]
 HEADER = "# Written by `python -m tests.pins`. Install it in the course's folder, which the next line names.\n-e .\n"
 ON_BINDER = ("grpc", "java", "kafka-client")  # the image has no browser to drive, and grades no class
+HUB = "tests/hubs/running-hub.txt"
+HUB_HEADER = "# Written by `python -m tests.pins`: what the hub of running_hub.py has before the course is installed.\n"
 
 
 def resolve(arguments, earlier, requirements=()):
@@ -39,6 +42,13 @@ def as_toml(requirements):
     return "".join(f"{line}\n" for line in lines if line.strip())
 
 
+def hub_pins(pinned):
+    """Return the text of HUB. A package that the course also needs gets the course's version."""
+    shared = set(map(pins.package_of, pinned))
+    own = [pin for pin in pins.read_pins(ROOT / HUB) if pins.package_of(pin) not in shared]
+    return HUB_HEADER + resolve(["--no-annotate", "-"], pinned + own, ["jupyterhub", "jupyterlab", "pip"])
+
+
 def derived_files():
     """The text of the files that repeat a part of requirements.txt, by their paths."""
     pinned = pins.read_pins(ROOT / "requirements.txt")
@@ -49,6 +59,7 @@ def derived_files():
     group = as_toml(resolve(["--no-annotate", "-"], pinned, first).splitlines())
     return {
         "binder/requirements.txt": HEADER + resolve(["--no-annotate", "-"], pinned, first + extras),
+        HUB: hub_pins(pinned),
         "pyproject.toml": re.sub(r"(?ms)(^course = \[.*?\n).*?^\]", lambda found: f"{found[1]}{group}]", project),
     }
 

@@ -15,7 +15,7 @@ from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_work
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
-OTHER_ENVIRONMENTS = ("newcomer", "newest-python", "container", "old-hub", "newest-packages", "mutants")
+OTHER_ENVIRONMENTS = ("newcomer", "newest-python", "container", "old-hub", "newest-packages", "running-hub", "mutants")
 needs_linux = pytest.mark.skipif(sys.platform != "linux", reason=".ci/run is for Linux")
 
 

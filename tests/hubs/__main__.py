@@ -2,9 +2,10 @@
 
     .venv/bin/python -m tests.hubs old PYTHON       a hub of January 2024; PYTHON is a Python 3.11
     .venv/bin/python -m tests.hubs newest PYTHON    the newest packages that pyproject.toml allows
+    .venv/bin/python -m tests.hubs running PYTHON   a real JupyterHub, set up as hosting.md says; it also needs npm
 
 It needs uv, Chromium, a package index and the packages of all tests. It stops at the first step that fails.
-`.ci/run old-hub newest-packages` provides these and plays both.
+`.ci/run old-hub newest-packages running-hub` provides these and plays all three.
 """
 
 import argparse
@@ -16,6 +17,7 @@ import tempfile
 from pathlib import Path
 
 from tests.hubs import clicks, commands
+from tests.hubs.running_hub import play_running_hub
 from tests.student_day import ROOT, play_steps, try_grade
 from tests.terminal import Terminal
 
@@ -61,7 +63,8 @@ def print_versions(hub):
     print(python, *(f"{name} {versions[name]}" for name in TOLD), sep=", ", flush=True)
 
 
-def play_old_hub(hub, wheel):
+def play_old_hub(hub):
+    wheel = build_wheel(hub.folder.parent)
     install_with_uv(hub, "--requirement", OLD_HUB)
     before = versions_in(hub)
     hub.run(hub.python, "-m", "pip", "install", "--no-compile", wheel)
@@ -73,14 +76,15 @@ def play_old_hub(hub, wheel):
     play_steps(hub, STUDENTS_STEPS)
 
 
-def play_newest_hub(hub, wheel):
+def play_newest_hub(hub):
+    wheel = build_wheel(hub.folder.parent)
     install_with_uv(hub, f"{wheel}[lab]")
     print_versions(hub)
     play_steps(hub, STUDENTS_STEPS)
 
 
 def main():
-    plays = {"old": play_old_hub, "newest": play_newest_hub}
+    plays = {"old": play_old_hub, "newest": play_newest_hub, "running": play_running_hub}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("hub", choices=plays)
     parser.add_argument("python", metavar="PYTHON", type=lambda name: shutil.which(name) or parser.error(f"no {name}"))
@@ -89,7 +93,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="dslab-") as name:
         scratch = Path(name)
         scratch.chmod(0o755)  # root's sandbox reads as nobody
-        plays[options.hub](make_hub(scratch, Path(options.python).absolute()), build_wheel(scratch))
+        plays[options.hub](make_hub(scratch, Path(options.python).absolute()))
 
 
 if __name__ == "__main__":
