@@ -13,7 +13,7 @@ from dslab.marks.assignment import number, total
 from dslab.marks.platforms.headings import kind_of, number_of, row_text
 from dslab.marks.platforms.lists import Listing, Scope
 from dslab.marks.platforms.tables import GradebookError, Rows
-from dslab.marks.platforms.times import abbreviation, time_of, time_text
+from dslab.marks.platforms.times import abbreviation, read_time, time_of, time_text
 from dslab.marks.platforms.unread import check_unread
 from dslab.marks.text import some
 from dslab.marks.time_zones import CourseZone
@@ -118,9 +118,10 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
     if number_of(text) is not None:
         raise GradebookError(f'{table.where(row)}: {text} could mean days or hours; name its column "extra days" or '
                              '"extra hours", or write a time such as 2026-03-31 23:59')
-    time = due + span if (span := duration_of(text)) else time_of(text)
-    if time is None:
-        raise GradebookError(f"{table.where(row)}: the time is not recognised; write it as 2026-03-31 23:59")
+    try:
+        time = due + span if (span := duration_of(text)) else read_time(text)
+    except ValueError as error:
+        raise GradebookError(f"{table.where(row)}: the time is not recognised: {error}") from None
     if zone.is_trial:
         return time
     if later and later.timestamp() != zone.timestamp(time):

@@ -15,7 +15,7 @@ from typing import Any
 
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.platforms.times import ZONE_HINT, time_of, zone_named
+from dslab.marks.platforms.times import ZONE_HINT, read_time, zone_named
 from dslab.marks.text import some, visible
 from dslab.pasted import parse_toml, pasted_hint
 
@@ -138,9 +138,10 @@ class Section:
         if name not in self:
             return None
         value = self.values[name]
-        if not isinstance(value, str | date) or (time := time_of(str(value))) is None:
-            raise self.error(f'`{name}` is not a recognised date and time; write it as "2026-03-31 23:59"')
-        return time
+        try:
+            return read_time(str(value) if isinstance(value, str | date) else "")
+        except ValueError as error:
+            raise self.error(f"`{name}` is not a recognised date and time: {error}") from None
 
     def zone(self, name: str) -> str:
         """The full name of a time zone."""

@@ -5,12 +5,34 @@ from __future__ import annotations
 import re
 import unicodedata
 from contextlib import suppress
-from datetime import datetime
+from datetime import datetime, tzinfo
 from functools import cache, lru_cache
+from itertools import combinations
 from zoneinfo import ZoneInfo, available_timezones
 
 _LONGEST = 80  # characters
-_NUMBERS = re.compile(r"(\d{1,2})([./-])(\d{1,2})\2(\d{4})(?!\d)")
+_NUMBERS = re.compile(r"(?<!\d)(?<!\d:)(\d{1,2})([./-]| ) ?(\d{1,2})\2 ?(\d{4})(?!\d)")
+_CLOCK = re.compile(r"\d:\d\d(?::\d\d)?")
+_ZONE_NAME = re.compile(r"\(?\b([A-Za-z]+/[A-Za-z][\w/+-]*)\)?")
+_ZONE = re.compile(
+    r"(?i:UTC|GMT) ?[+-]\d\d?(?::?\d\d)?(?: \([A-Za-z ]+\))?"
+    r"|(?:\+|(?:(?<!\S)|(?<=:\d\d)|(?<=[AaPp][Mm]))-)(?:0\d|1[0-4])(?::?[0-5]\d)?(?![\d./:-])"  # not a date's hyphen
+    r"|\(?(?<![^\W\d])(?:[A-Z]{2,5}|Z|(?i:utc|gmt|[ecmp][sd]t|ces?t))(?![^\W\d])\)?"
+)
+# These write every time of day with a colon, and remove the words that dateparser would reject.
+_REWORDINGS = (
+    (r"(?<=\d) ?([ap])\. ?m\b\.?", r" \1m"),
+    (r"\b(12([:.]00)? ?)?(noon|midday|mittags?|midi|mediod[ií]a|mezzogiorno)\b", "12:00"),
+    (r"\b(12([:.]00)? ?)?midnight\b|(?<![\d:])24:00(:00)?", "23:59"),  # as a deadline, it ends its day
+    (r"(?<![\d:])(?<!\d\.)(\d\d?)\.(\d\d)(?!\.?\d|\.? 20\d\d(?![/-]))", r"\1:\2"),  # but not 30.10 2026
+    (r"(?<![\d:])(\d\d?) ?h(?: (?!\d\d(?:[./-]|th| \w+ 20\d\d(?![/-]))))?(\d\d)(?!\d)", r"\1:\2"),  # nor 17h 30 May
+    (r"(?<![\d:./])(\d\d?) ?(?=([ap]m|uhr|h(?!.*:\d\d))\b)", r"\1:00 "),
+    (r"(?<=\d) ?uhr\b( am\b)?|(?<=:\d\d) ?h\b", " "),
+    (r"\b(due|deadline|until|before|by|(?-i:Mon))\b[:.]?|\bon (?=\d+[./-])", " "),
+)
+_VAGUE_HOUR = re.compile(r"(?i)\b(morning|afternoon|evening|lunch\w*|o.clock|[ap]\.m|pm|(?-i:AM)|cob|business)\b")
+_VAGUE_ZONE = re.compile(r"(?i)\b(eastern|central|mountain|pacific|aoe|anywhere)\b|\w+ time\b(?!:)")
+_EXAMPLE = 'write it as "2026-03-31 23:59"'
 ZONE_HINT = 'is not the full name of a time zone; use a name such as "America/New_York" or "Asia/Kolkata"'
 
 
@@ -35,28 +57,122 @@ def time_text(time: datetime, timespec: str = "minutes") -> str:
 
 @lru_cache(maxsize=4096)
 def time_of(text: str) -> datetime | None:
-    """The time in a text; None if there is none, or if day and month can't be told apart, as in 5/12/2025.
-
-    A day without an hour ends at 23:59. A time without a zone stays without one.
-    """
-    text = " ".join(unicodedata.normalize("NFKC", text).split())
-    if len(text) > _LONGEST or not re.search(r"(?<!\d)20\d\d(?!\d)", text):
+    """Returns the time in a text, or None if `read_time` refuses it."""
+    try:
+        return read_time(text)
+    except ValueError:
         return None
-    if named := re.fullmatch(r"(.+) ([A-Za-z]+/[A-Za-z][\w/+-]*)", text):
-        time, zone = time_of(named[1]), zone_named(named[2])
-        return time.replace(tzinfo=zone) if time and zone and not time.tzinfo else None
-    text = re.sub(r"(20\d\d,? (?:\w+ )?\d\d?)[.h](\d\d)$", r"\1:\2", text)  # "2026, 23.10" in Finnish
-    if numbers := _NUMBERS.search(text):
-        day, month = int(numbers[1]), int(numbers[3])
-        if numbers[2] != "." and day != month and max(day, month) <= 12:
-            return None
-        day, month = (day, month) if month <= 12 else (month, day)
-        text = f"{numbers[4]}-{month:02}-{day:02} {text[numbers.end():].lstrip(', ')}".strip()
-    if not re.search(r"\d:\d\d", text):
-        text += " 23:59"
-    with suppress(ValueError):
-        return datetime.fromisoformat(re.sub(r" (?=[Z+-])", "", text.replace("UTC", "Z")))
+
+
+def read_time(text: str) -> datetime:
+    """Returns the time in a text. A day without an hour ends at 23:59, and a time without a zone stays without one.
+
+    Raises:
+        ValueError: a part is unclear. The message gives the cause and the remedy, and calls the text "it".
+    """
+    text = " ".join(unicodedata.normalize("NFKC", text).replace("\N{MINUS SIGN}", "-").split())
+    if len(text) > _LONGEST or not re.search(r"(?<!\d)20\d\d(?!\d)", text):
+        raise ValueError(f"it is not a single date with a four-digit year; {_EXAMPLE}")
+    if re.match(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.,]* ?(Z|UTC|[+-](0\d|1[0-4])[\d:]*)?$", text):
+        with suppress(ValueError):
+            return datetime.fromisoformat(re.sub(r" (?=[Z+-])", "", text.replace("UTC", "Z")))
+    text, zone = _split_zone(text)
+    for pattern, replacement in _REWORDINGS:
+        text = re.sub(pattern, replacement, text, flags=re.IGNORECASE)
+    time = _parse_day_and_hour(_with_iso_date(" ".join(text.split()).strip(", ")))
+    if zone and time.tzinfo:
+        raise ValueError("it names more than one time zone; keep one")
+    return time.replace(tzinfo=zone or time.tzinfo)
+
+
+def _split_zone(text: str) -> tuple[str, tzinfo | None]:
+    """Separates a text from its zone, which dateparser overlooks in some positions and languages."""
+    names = _ZONE_NAME.findall(text)
+    text = _ZONE_NAME.sub(" ", text)
+    written = [found for found in _ZONE.findall(text) if not found.strip("()").isalpha() or _zone_of(found)]
+    text = _ZONE.sub(lambda found: " " if found[0] in written else found[0], text)
+    if vague := _VAGUE_ZONE.search(text):
+        raise ValueError(f'it contains "{vague[0]}", which {ZONE_HINT}')
+    if not names and not written:
+        return text, None
+    if zone := zone_named(" ".join(names + written)) if names else _zone_of(" ".join(written)):
+        return text.replace("()", " "), zone
+    if len(names + written) > 1:
+        raise ValueError("it names more than one time zone; keep one")
+    raise ValueError(f'it contains "{(names + written)[0]}", which {ZONE_HINT}')
+
+
+def _zone_of(text: str) -> tzinfo | None:
+    """Returns the zone that an offset or an abbreviation stands for, or None."""
+    time = _parse(f"2026-01-01 12:00 {text}", "en")
+    return time.tzinfo if time else None
+
+
+def _with_iso_date(text: str) -> str:
+    """Moves a date such as 30/10/2026 to the front as 2026-10-30, so that no language can swap its day and month."""
+    if not (numbers := _NUMBERS.search(text)):
+        return text
+    day, month = int(numbers[1]), int(numbers[3])
+    if numbers[2] != "." and day != month and max(day, month) <= 12:
+        raise ValueError(f"it could have either the day or the month first; {_EXAMPLE}")
+    day, month = (day, month) if month <= 12 else (month, day)
+    before, after = text[: numbers.start()].strip(", -"), text[numbers.end() :].lstrip(", ")
+    if numbers[2] == "." and re.search(r"12:\d\d am$", before):
+        raise ValueError(f'the time of day "12 am" is midnight in English but noon in German; {_EXAMPLE}')
+    if not _VAGUE_HOUR.search(before) and not any(map(_tells_hour_or_zone, before.split())):
+        before = ""  # a weekday or a label, in any language
+    return " ".join(filter(None, [f"{numbers[4]}-{month:02}-{day:02}", before, after]))
+
+
+def _tells_hour_or_zone(word: str) -> bool:
+    """Whether a word is a number, a time of day such as "Mittag", or a zone. Labels such as "3:" and "hw3" are not."""
+    if re.search(r"\d", word):
+        return not re.fullmatch(r"\d+:|[A-Za-z]{2,}\d+:?", word)
+    word = word.strip("(),")
+    if re.fullmatch("[A-Z]{1,4}[TZ]", word) or word in _places():
+        return True
+    time = _parse(f"2026-01-01 {word}")
+    may_be_zone = re.fullmatch("(?!pet|ist)[a-z]{2,3}t", word)  # those two are common words in Croatian and German
+    return bool(time and (time.hour or (time.tzinfo and may_be_zone)))
+
+
+@cache
+def _places() -> set[str]:
+    """Returns the words in the names of zones, such as Berlin and York."""
+    return {word for name in available_timezones() for word in re.split("[/_]", name) if word.istitle()}
+
+
+def _parse_day_and_hour(text: str) -> datetime:
+    """Parses a text whose time of day, if it has one, is written with a colon."""
+    clocks = _CLOCK.findall(text)
+    if len(clocks) > 1:
+        raise ValueError("it contains more than one time of day; keep one")
+    time = _parse(text if clocks else f"{text} 23:59")
+    if time and not clocks and (_VAGUE_HOUR.search(text) or f"{time:%H:%M:%S}" != "23:59:00"):
+        raise ValueError(f"its time of day is not recognised; {_EXAMPLE}")
+    if time is None:
+        raise ValueError(f"{_unread_part(text)}; {_EXAMPLE}")
+    return time
+
+
+def _unread_part(text: str) -> str:
+    """Names the one or two words that keep a text from being read."""
+    words = text.split()
+    for count in (1, 2):
+        for unread in combinations(reversed(words), count):
+            if _parse(" ".join(word for word in words if word not in unread), "en"):
+                return f'"{" ".join(reversed(unread))}" is not understood as a time of day or a time zone'
+    return "its day does not exist, or some of its words are not understood"
+
+
+@lru_cache(maxsize=4096)
+def _parse(text: str, language: str = "") -> datetime | None:
+    """Parses a complete date in one language, or by default in any."""
+    if re.fullmatch(r"\d{4}-[\dW-]+ \d\d:\d\d(:\d\d)?", text):
+        with suppress(ValueError):
+            return datetime.fromisoformat(text)
     import dateparser  # here, because it takes a second to load
 
-    found: datetime | None = dateparser.parse(text, settings={"STRICT_PARSING": True, "PARSERS": ["absolute-time"]})
+    settings = {"STRICT_PARSING": True, "PARSERS": ["absolute-time"]}
+    found: datetime | None = dateparser.parse(text, languages=[language] if language else None, settings=settings)
     return found
