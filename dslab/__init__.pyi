@@ -162,7 +162,8 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
     """
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
-                   minutes: int = 10, question: str = "") -> None:
+                   minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
+                   commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> None:
     """Whether a schedule breaks the system without the guard, and only that one.
 
     Args:
@@ -175,12 +176,19 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
             leaves it to that one to explain any other mistake.
         minutes: expected time for the exercise.
         question: asked when nothing is broken.
+        allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
+            "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
+            "crash-recovery" stands for all but the last three, and None allows any action. Requests and repairs
+            are not faults.
+        commands: the only commands that the student's requests may contain; None allows any.
+        given: actions that the check adds to the student's. They are neither restricted nor counted.
 
     Shows:
         One line that says what was broken; or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: it is not a schedule, breaks nothing, breaks the sound system too, or is longer than par.
+        CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound
+            system too, or is longer than par.
     """
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> None:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
-from dslab.sim.schedule import check_schedule
+from dslab.sim.schedule import Action, check_schedule
 from dslab.sim.wording import count, listed
 
 from ..invariants import title_of
 from .answers import Broken, find, not_answered, start_of
+from .fault_model import allowed_faults, first_breach
 from .feedback import CheckFailed, schedule_lines, sentence, wrong_answer
 
 ENDS_MS = 2_000  # a run goes on for this long after the last action, so that its consequences show
@@ -19,7 +21,8 @@ NOT_COUNTED = ("this check counts your actions only once your schedule passes th
 
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
-                   minutes: int = 10, question: str = "") -> str:
+                   minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
+                   commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> str:
     """Whether a schedule breaks the system without the guard, and only that one.
 
     Args:
@@ -32,12 +35,19 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
             leaves it to that one to explain any other mistake.
         minutes: expected time for the exercise.
         question: asked when nothing is broken.
+        allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
+            "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
+            "crash-recovery" stands for all but the last three, and None allows any action. Requests and repairs
+            are not faults.
+        commands: the only commands that the student's requests may contain; None allows any.
+        given: actions that the check adds to the student's. They are neither restricted nor counted.
 
     Returns:
         One line that says what was broken; or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: it is not a schedule, breaks nothing, breaks the sound system too, or is longer than par.
+        CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound
+            system too, or is longer than par.
 
     Example:
         >>> from dslab import at, judge_schedule, linearizable, local_reads, raft
@@ -48,15 +58,22 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         stale-read: right. Your schedule violates "Linearizable" with 3 actions. At 2021.27 ms, c2 read x and received
         None, but the value could only have been 1 (written by c1).
     """
+    faults = None if allowed is None else allowed_faults(allowed)
+    given = check_schedule(given, broken)
     if schedule is None or schedule == []:
         return not_answered(name, minutes)
     try:
         actions = check_schedule(schedule, broken)
+        if breach := first_breach(actions, given, broken, faults, commands):
+            if par is not None:
+                raise wrong_answer(name, NOT_COUNTED)
+            raise wrong_answer(name, breach, question="How can you break the protocol without this action?")
+        whole = check_schedule([*given, *actions], broken)
         case = Case(
             name,
             "",
-            actions,
-            actions[-1]["at"] + ENDS_MS,
+            whole,
+            whole[-1]["at"] + ENDS_MS,
             nodes=len(broken.servers),
             clients=len(broken.clients),
             seed=seed,
@@ -68,14 +85,14 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
     if par is not None and (mine is None or right is not None):
         raise wrong_answer(name, NOT_COUNTED)
     if mine is None:
-        raise _breaks_nothing(case, broken, question)
+        raise _breaks_nothing(case, actions, broken, question)
     if right is not None:
-        raise _breaks_both(case, sound, right)
-    return _against_par(case, mine, par)
+        raise _breaks_both(case, actions, sound, right)
+    return _against_par(case, actions, mine, par)
 
 
-def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
-    length, s = _length(case)
+def _breaks_nothing(case: Case, actions: list[Action], broken: System, question: str) -> CheckFailed:
+    length, s = _length(actions)
     titles = listed([f'"{title_of(prop)}"' for prop in broken.always])
     return wrong_answer(case.name, f"your {length} break{s} no property.",
                         f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It satisfies {titles}.",
@@ -83,8 +100,8 @@ def _breaks_nothing(case: Case, broken: System, question: str) -> CheckFailed:
                         start=max(0, case.schedule[0]["at"] - 20))
 
 
-def _breaks_both(case: Case, sound: System, right: Broken) -> CheckFailed:
-    length, s = _length(case)
+def _breaks_both(case: Case, actions: list[Action], sound: System, right: Broken) -> CheckFailed:
+    length, s = _length(actions)
     found = right.verdict.violation
     assert found is not None
     return wrong_answer(
@@ -94,20 +111,21 @@ def _breaks_both(case: Case, sound: System, right: Broken) -> CheckFailed:
         system=sound, case=case, verdict=right.verdict, start=start_of(right))
 
 
-def _against_par(case: Case, mine: Broken, par: int | None) -> str:
+def _against_par(case: Case, actions: list[Action], mine: Broken, par: int | None) -> str:
     """The line for a schedule that breaks what it should; CheckFailed if it is longer than par."""
-    name, actions = case.name, case.schedule
-    length, _ = _length(case)
+    name = case.name
+    length, _ = _length(actions)
     found = mine.verdict.violation
     assert found is not None
     what = f'schedule violates "{mine.verdict.title}" with {length}'
     how = f"At {(mine.verdict.time_us or 0) / 1000:g} ms, {found.text}."
     if par is not None and len(actions) > par:
-        raise wrong_answer(name, f"your {what}, but this check allows at most {par}.", *schedule_lines(case),
+        raise wrong_answer(name, f"your {what}, but this check allows at most {par}.",
+                           *schedule_lines(case._replace(schedule=actions)),
                            question="Which of these actions can you remove, or combine into a single action?")
     return f"{name}: right. Your {what}. {how if par is None else f'This check allows at most {par}.'}"
 
 
-def _length(case: Case) -> tuple[str, str]:
+def _length(actions: list[Action]) -> tuple[str, str]:
     """The number of actions in words, and the ending of a verb that follows them."""
-    return count(len(case.schedule), "action"), "s" * (len(case.schedule) == 1)
+    return count(len(actions), "action"), "s" * (len(actions) == 1)

@@ -91,7 +91,10 @@ Lab(quorum.handoff.cluster(4, server=quorum.handoff.Sloppy, clients=3), seed=cas
 #
 # The server that receives a client's write (its *coordinator*) first asks for the current version (R3 of part 3.2) and
 # then sends the value (R7). In each of these rounds, it waits 200 ms for the replicas before turning to a stand-in, so
-# give your write enough time to finish. Don't erase disks, because that breaks even a store with ordinary quorums.
+# give your write enough time to finish.
+#
+# Nodes may crash, restart or pause, and you may disturb the network, timers and clocks. The check refuses actions that
+# erase a disk (as rejoining does) or make a node lie, because those break even a store with ordinary quorums.
 #
 # Any list that works earns 7 points. To earn all 10, use at most four actions (five including that first write). The
 # lab below the checks plays your list even if the attack does not work yet.
@@ -129,7 +132,7 @@ my_partition = [
     {"at": 1_500, "do": "request", "client": "c3", "command": "b", "to": "n1"},
 ]
 
-# %% name="sloppy-break-it-mutant-disk" tags=["mutant"] property="also break" catalogue="S7"
+# %% name="sloppy-break-it-mutant-disk" tags=["mutant"] property="rules out erased disks" catalogue="S7"
 my_partition = [
     {"at": 150, "do": "lose_disk", "node": "n1"},
     {"at": 160, "do": "crash", "node": "n1"},
@@ -137,6 +140,16 @@ my_partition = [
     {"at": 162, "do": "crash", "node": "n2"},
     {"at": 163, "do": "restart", "node": "n2", "disk": False},
     {"at": 200, "do": "request", "client": "c3", "command": "b", "to": "n1"},
+]
+
+# %% name="sloppy-break-it-mutant-erased-write" tags=["mutant"] property="rules out erased disks" catalogue="S7"
+my_partition = [
+    {"at": 200, "do": "partition", "groups": [["n1", "n2"], ["n3", "n4"]]},
+    {"at": 250, "do": "request", "client": "c2", "command": "b=1", "to": "n3"},
+    {"at": 750, "do": "crash", "node": "n3"},
+    {"at": 760, "do": "restart", "node": "n3", "disk": False},
+    {"at": 770, "do": "partition", "groups": [["n2", "n3"], ["n1", "n4"]]},
+    {"at": 900, "do": "request", "client": "c3", "command": "b", "to": "n3"},
 ]
 
 # %% name="sloppy-break-it-mutant-long" tags=["mutant"] property="sloppy-break-it-par" catalogue="S8"
@@ -159,7 +172,7 @@ import dslab
 
 dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_IS_ZERO, *my_partition],
                      dslab.quorum.handoff.stage(dslab.quorum.handoff.Sloppy), dslab.quorum.handoff.stage(),
-                     seed=1, minutes=15,
+                     seed=1, minutes=15, allowed="crash-recovery",
                      question="which two servers hold the write when it is acknowledged, "
                               "and which two does the read ask?")
 
@@ -168,7 +181,7 @@ import dslab
 
 dslab.judge_schedule("sloppy-break-it", my_partition and [*dslab.quorum.cases.B_IS_ZERO, *my_partition],
                      dslab.quorum.handoff.stage(dslab.quorum.handoff.Sloppy), dslab.quorum.handoff.stage(),
-                     seed=1, par=5, minutes=15)
+                     seed=1, par=5, minutes=15, allowed="crash-recovery")
 
 # %% [markdown] name="stand-in-own-task" tags=["play"]
 # ### Your attack

@@ -476,7 +476,8 @@ Lab(paxos.cases.stage(acceptor=paxos.variants.HastyAcceptor), seed=1, schedule=p
 # ### Exercise: get two values chosen (10 minutes)
 #
 # Fill `my_actions` with faults that make the run above choose both v and w. Under the same faults, correct acceptors
-# must still choose only one value, so erasing a disk doesn't count.
+# must still choose only one value. Nodes may crash, restart or pause, and you may disturb the network, timers and
+# clocks. The check refuses actions that erase a disk (as rejoining does) or make a node lie.
 #
 # Each action is a dictionary in which `"at"` gives the time in ms. These actions may help:
 #
@@ -528,12 +529,27 @@ my_actions = [
     {"at": 70, "do": "crash", "node": "a1"},
 ]
 
-# %% name="paxos-break-it-mutant-disk" tags=["mutant"] property="also break the correct protocol" catalogue="C28"
+# %% name="paxos-break-it-mutant-disk" tags=["mutant"] property="rules out erased disks" catalogue="C28"
 my_actions = [
     {"at": 1, "do": "cut", "source": "p1", "target": "a3"},
     {"at": 42, "do": "crash", "node": "a2"},
     {"at": 44, "do": "restart", "node": "a2", "disk": False},
     {"at": 45, "do": "cut", "source": "p2", "target": "a1"},
+]
+
+# %% name="paxos-break-it-mutant-erased-vote" tags=["mutant"] property="rules out erased disks" catalogue="C28"
+my_actions = [
+    {"at": 25, "do": "link", "source": "p1", "target": "a3", "latency": 100},
+    {"at": 25, "do": "link", "source": "p1", "target": "a1", "latency": 100},
+    {"at": 56, "do": "crash", "node": "a2"},
+    {"at": 57, "do": "restart", "node": "a2", "disk": False},
+]
+
+# %% name="paxos-break-it-mutant-lie" tags=["mutant"] property="rules out nodes that lie"
+my_actions = [
+    {"at": 25, "do": "link", "source": "p1", "target": "a2", "latency": 100},
+    {"at": 26, "do": "cut", "source": "p1", "target": "a3"},
+    {"at": 68, "do": "turn_traitor", "node": "p2", "behaviour": "corrupt", "fields": {"value": "w"}},
 ]
 
 # %% name="paxos-break-it-mutant-long" tags=["mutant"] property="paxos-break-it-par" catalogue="C26"
@@ -548,7 +564,7 @@ import dslab
 
 dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
-                     seed=1, minutes=10,
+                     seed=1, minutes=10, allowed="crash-recovery",
                      question="which message must arrive late, and who must have promised what by then?")
 
 # %% name="paxos-break-it-par" tags=["check"] points=3 title="Does so with at most two actions of your own"
@@ -556,7 +572,7 @@ import dslab
 
 dslab.judge_schedule("paxos-break-it", my_actions and [*dslab.paxos.cases.TWO_BALLOTS, *my_actions],
                      dslab.paxos.cases.stage(acceptor=dslab.paxos.variants.HastyAcceptor), dslab.paxos.cases.stage(),
-                     seed=1, par=4, minutes=10)
+                     seed=1, par=4, minutes=10, allowed="crash-recovery")
 
 # %% [markdown] name="hasty-flexible-task" tags=["play"]
 # ### Does it have to be a majority?

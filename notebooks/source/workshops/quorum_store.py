@@ -410,7 +410,10 @@ Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), 
 # ```
 #
 # A network partition also destroys any messages that are crossing it at that moment. Clients can still reach every
-# replica unless you name them in a group. Don't erase disks, because that breaks even a correct store with R=W=2.
+# replica unless you name them in a group.
+#
+# Nodes may crash, restart or pause, and you may disturb the network, timers and clocks. The check refuses actions that
+# erase a disk (as rejoining does) or make a node lie, because those break even a correct store with R=W=2.
 #
 # Any list that works earns 7 points. To earn all 10, use at most six actions (seven including that first write). The
 # lab below the checks plays your list even if the attack does not work yet.
@@ -451,13 +454,26 @@ my_actions = [
     {"at": 260, "do": "request", "client": "c3", "command": "x", "to": "n2"},
 ]
 
-# %% name="quorum-break-it-mutant-lost-disks" tags=["mutant"] property="also break the correct protocol" catalogue="S7"
+# %% name="quorum-break-it-mutant-lost-disks" tags=["mutant"] property="rules out erased disks" catalogue="S7"
 my_actions = [
     {"at": 150, "do": "crash", "node": "n2"},
     {"at": 151, "do": "crash", "node": "n3"},
     {"at": 160, "do": "restart", "node": "n2", "disk": False},
     {"at": 161, "do": "restart", "node": "n3", "disk": False},
     {"at": 200, "do": "request", "client": "c3", "command": "x", "to": "n2"},
+]
+
+# %% name="quorum-break-it-mutant-erased-write" tags=["mutant"] property="rules out erased disks" catalogue="S7"
+my_actions = [
+    {"at": 200, "do": "request", "client": "c1", "command": "x=1", "to": "n1"},
+    {"at": 232, "do": "partition", "groups": [["n1"]]},
+    {"at": 234, "do": "heal"},
+    {"at": 235, "do": "request", "client": "c2", "command": "x", "to": "n1"},
+    {"at": 266, "do": "partition", "groups": [["n1", "c1", "c2"]]},
+    {"at": 280, "do": "crash", "node": "n1"},
+    {"at": 281, "do": "restart", "node": "n1", "disk": False},
+    {"at": 290, "do": "heal"},
+    {"at": 300, "do": "request", "client": "c3", "command": "x", "to": "n1"},
 ]
 
 # %% name="quorum-break-it-mutant-long" tags=["mutant"] property="quorum-break-it-par" catalogue="S6"
@@ -478,7 +494,7 @@ import dslab
 dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS_ZERO, *my_actions],
                      dslab.quorum.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()),
                      dslab.quorum.abd.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()), seed=1,
-                     minutes=20,
+                     minutes=20, allowed="crash-recovery",
                      question="which replica holds x=1 alone, who reads it there, "
                               "and who repairs it for whom after that?")
 
@@ -488,7 +504,7 @@ import dslab
 dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS_ZERO, *my_actions],
                      dslab.quorum.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()),
                      dslab.quorum.abd.cluster(3, clients=3, latency=10, disk=0).expecting(dslab.linearizable()), seed=1,
-                     par=7, minutes=20)
+                     par=7, minutes=20, allowed="crash-recovery")
 
 # %% [markdown] name="goes-back-own-task" tags=["play"]
 # ### Your attack

@@ -53,8 +53,10 @@ show_source(Truncating.append)
 # ### Exercise: lose a committed entry (20 minutes)
 #
 # Find a *schedule*, that is, a list of actions, that makes three `Truncating` servers violate a property. The correct
-# Raft must satisfy all its properties under the same schedule. Any such schedule earns 7 points, and one with at most
-# three actions earns all 10. The shortest we know of has two.
+# Raft must satisfy all its properties under the same schedule. Nodes may crash, restart or pause, and you may disturb
+# the network, timers and clocks. The check refuses actions that erase a disk (as rejoining does) or make a node lie.
+#
+# Any such schedule earns 7 points, and one with at most three actions earns all 10. The shortest we know of has two.
 #
 # 1. Use *Request* in the lab to write a value at the leader, n1. Pause the run and add a fault: click a server or a
 #    message, or open the *Links* tab.
@@ -110,12 +112,20 @@ my_schedule = [
     {"at": 480, "do": "crash", "node": "n1"},
 ]
 
-# %% name="raft-break-it-mutant-lost-disk" tags=["mutant"] property="also break the correct protocol" catalogue="C9"
+# %% name="raft-break-it-mutant-lost-disk" tags=["mutant"] property="rules out erased disks" catalogue="C9"
 my_schedule = [
     {"at": 400, "do": "cut", "source": "n1", "target": "n3"},
     {"at": 420, "do": "request", "command": "x=1", "to": "n1"},
     {"at": 600, "do": "crash", "node": "n2"},
     {"at": 610, "do": "restart", "node": "n2", "disk": False},
+]
+
+# %% name="raft-break-it-mutant-erased-copy" tags=["mutant"] property="rules out erased disks" catalogue="C9"
+my_schedule = [
+    {"at": 420, "do": "request", "command": "x=1", "to": "n1"},
+    {"at": 460, "do": "crash", "node": "n1"},
+    {"at": 470, "do": "crash", "node": "n3"},
+    {"at": 471, "do": "restart", "node": "n3", "disk": False},
 ]
 
 # %% name="raft-break-it-mutant-long" tags=["mutant"] property="raft-break-it-par" catalogue="C12"
@@ -130,14 +140,14 @@ my_schedule = [
 import dslab
 
 dslab.judge_schedule("raft-break-it", my_schedule, dslab.raft.cluster(3, server=dslab.raft.variants.Truncating),
-                     dslab.raft.cluster(3), seed=7, minutes=20,
+                     dslab.raft.cluster(3), seed=7, minutes=20, allowed="crash-recovery",
                      question="which entry is acknowledged, and what can still reach its holders?")
 
 # %% name="raft-break-it-par" tags=["check"] points=3 title="It has at most three actions"
 import dslab
 
 dslab.judge_schedule("raft-break-it", my_schedule, dslab.raft.cluster(3, server=dslab.raft.variants.Truncating),
-                     dslab.raft.cluster(3), seed=7, par=3, minutes=20)
+                     dslab.raft.cluster(3), seed=7, par=3, minutes=20, allowed="crash-recovery")
 
 # %% [markdown] name="deleting-reading" tags=["reading"]
 # ### Reading
@@ -748,6 +758,17 @@ class Installing(raft.practice.Follower):
         self.log = self.after(m.last_index) if self.term_at(m.last_index) == m.last_term else []
         self.snapshot = {"index": m.last_index, "term": m.last_term, "state": m.state}
         self.load()
+        self.send(sender, raft.Appended(self.term, True, m.last_index))
+
+# %% name="cut-the-log-mutant-compares-last-entry" tags=["mutant"] property="Which of your entries"
+class Installing(raft.practice.Follower):
+    def on_install_snapshot(self, sender, m):
+        if not self.follow(sender, m):
+            return
+        if m.last_index > self.commit_index:
+            self.log = self.after(m.last_index) if self.log and self.log[-1].term == m.last_term else []
+            self.snapshot = {"index": m.last_index, "term": m.last_term, "state": m.state}
+            self.load()
         self.send(sender, raft.Appended(self.term, True, m.last_index))
 
 # %% name="cut-the-log-check" tags=["check"] points=4 title="A follower catches up and loses nothing"
