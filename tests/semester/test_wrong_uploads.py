@@ -168,6 +168,7 @@ def test_no_wrong_file_becomes_a_final_mark(course, platform):
         ([blackboard("good", "hw1.ipynb"), blackboard("zip", ""), blackboard("zip", "a.zip")], ["", "the zip file"]),
         ([blackboard("text", ""), blackboard("text", "a.pdf"), blackboard("text", "b.pdf")], ["this is not a"]),
         ([canvas("good", "hw1.ipynb"), canvas("json", "hw1.json")], ["", "the name of this notebook"]),
+        ([blackboard("receipt", "")], ["the download has Blackboard's receipt"]),
         (["anna.ipynb", "marks_2026_10_30.csv"], [""]),
         (["anna/lab_1_2_a.ipynb", "anna/lab_1_3_data.csv", "ben/hw1.ipynb"], ["", ""]),
     ],

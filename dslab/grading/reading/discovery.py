@@ -302,7 +302,8 @@ def _other_uploads(places: Iterable[PurePath], hand_ins: Collection[PurePath], l
         upload = split_upload(place.name)[0]
         if not upload or place.name.startswith(".") or (place.parent, upload) in uploads:
             continue
-        if (place.parent, upload[0]) in downloads or (place.parent == level and _DOCUMENT.match(place.name)):
+        is_likely = not hand_ins or _DOCUMENT.match(place.name)  # a later download may have only wrong files
+        if (place.parent, upload[0]) in downloads or (place.parent == level and is_likely):
             chosen[place.parent, upload] = place
     return list(chosen.values())
 
