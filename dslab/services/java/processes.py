@@ -17,6 +17,8 @@ from .jars import Progress
 # A quarter of a start went into verifying the server's own classes, and into full collections while they load.
 _QUICK_START = ("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
                 "-XX:MetaspaceSize=96m")
+# By default, glibc reserves up to eight arenas of 64 MB per core, which exceeds `ulimit -v` on a large server.
+_FEW_ARENAS = {"MALLOC_ARENA_MAX": "2"}
 
 
 class JavaProcesses:
@@ -38,7 +40,8 @@ class JavaProcesses:
         (self._keeper.folder / f"{member}.properties").write_text(lines)
 
     def start(self, member: str) -> None:
-        self._keeper.start(member, [*self._java, self._main, f"./{member}.properties"], runtime.locale_for_java())
+        variables = runtime.locale_for_java() | _FEW_ARENAS
+        self._keeper.start(member, [*self._java, self._main, f"./{member}.properties"], variables)
 
     def crash(self, member: str) -> None:
         self._keeper.signal(member, signal.SIGKILL)

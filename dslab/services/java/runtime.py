@@ -18,7 +18,8 @@ from dslab.extras import unfinished_mark
 from dslab.places import ROOT
 
 SETTINGS = ("JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS", "JDK_JAVA_OPTIONS", "CLASSPATH")  # variables that would change a run
-SMALL = ("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xss512k", "-XX:-UsePerfData")  # quick to start, no files
+SMALL = ("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xss512k", "-XX:-UsePerfData",  # quick to start, no files
+         "-XX:CompressedClassSpaceSize=64m")  # the default reserves 1 GB of address space, which `ulimit -v` counts
 _IN_WHEEL = "java-runtime/bin/java"
 
 
