@@ -27,10 +27,12 @@ CALL = re.compile(r'show_without\(([\w.]+), "(\w+)"')
 AMISS = """(height) => {
   const root = document.querySelector('.dslab-proof'), text = root.querySelector('.ds-proof-lines');
   const line = text.querySelector('.is-false'), raw = text.textContent.match(/[$`]|\\\\\\w\\w+|\\*\\*/g);
+  const about = root.querySelector('.ds-proof-about');
   return [root.offsetHeight > height && `${root.offsetHeight} px high`, raw && `not rendered: ${raw}`,
     [...root.querySelectorAll('.ds-transport')].some(row => row.scrollWidth > row.clientWidth) && 'controls are cut',
     ...[...root.querySelectorAll('.ds-switch-face')].map(
       face => face.scrollWidth > face.clientWidth && `${face.textContent} is cut`),
+    about.scrollHeight > about.clientHeight && 'the chosen switch is cut',
     !line && 'no red line', line?.offsetHeight > text.clientHeight && 'the red line is cut',
     text.querySelectorAll(`[data-line="${line?.dataset.line}"]`).length > 1 && `${line.dataset.line} is ambiguous`];
 }"""

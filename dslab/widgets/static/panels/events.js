@@ -274,21 +274,31 @@ export function createPrintTable(ctx) {
  */
 export function frameTables({ store, spec }, frame, withDraft) {
   const { messages } = store.trace;
-  const inFirstColumns = (node, name) => (name === "role" || name === "term") && name in node.fields;
-  const present = (name) => [...frame.nodes.values()].some((node) => !inFirstColumns(node, name) && tableValue(node.state[name]) !== "");
-  const fields = [...new Set([...frame.nodes.values()].flatMap((node) => Object.keys(node.state)))].filter(present);
-  const views = new Map([...frame.nodes.values()].map((node) => [node, nodeView(node, frame, store.trace, spec)]));
-  const eras = new Set([...views.values()].filter((view) => view.term !== null).map((view) => view.era));
-  const eraColumn = (text) => (spec.servers.every((id) => frame.nodes.get(id).plain) ? [] : [text]);
-  const nodes = new Map([...views].map(([node, view]) => [node.id, [node.id, withDraft({ id: node.id, name: view.line }).name,
-    ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]]));
+  const tableOf = (nodes) => nodeTable(nodes.map((node) => [node, nodeView(node, frame, store.trace, spec)]), spec, withDraft);
+  const nodes = [...frame.nodes.values()];
   const flying = new Map(frame.flying.map((k) => [String(k), [messageWords(store.trace, k), messages.from(k), messages.to(k),
     messages.dueUs(k) === null ? "" : durationText(Math.max(0, messages.dueUs(k) - frame.time_us)), plainText(messages.gloss(k))]]));
-  const names = ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))];
+  // Servers and clients have different fields, and a single table with all of them would be too wide for a laptop.
   return {
-    nodes: { title: clusterName(frame), names, rows: nodes },
+    servers: { title: clusterName(frame), ...tableOf(nodes.filter((node) => node.kind === "server")) },
+    clients: { title: "Clients", ...tableOf(nodes.filter((node) => node.kind !== "server")) },
     flying: { title: "In transit", names: ["Message", "From", "To", "Arrives in", "Says"], rows: flying },
   };
+}
+
+/** The headings and rows for pairs of a node and its view. A field gets a column only if some node has a value for it. */
+function nodeTable(views, spec, withDraft) {
+  const nodes = views.map(([node]) => node);
+  const inFirstColumns = (node, name) => (name === "role" || name === "term") && name in node.fields;
+  const present = (name) => nodes.some((node) => !inFirstColumns(node, name) && tableValue(node.state[name]) !== "");
+  const fields = [...new Set(nodes.flatMap((node) => Object.keys(node.state)))].filter(present);
+  const eras = new Set(views.filter(([, view]) => view.term !== null).map(([, view]) => view.era));
+  const hasEras = eras.size || nodes.some((node) => node.kind === "server" && !node.plain);
+  const eraColumn = (text) => (hasEras ? [text] : []);
+  const rows = new Map(views.map(([node, view]) => [node.id, [node.id, withDraft({ id: node.id, name: view.line }).name,
+    ...eraColumn(valueText(view.term ?? "")), ...fields.map((name) => tableValue(node.state[name]))]]));
+  const names = ["Node", "State", ...eraColumn([...eras].join(", ") || "term"), ...fields.map((name) => fieldName(name, spec))];
+  return { names, rows };
 }
 
 function tableValue(value) {

@@ -50,9 +50,9 @@ export function createTableView(ctx, handlers) {
       { class: "ds-table", role: "grid" },
       ...["caption", "thead", "tbody"].map((tag) => h(doc, tag, {})),
     );
-  const [nodes, flying] = [grid(), grid()];
+  const [servers, clients, flying] = [grid(), grid(), grid()];
   const none = h(doc, "p", { class: "ds-quiet" }, "No message is in transit.");
-  const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view" }, nodes, flying, none);
+  const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view" }, servers, clients, flying, none);
   /** @type {(kind: string, id: string | number) => HTMLElement} */
   const headOf = (kind, id) => [...el.querySelectorAll("th")].find(({ dataset }) => dataset[kind] === String(id));
   /** @type {Parameters<Stage["update"]>[0]} */
@@ -66,7 +66,9 @@ export function createTableView(ctx, handlers) {
     if (look === drawn && store.playing) return;
     drawn = look;
     const tables = frameTables(ctx, frame, partition.withDraft);
-    fillGrid(nodes, "node", tables.nodes);
+    fillGrid(servers, "node", tables.servers);
+    fillGrid(clients, "node", tables.clients);
+    clients.hidden = !tables.clients.rows.size;
     fillGrid(flying, "message", tables.flying);
     none.hidden = !flying.toggleAttribute("hidden", !frame.flying.length);
     if (!el.querySelector("[tabindex='0']")) headOf("node", roving).tabIndex = 0;
