@@ -21,7 +21,8 @@ from dslab.marks.time_zones import CourseZone
 Data = dict[str, Any]
 _UNITS = ("days", "hours", "minutes")
 _SHORT = {"d": "days", "h": "hours", "hour": "hours", "m": "minutes", "min": "minutes", "minute": "minutes"}
-_CLOCK = re.compile(r"(?i)\d\d?(:\d\d){1,2}( ?[a-z]{1,4})?|\d\d?(\.\d\d)? ?([ap]m|uhr)")
+_CLOCK = re.compile(r"(?i)(\d\d?(:\d\d){1,2}|\d\d?([.:]\d\d){0,2} ?([ap]\.?m\.?|uhr))"
+                    r"( ?[a-z]{1,4}| [a-z]+/\S+| ?(utc|gmt)?[+-][\d:]+)?")  # a time of day, and its zone
 _DATE = re.compile(r"(?<![\d\w])20\d\d(?![\d@])|\d[./-]\d+[./-]\d")
 
 # In seconds: two units, and the error from dropping the smaller ones and from a change of the clocks.
@@ -99,8 +100,7 @@ def _until(table: Listing, row: int) -> str:
     if not _CLOCK.fullmatch(clock) or not _DATE.search(date) or ":" in date:
         raise GradebookError(f"{table.where(row)}: the date and time of day cannot be combined unambiguously; write "
                              "them as 2026-03-31 and 23:59")
-    clock = re.sub(r"(?i) ?(uhr|h)$", "", clock).replace(".", ":")
-    return f"{date} " + (clock if ":" in clock else re.sub(r"\d+", r"\g<0>:00", clock))
+    return f"{date} {clock}"
 
 
 def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:

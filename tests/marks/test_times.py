@@ -2,11 +2,14 @@
 
 import random
 from datetime import datetime, timedelta
+from pathlib import Path
 from zoneinfo import ZoneInfo
 
 import pytest
 
+from dslab.commands.main import main
 from dslab.marks.platforms.times import read_time
+from tests.marks.test_moodle import report
 
 DATES = [
     "%Y-%m-%d",
@@ -138,3 +141,14 @@ def test_the_hour_and_the_zone_are_kept(text, expected):
 def test_a_refusal_names_its_cause(text, cause):
     with pytest.raises(ValueError, match=cause):
         read_time(text)
+
+
+@pytest.mark.parametrize("clock", ["5 p.m.", "5.00pm", "17 Uhr", "5 pm EST", "17:00 Europe/Berlin", "17:00+01:00"])
+def test_an_extension_keeps_the_hour_from_a_column_of_its_own(clock, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    report(Path("R"), {"ekanna_LATE_1_7_hw": 5}, 9)
+    Path("class.csv").write_text("Student,ID,SIS Login ID,Section,W (5)\nAnna Ek,1,s1,A,\n")
+    Path("later.csv").write_text(f"login,until,time\ns1,2026-11-02,{clock}\n")
+    line = "gradebook R class.csv --column W --out F.csv --due 2026-10-30 --late-penalty 10 --extensions later.csv"
+    main([*line.split(), "--time-zone", "Europe/Berlin"])
+    assert "s1: due 2026-11-02 17:00" in "".join(capsys.readouterr())
