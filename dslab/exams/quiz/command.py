@@ -62,6 +62,11 @@ class Job:
         """Whether there is a hand-in that the result is not from."""
         return bool(self.versions) and self.result.get("fingerprint") != self.fingerprint
 
+    def may_fill(self, gaps: int) -> bool:
+        """Whether a new hand-in, or what a stopped run drew from one, may add to a sheet that lacks some questions."""
+        drawn = len(self.result["drawn"]["questions"]) if self.result else 0
+        return gaps > 0 and (self.has_new_code or drawn > BUILDS[self.build].questions - gaps)
+
 
 def write_class(
     options: argparse.Namespace, students: Sequence[Student], syllabus: Syllabus
@@ -73,7 +78,9 @@ def write_class(
         folder = Folder(options.out)
         builds, jobs = _jobs(options, students, folder, syllabus)
         before = _missing(folder, students)
+        kept = set(before) - _not_sat_yet(options, students)
         due = [job for job in jobs if job.has_new_code and job.build in before.get(job.student, builds)]
+        due = [job for job in due if job.student not in kept]
         try:
             layers = layers_here([*options.hand_ins, options.out], options.allow_reduced) if due else ()
         except UsageError as error:
@@ -82,7 +89,7 @@ def write_class(
         failed = _draw_all(due, folder.seed, out, layers, options.workers or default_workers()) if due else {}
         drawn = {student: list[Any]() for student in students if student in before or student not in failed}
         for job in jobs:
-            if job.result and job.student in drawn:
+            if job.result and job.student in drawn and job.student not in kept:
                 drawn[job.student].append((job.result["drawn"], job.result["files"]))
         cover = {name: text for name in FIELDS if (text := getattr(options, name)) is not None}
         if drawn:
@@ -98,9 +105,22 @@ def write_class(
                 f"with the new code for {some([*added, *renewed])}.",
                 file=sys.stderr,
             )
-    for line in _remarks(jobs, after, renewed, failed):
+    unused = [job for job in jobs if job.student in kept and job.may_fill(after[job.student].count(job.build))]
+    for line in _remarks(jobs, after, renewed, failed, unused):
         print(line, file=sys.stderr)
     return folder, len(drawn) - len(renewed), added, int(bool(failed))
+
+
+def _not_sat_yet(options: argparse.Namespace, students: Sequence[Student]) -> set[Student]:
+    """Return the students whose sheets may be replaced. Only the lecturer can know that a sheet has not been sat."""
+    if (names := getattr(options, "not_sat_yet", None)) is None:
+        return set()
+    if unknown := [name for name in names if name not in {student.called for student in students}]:
+        raise ExamError(
+            f'--not-sat-yet: "{visible(unknown[0], 80)}" is not in {options.students}; name students as this command '
+            f'does, such as "{students[0].called}"'
+        )
+    return {student for student in students if not names or student.called in names}
 
 
 def _jobs(
@@ -221,7 +241,11 @@ def _draw(job: Job, processes: Processes, seed: str, layers: Sequence[str]) -> D
 
 
 def _remarks(
-    jobs: Sequence[Job], missing: Mapping[Student, list[str]], renewed: Sequence[str], failed: Mapping[Student, str]
+    jobs: Sequence[Job],
+    missing: Mapping[Student, list[str]],
+    renewed: Sequence[str],
+    failed: Mapping[Student, str],
+    unused: Sequence[Job],
 ) -> Iterator[str]:
     """Yield a line on each student who needs the lecturer's attention, and on what to do."""
     for job in jobs:
@@ -231,7 +255,12 @@ def _remarks(
                 f"{job.student.called} handed in {names}; the quiz uses {visible(job.result['hand_in'], 120)}. If "
                 "another one was graded, remove this one and choose a new folder."
             )
-        if lacking := missing.get(job.student, []).count(job.build):
+        if job in unused:
+            yield (
+                f"{job.student.called}: the incomplete sheet was kept because it may have been sat, although there is "
+                f"a newer or unused hand-in of {job.build}."
+            )
+        elif lacking := missing.get(job.student, []).count(job.build):
             problem = job.result["drawn"]["problem"] if job.result else "no hand-in was found"
             problem = problem[:1].upper() + problem[1:]
             most = BUILDS[job.build].questions
@@ -241,8 +270,9 @@ def _remarks(
             )
     if any(missing.values()):
         yield (
-            "If a late or corrected hand-in arrives before the quiz, run this command again with it. Otherwise, hold "
-            "an oral defence: `grade` will ask for its points, and the mark remains provisional until then."
+            "To use a late or corrected hand-in, run this command again with it, and add --not-sat-yet followed by "
+            "the students who have not sat the quiz. Otherwise, hold an oral defence: `grade` will ask for its points, "
+            "and the mark remains provisional until then."
         )
     for name in renewed:
         yield f"{name}: the quiz has gained questions and has a new code, so destroy any earlier printout."

@@ -119,7 +119,7 @@ def test_repeating_adds_late_work_and_extra_time_and_runs_nothing_twice(tmp_path
     first = exams(tmp_path)
     runs.clear()
     hand_in(tmp_path / "in", {"anna": f"changed = True\n{STORE}", "ben": STORE, "dora": ""})
-    assert quiz(tmp_path, ["anna", "ben", "cem", "dora"]) == 0
+    assert quiz(tmp_path, ["anna", "ben", "cem", "dora"], "--not-sat-yet") == 0
     assert "ben: the quiz has gained questions" in capsys.readouterr().err
     assert quiz(tmp_path, ["ben"], "--minutes", 25) == 0
     assert capsys.readouterr().err == ""
@@ -138,7 +138,7 @@ def test_a_late_build_joins_the_one_that_was_drawn_before(tmp_path, runs):
     hand_in(
         tmp_path / "in", {"anna": (Path(__file__).parents[2] / "builds/raft/right_figure_two.py").read_text()}, RAFT
     )
-    assert quiz(tmp_path, ["anna"]) == 0
+    assert quiz(tmp_path, ["anna"], "--not-sat-yet") == 0
     now = exams(tmp_path)["anna"]
     assert (parts(first), parts(now), runs) == ([0, 0, 0, 3, 3], [3] * 5, ["anna"] * 2)
     assert now["questions"][3:] == first["questions"][3:]
@@ -152,7 +152,7 @@ def test_a_failure_of_the_generator_is_named_and_tried_again(tmp_path, runs, mon
     hand_in(tmp_path / "in", {"anna": STORE})
     assert quiz(tmp_path, ["anna"]) == 0
     assert "KeyError" in line_on("anna", capsys.readouterr().err)
-    assert quiz(tmp_path, ["anna"]) == 0
+    assert quiz(tmp_path, ["anna"], "--not-sat-yet") == 0
     assert runs == ["anna"] * 2 and parts(exams(tmp_path)["anna"]) == [0, 0]
 
 
@@ -162,8 +162,60 @@ def test_a_worse_hand_in_keeps_no_later_build_out(tmp_path, monkeypatch):
     )
     for build, questions in [(RAFT, "2"), (RAFT, "1"), (QUORUM, "2")]:
         hand_in(tmp_path / "in", {"anna": questions}, build)
-        assert quiz(tmp_path, ["anna"], "--builds", RAFT, QUORUM) == 0
+        assert quiz(tmp_path, ["anna"], "--builds", RAFT, QUORUM, "--not-sat-yet") == 0
     assert parts(exams(tmp_path)["anna"]) == [3, 3, 0, 3, 3]
+
+
+@pytest.fixture
+def late_rafts(tmp_path, monkeypatch):
+    """Anna and Ben have sheets on the store alone, and their Rafts have arrived since."""
+    monkeypatch.setattr(
+        command.Processes, "call", lambda _, __, code, *___: drawn(code.build, int(code.files["answer.py"]))[0]
+    )
+    hand_in(tmp_path / "in", {"anna": "2", "ben": "2"})
+    assert quiz(tmp_path, ["anna", "ben"], "--builds", RAFT, QUORUM) == 0
+    hand_in(tmp_path / "in", {"anna": "3", "ben": "3", "cem": "3"}, RAFT)
+
+
+def test_a_rerun_after_the_sitting_changes_no_sheet_key_or_mark(tmp_path, late_rafts, capsys):
+    def points():
+        assert main(["grade", str(table), "--assignment", str(tmp_path / "quiz"), "--out", str(tmp_path / "R")]) == 0
+        return [hand_in["points"] for hand_in in json.loads((tmp_path / "R/results.json").read_bytes())["hand_ins"]]
+
+    table = tmp_path / "quiz/answers.csv"
+    questions = exams(tmp_path)["anna"]["questions"][3:]
+    keys = [part["key"][0] for question in questions for part in question["solution"]["parts"]]
+    table.write_text(table.read_text("utf-8-sig").replace(",,,,,,", "," + ",".join(keys)))
+    files = {path: path.read_bytes() for path in [table, *tmp_path.glob("quiz/**/anna.*")]}
+    first = points()
+    capsys.readouterr()
+    assert quiz(tmp_path, ["anna", "ben", "cem"]) == 0
+    said = capsys.readouterr().err
+    assert f"newer or unused hand-in of {RAFT}" in line_on("anna", said) and "--not-sat-yet" in said
+    assert files == {path: path.read_bytes() for path in files}
+    assert points() == [*first, 0] and first[0] == 12
+    assert parts(exams(tmp_path)["cem"]) == [3, 3, 3, 0, 0]
+
+
+def test_only_the_named_students_sheets_are_replaced(tmp_path, late_rafts, capsys):
+    first = exams(tmp_path)
+    assert quiz(tmp_path, ["anna", "ben"], "--not-sat-yet", "bne") == 2
+    assert '"bne" is not in' in capsys.readouterr().err
+    assert quiz(tmp_path, ["anna", "ben"], "--not-sat-yet", "ben") == 0
+    assert exams(tmp_path)["anna"] == first["anna"] and parts(exams(tmp_path)["ben"]) == [3] * 5
+
+
+def test_what_a_stopped_run_drew_replaces_no_sheet_later(tmp_path, late_rafts, monkeypatch, capsys):
+    def interrupt(*_, **__):
+        raise KeyboardInterrupt
+
+    first = exams(tmp_path)
+    with monkeypatch.context() as patch:
+        patch.setattr(command, "write_quizzes", interrupt)
+        assert quiz(tmp_path, ["anna", "ben"], "--not-sat-yet") == 130
+    capsys.readouterr()
+    assert quiz(tmp_path, ["anna", "ben"]) == 0
+    assert exams(tmp_path) == first and "was kept" in line_on("anna", capsys.readouterr().err)
 
 
 def test_a_stall_of_the_machine_is_no_endless_loop():
