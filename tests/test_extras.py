@@ -1,5 +1,6 @@
 """Packages at their first use: real installers, a small course, and an index that is a folder of made-up wheels."""
 
+import importlib
 import os
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ import zipfile
 
 import pytest
 
+from dslab import extras
 from dslab.commands import pins
 from dslab.commands.environment import Environment
 from dslab.commands.link import link_content, python_path
@@ -137,3 +139,9 @@ def test_every_extra_has_its_bounds_and_its_pins():
     pinned = set(map(pins.package_of, pins.read_pins(ROOT / "requirements.txt")))
     for name, extra in EXTRAS.items():
         assert set(map(pins.package_of, pins.for_extra(Environment().metadata(), name))) == {*extra.packages} <= pinned
+
+
+def test_a_program_that_only_imports_ipykernel_gets_a_plain_line(capsys):
+    importlib.import_module("ipykernel")  # as the build does
+    extras._progress_line("Installing gRPC.")("Installed gRPC.")
+    assert capsys.readouterr() == ("", "Installing gRPC.\n")

@@ -130,9 +130,11 @@ def _install(name: str) -> str:
 
 def _progress_line(text: str) -> Callable[[str], None]:
     """Show a line, and return what changes it. Below a cell it is not saved; in a terminal it does not change."""
-    if "ipykernel" in sys.modules:
+    if "ipykernel" in sys.modules:  # the build and the grader import it too, without running in a kernel
         from dslab.widgets.note import changing_note
+        from dslab.widgets.shell import notebook_shell
 
-        return changing_note(text)
+        if notebook_shell():
+            return changing_note(text)
     print(text, file=sys.stderr, flush=True)
     return lambda _: None
