@@ -25,7 +25,7 @@ from dslab.authoring.folders import LESSON, NOTEBOOKS, OPENING, folder_of, noteb
 from dslab.authoring.generated import record_numbers, renew_files, showing_contents, stale_sources
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.names import breaches
-from dslab.authoring.new_part import write_new_part
+from dslab.authoring.new_part import hidden_check_warnings, write_new_part
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.outline import OUTLINE
@@ -247,6 +247,8 @@ def _do(path: Path, options: argparse.Namespace) -> bool:
     # An older section in one file borrows today's part.toml files, which quote today's lessons.
     parts = [part for part in parts_of(source) if path.is_dir() or not part.folder]
     for sentence in (stale for part in parts for stale in stale_quotations(part)):
+        print(f"warning: {sentence}", file=sys.stderr)
+    for sentence in (warning for part in parts for warning in hidden_check_warnings(part)):
         print(f"warning: {sentence}", file=sys.stderr)
     if options.check:
         problems = _check(source, handout, options.all_mutants)

@@ -7,14 +7,17 @@ import re
 from pathlib import Path
 from string import Template
 
+from dslab.authoring.cells import short_name
 from dslab.authoring.course import PART_NAME
 from dslab.authoring.folders import LESSON, all_sources_in, is_workshop, notebook_name
+from dslab.authoring.parts import Part
 from dslab.authoring.settings import suggestion
 from dslab.outputs import replace_file
 from dslab.terminal import command_line
 
 LONGEST_NAME = 40  # a cell's id begins with it, and has at most 64 characters
 _CELL_NAME = re.compile(r'(?m)^# %%.*?\bname="(.+?)"')
+_DRAFT = re.compile(r"dslab_given\.WHAT_IF|Repaired\(Faulty\)")  # its lab or its stub; the lecturer may rewrite either
 _SETTINGS = """# Fill in what applies. The build adds the number, and dslab/docs/adapting.md lists all keys.
 # summary = "One sentence for the list of parts."
 # topics = "its entry in the table of topics"
@@ -57,6 +60,20 @@ def write_new_part(folder: Path, place: str, template_file: Path | None = None) 
         replace_file(section / name / "part.toml", _SETTINGS)
     return (f"{module}: written\n{section / name / LESSON}: written\nIn {folder / 'source' / 'course.toml'}, {step}. "
             f'Then run "{command_line("build --changed")}".')
+
+
+def hidden_check_warnings(part: Part) -> list[str]:
+    """Return a warning for each exercise that a lab drafted, if it counts for marks without a hidden check."""
+    if part.elective or not any(_DRAFT.search(cell.text) for cell in part.cells):
+        return []
+    guarded = {cell.exercise for cell in part.cells if cell.is_code("hidden")}
+    return [
+        f'{short_name(part.file)}: the exercise "{cell.exercise}" was made from a lab and counts for marks, but has '
+        "no hidden check, so an answer that hard-codes the final state can earn full points. Add a hidden check with "
+        "other requests or values, or list the part as `elective` in course.toml"
+        for cell in part.cells
+        if cell.is_code("exercise") and cell.exercise not in guarded
+    ]
 
 
 def _section_folder(folder: Path, name: str) -> Path:

@@ -172,6 +172,27 @@ def test_an_answer_may_block_while_the_coordinator_stays_down(tmp_path):
     assert not search(type("Deaf", (transfer.Patient,), {"on_decision": lambda *_: None})).passed
 
 
+HIDDEN_CHECK = """
+# %% name="mine-hidden" tags=["hidden"] points=1 title="Another run"
+assert dslab_given.search(Repaired).passed, "the hidden run fails"
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("setting", "more_cells", "warns"), [("", "", True), ('elective = ["mine"]', "", False), ("", HIDDEN_CHECK, False)]
+)
+def test_check_warns_while_the_part_counts_without_a_hidden_check(tmp_path, capsys, setting, more_cells, warns):
+    written_search(bank(), tmp_path)
+    lesson = tmp_path / "source/11_repairs/mine/lesson.py"
+    lesson.write_text(re.sub(r"    pass  #.*", body(MODELS["bank"]), lesson.read_text("utf-8")) + more_cells, "utf-8")
+    (tmp_path / "source/course.toml").write_text(f'[[section]]\nname = "11-repairs"\nparts = ["mine"]\n{setting}')
+    assert cli.main(["--notebooks", str(tmp_path)]) == 0
+    capsys.readouterr()
+    assert cli.main(["--check", "--notebooks", str(tmp_path)]) == 0
+    assert ('"mine" was made from a lab and counts for marks' in capsys.readouterr().err) == warns
+
+
 def test_students_repair_the_class_that_the_cell_names_unless_another_is_chosen():
     assert send(bank(), "part")["node"] == "n2"
     assert "SERVERS = ['n1']" in send(bank(), "part", node="n1")["source"]
