@@ -112,8 +112,8 @@
 # The search never forces a timer to fire early, and a clock jump does not shift a pending timer. A lease can therefore
 # be safe here, but only if it allows for every row of this table.
 #
-# Clients collide in every fifth run. In those runs, the search sets up *races*, in which the outcome depends on the
-# order of a few messages. Check your design against each kind:
+# Clients collide in about one run in five. In those runs, the search sets up *races*, in which the outcome depends on
+# the order of a few messages. Check your design against each kind:
 #
 # - A reply arrives after its recipient has begun a new attempt.
 # - A reply arrives after its recipient has restarted and asked again.
@@ -121,6 +121,7 @@
 # - Only one server has a write. One client reads from that server, and then another reads from a different one.
 # - A server answers a client, and then the other servers don't hear from it.
 # - A server is cut off with requests outstanding, and returns just after another has taken over.
+# - A server misses the first step of another's attempt but receives the second, while its own attempt is still open.
 # - A message arrives twice, or after a newer one.
 # - A client retries a completed request at another server, or its old request arrives after its next one.
 #

@@ -5,11 +5,12 @@ from collections import defaultdict
 
 import pytest
 
-from dslab import Node
+from dslab import Network, Node, System, at, simulate
 from dslab.project.briefs import BRIEFS
-from dslab.project.guarantees import Broken
+from dslab.project.faults import CLIENTS, SERVERS, VIEWERS, Scenario
+from dslab.project.guarantees import Broken, broken_in
 from dslab.project.reference import Reference, serving
-from dslab.project.runs import simulated
+from dslab.project.runs import Run, simulated
 from dslab.project.safety import races, saved
 from dslab.project.safety.search import SAFETY_RUNS, FailingRun, draw_run
 from dslab.project.service_file import FromFile
@@ -20,7 +21,7 @@ AUCTION = FromFile(WORKED / "auction.py")
 
 
 def numbers_of(race):
-    return range(3, SAFETY_RUNS, 5)[(races.RACES.index(race) - 1) % len(races.RACES) :: len(races.RACES)]
+    return [number for number in range(1, SAFETY_RUNS + 1) if draw_run("1", number).steer.args[0] is race]
 
 
 @pytest.mark.slow
@@ -30,6 +31,7 @@ def numbers_of(race):
         (races.OldReply, "seats", "old_promise"),
         (races.ForgottenReply, "seats", "promise_in_memory"),
         (races.UnheardWinner, "seats", "last_not_highest"),
+        (races.SkippedStep, "seats", "accept_keeps_promise"),
         (races.PartialStep, "quorums", "no_write_back"),
         (races.ReplyAfterRestart, "quorums", "calls_reused"),
         (races.Duplicates, "chain", "updates_overtake"),
@@ -68,10 +70,33 @@ def test_the_races_alone_catch_all_bugs_of_the_designs_unlike_raft():
     assert [name for name, design in race_bugs().items() if not is_caught(name, design, "2", only_races=True)] == []
 
 
-@pytest.mark.parametrize("number", range(len(races.RACES)))
-def test_a_saved_race_has_the_same_events(number, tmp_path):
+@pytest.mark.parametrize(("bug", "buyers"), [("accept_keeps_promise", ["c3", "c2"]), ("", ["c2", "c2"])])
+def test_the_judge_rejects_a_seat_sold_twice_by_an_acceptor_that_keeps_its_old_promise(bug, buyers):
+    """n3 accepts n2's ballot without having seen its Prepare, and then overwrites it with its own lower one."""
+    server, brief, _ = unlike_raft("seats", bug)
+    schedule = [
+        at(0, "request", client="c3", to="n3", command="buy s1"),
+        at(0, "cut", source="n2", target="n3"),
+        at(0, "delay_next", source="n1", target="n3", latency=35),
+        at(7, "request", client="c2", to="n2", command="buy s1"),
+        at(20, "mend", source="n2", target="n3"),
+        at(20, "cut", source="n2", target="n1"),
+        at(35, "cut", source="n2", target="n3"),
+    ]
+    system = System(server, 3, clients=len(CLIENTS), network=Network(latency=5), disk=0)
+    scenario = Scenario("sold twice", 1, more=[*schedule, at(260, "heal")])
+    reads = [
+        at(scenario.last_read, "request", "read", to=node, client=client) for node, client in zip(SERVERS, VIEWERS)
+    ]
+    run = Run(scenario, system, simulate(system, seed=1, schedule=[*scenario.more, *reads], until=scenario.end))
+    assert [operation["result"] for operation in run.trace.history[:2]] == buyers
+    assert ("true answers" in broken_in(run, brief)) if bug else broken_in(run, brief) == {}
+
+
+@pytest.mark.parametrize(("number", "race"), list(enumerate([*races.RACES, races.SkippedStep])))
+def test_a_saved_race_has_the_same_events(number, race, tmp_path):
     server, brief, _ = unlike_raft("quorums")
-    run = simulated(server, brief, races.draw_race("1", number))
+    run = simulated(server, brief, races.draw_race("1", number, [race]))
     file = saved.save([FailingRun(number, "session", run.scenario, Broken("", 0))], tmp_path)
     again = simulated(server, brief, saved.read(file)["session"])
     assert again.trace.history == run.trace.history

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
 from functools import partial
 from random import Random
 
@@ -183,10 +184,36 @@ class Handover(Interceptor):
                 self.do(1, "cut", source=peer, target=server)
 
 
+class SkippedStep(Interceptor):
+    """The two steps of a server's exchange reach different peers, so its rival sees the second without the first.
+
+    The rival is waiting for replies to its own call meanwhile, and gets them once the winner has answered.
+    """
+
+    bridge = 0
+
+    def begin(self) -> None:
+        self.second_steps: set[type] = set()  # what servers send when they receive a reply
+        self.quiet = self.random.choice([150, 300])
+
+    def see(self, sent: Sent) -> None:
+        link = sent.source, sent.target
+        if sent.is_answer and not sent.call and sent.source != self.left:
+            self.silence(sent.source, self.quiet)
+        elif sent.is_internal and sent.call and sent.call.call:
+            self.second_steps.add(sent.kind)
+            if link == (self.right, self.middle):
+                self.hold(sent, 600)
+        elif sent.is_internal and sent.call and sent.target == self.left:
+            self.hold(sent, 70, lambda later: later.is_answer)
+        elif link == (self.right, self.left) and sent.kind not in self.second_steps:
+            self.hold(sent, 600)
+
+
 RACES = (Handover, OldReply, ForgottenReply, PartialStep, UnheardWinner, Duplicates, Retry, ReplyAfterRestart)
 
 
-def draw_race(seed: str, number: int) -> Scenario:
+def draw_race(seed: str, number: int, kinds: Sequence[type[Interceptor]] = RACES) -> Scenario:
     """Returns a safety run with colliding clients, whose faults are chosen while it runs."""
     random = Random(f"project/race/{seed}/{number}")
     return Scenario(
@@ -195,7 +222,7 @@ def draw_race(seed: str, number: int) -> Scenario:
         more=[at(LENGTH_MS, "heal")],
         patience=PATIENCE_MS[0],
         haste=random.choice([1, 1, 3]),
-        steer=partial(_steer, RACES[number % len(RACES)], random.getrandbits(64)),
+        steer=partial(_steer, kinds[number % len(kinds)], random.getrandbits(64)),
         beat=BEAT_MS,
     )
 

@@ -18,7 +18,7 @@ from dslab.project.guarantees import MAJORITY, Broken, broken_in, lasting_stop, 
 from dslab.project.keyed import UndecidedError
 from dslab.project.runs import Run, Runner
 from dslab.project.safety.attack import draw_scenario, ends_of_faults
-from dslab.project.safety.races import draw_race
+from dslab.project.safety.races import SkippedStep, draw_race
 from dslab.sim import Node
 from dslab.sim.case import at
 
@@ -28,9 +28,14 @@ LOST = "nothing lost"
 
 
 def draw_run(seed: str, number: int) -> Scenario:
-    """Returns a safety run. The third of every five is a race, and the others attack whole servers."""
+    """Returns a safety run. The third of every five is a race, and nearly all others attack whole servers."""
     races = (number + 2) // 5
-    scenario = draw_race(seed, races) if number % 5 == 3 else draw_scenario(seed, number - races)
+    if number % 5 == 3:
+        scenario = draw_race(seed, races)
+    elif number % 60 == 59:  # in place of a freely drawn attack, because the other races have no runs to spare
+        scenario = draw_race(seed, SAFETY_RUNS + number, [SkippedStep])
+    else:
+        scenario = draw_scenario(seed, number - races)
     return scenario._replace(name=f"safety {number}")
 
 
