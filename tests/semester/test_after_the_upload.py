@@ -82,14 +82,19 @@ def attention(lecturer):
     return lecturer.last.said.partition("needs your attention")[2]
 
 
+def concerns(lecturer):
+    return events.alarms(attention(lecturer).partition("\n\n")[0])[1:]
+
+
 @in_both
 def test_a_week_without_events_gets_no_warning(lecturer, hw1):
     """Only with the download from before the upload, `semester` has to name the empty cells."""
-    assert week(lecturer) == [10, 4, 9, 0, None] and not attention(lecturer)
+    assert week(lecturer) == [10, 4, 9, 0, None] and not concerns(lecturer)
+    assert ("Student C: Canvas's download says" in attention(lecturer)) == (not lecturer.is_moodle)
     assert final(lecturer) == [100, 40, 90, 0, MISSING] and "not uploaded" in lecturer.last.warnings
     lecturer.download(hw1)
-    assert week(lecturer) == [10, 4, 9, 0, None] and not attention(lecturer)
-    assert final(lecturer) == [100, 40, 90, 0, MISSING] and not lecturer.last.warnings
+    assert week(lecturer) == [10, 4, 9, 0, None] and not concerns(lecturer)
+    assert final(lecturer) == [100, 40, 90, 0, MISSING] and not events.alarms(lecturer.last.warnings)
 
 
 @in_both
@@ -317,7 +322,7 @@ def test_points_taken_back_and_cleared_by_hand(lecturer, hw1):
     assert not week(lecturer)[4]
     lecturer.platform.put("hw1", 5, None)
     lecturer.download(hw1)
-    assert final(lecturer)[4] == MISSING and not lecturer.last.warnings
+    assert final(lecturer)[4] == MISSING and not events.alarms(lecturer.last.warnings)
 
 
 @in_both
