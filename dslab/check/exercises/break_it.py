@@ -68,17 +68,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
             if par is not None:
                 raise wrong_answer(name, NOT_COUNTED)
             raise wrong_answer(name, breach, question="How can you break the protocol without this action?")
-        whole = check_schedule([*given, *actions], broken)
-        case = Case(
-            name,
-            "",
-            whole,
-            whole[-1]["at"] + ENDS_MS,
-            nodes=len(broken.servers),
-            clients=len(broken.clients),
-            seed=seed,
-            progress=False,
-        )
+        case = _case_of(name, [*given, *actions], broken, seed)
         mine, right = find(broken, case), find(sound, case)
     except DslabError as error:
         raise wrong_answer(name, sentence(error) if par is None else NOT_COUNTED) from None
@@ -89,6 +79,13 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
     if right is not None:
         raise _breaks_both(case, actions, sound, right)
     return _against_par(case, actions, mine, par)
+
+
+def _case_of(name: str, schedule: list[Action], system: System, seed: int) -> Case:
+    """Returns the case that plays these actions in the order of their times, and then waits for the consequences."""
+    actions = check_schedule(schedule, system)
+    return Case(name, "", actions, actions[-1]["at"] + ENDS_MS, nodes=len(system.servers), clients=len(system.clients),
+                seed=seed, progress=False)
 
 
 def _breaks_nothing(case: Case, actions: list[Action], broken: System, question: str) -> CheckFailed:
