@@ -168,6 +168,10 @@ class Settled:
             self._give_own(row, marks, on_time)
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
         self.zone_dependent, self.on_zone = self._check_zone(rules.deadline) if rules.deadline else (set(), [])
+        self._note_outcome(excused)
+
+    def _note_outcome(self, excused: Collection[int]) -> None:
+        """Adds the notes that depend on which hand-ins count."""
         self._note_on_rules(*self.on_zone)
         self._note_excused(excused)
         self._note_marked_late()
