@@ -30,6 +30,9 @@ _REWORDINGS = (
     (r"(?<=\d) ?uhr\b( am\b)?|(?<=:\d\d) ?h\b", " "),
     (r"\b(due|deadline|until|before|by|(?-i:Mon))\b[:.]?|\bon (?=\d+[./-])", " "),
 )
+_NUMBERED_WORK = re.compile(  # its number is not an hour
+    r"(?i)\b(assignment|exercise|homework|hw|lab|milestone|part|project|quiz|set|sheet|task|week) #?\d\d?\b(?!:\d)"
+)
 _VAGUE_HOUR = re.compile(r"(?i)\b(morning|afternoon|evening|lunch\w*|o.clock|[ap]\.m|pm|(?-i:AM)|cob|business)\b")
 _VAGUE_ZONE = re.compile(r"(?i)\b(eastern|central|mountain|pacific|aoe|anywhere)\b|\w+ time\b(?!:)")
 _EXAMPLE = 'write it as "2026-03-31 23:59"'
@@ -116,7 +119,8 @@ def _with_iso_date(text: str) -> str:
     if numbers[2] != "." and day != month and max(day, month) <= 12:
         raise ValueError(f"it could have either the day or the month first; {_EXAMPLE}")
     day, month = (day, month) if month <= 12 else (month, day)
-    before, after = text[: numbers.start()].strip(", -"), text[numbers.end() :].lstrip(", ")
+    before = _NUMBERED_WORK.sub("", text[: numbers.start()]).strip(":, -")
+    after = text[numbers.end() :].lstrip(", ")
     if numbers[2] == "." and re.search(r"12:\d\d am$", before):
         raise ValueError(f'the time of day "12 am" is midnight in English but noon in German; {_EXAMPLE}')
     if not _VAGUE_HOUR.search(before) and not any(map(_tells_hour_or_zone, before.split())):
@@ -138,8 +142,9 @@ def _tells_hour_or_zone(word: str) -> bool:
 
 @cache
 def _places() -> set[str]:
-    """Returns the words in the names of zones, such as Berlin and York."""
-    return {word for name in available_timezones() for word in re.split("[/_]", name) if word.istitle()}
+    """Returns the last word of each place that names a zone: Berlin and York, but not common words such as New."""
+    words = {place.split("_")[-1] for name in available_timezones() for place in name.split("/")}
+    return {word for word in words if word.istitle()} - {"Christmas", "Easter"}
 
 
 def _parse_day_and_hour(text: str) -> datetime:
