@@ -65,34 +65,22 @@ def test_no_list_no_trust(tmp_path):
 
 @pytest.fixture
 def release(tmp_path, monkeypatch) -> Path:
-    """The notebooks' folder of a release that the installed package does not know, as the current folder."""
+    """A student's folder of notebooks, as the current folder. Of its three notebooks, only 00 is ours and unchanged."""
     monkeypatch.setenv("JUPYTER_DATA_DIR", str(tmp_path / "data"))
-    (tmp_path / "notebooks").mkdir()
-    names = [f"notebooks/{name}.ipynb" for name in ("01-newer", "02-changed", "03-deleted")]
-    for name in names:
-        write_notebook(tmp_path / name, name)
-    (tmp_path / RELEASED).write_bytes(to_json(given_in({name: (tmp_path / name).read_bytes() for name in names})))
-    monkeypatch.chdir(tmp_path / "notebooks")
-    return Path.cwd()
+    folder = tmp_path / "notebooks"
+    folder.mkdir()
+    shutil.copy(ROOT / "notebooks/00-start-here.ipynb", folder)
+    for name in "02-consensus.ipynb", "strange.ipynb":
+        nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_markdown_cell(name)]), folder / name)
+    monkeypatch.chdir(folder)
+    return folder
 
 
-def write_notebook(path: Path, text: str) -> None:
-    nbformat.write(nbformat.v4.new_notebook(cells=[nbformat.v4.new_markdown_cell(text)]), path)
-
-
-def test_a_release_that_is_newer_than_the_package_is_trusted_where_it_is_unchanged(release):
-    write_notebook(release / "02-changed.ipynb", "something else")
-    write_notebook(release / "strange.ipynb", "a stranger's")
-    (release / "03-deleted.ipynb").unlink()
+def test_only_the_packages_list_counts_whatever_the_folders_own_record_says(release):
+    files = {f"notebooks/{path.name}": path.read_bytes() for path in release.glob("*.ipynb")}
+    (release.parent / RELEASED).write_bytes(to_json(given_in(files)))
     trust_course_in_use()
-    assert [path.name for path in release.glob("*.ipynb") if trusted(path)] == ["01-newer.ipynb"]
-
-
-def test_without_a_release_the_packages_own_list_counts(release):
-    first = Path(shutil.copy(ROOT / "notebooks/00-start-here.ipynb", release))
-    (release.parent / RELEASED).write_text("damaged", "utf-8")
-    trust_course_in_use()
-    assert [path for path in release.glob("*.ipynb") if trusted(path)] == [first]
+    assert [path.name for path in release.glob("*.ipynb") if trusted(path)] == ["00-start-here.ipynb"]
 
 
 @pytest.mark.slow
@@ -103,4 +91,4 @@ def test_a_kernels_import_signs_only_on_a_hub_and_survives_a_failure(release, us
         (release / data).touch()  # no signature can be stored below a file
         variables["JUPYTER_DATA_DIR"] = str(release / data / "jupyter")
     subprocess.run([sys.executable, "-c", "import ipykernel, dslab"], env=variables, check=True, timeout=120)
-    assert trusted(release / "01-newer.ipynb") == is_trusted
+    assert trusted(release / "00-start-here.ipynb") == is_trusted

@@ -10,8 +10,6 @@ import contextlib
 import hashlib
 from pathlib import Path
 
-from dslab.commands.course.files import RELEASED, is_notebook, read
-from dslab.commands.course.given import file_hash, from_json
 from dslab.commands.environment import ROOT
 from dslab.commands.ready import course_around
 
@@ -32,34 +30,6 @@ def trust_notebooks(listed: Path = LIST, course: Path | None = None) -> list[Pat
         content = path.read_bytes() if path.is_file() else b""
         if hashlib.sha256(content).hexdigest() == digest:
             ours.append((path, digest, content))
-    return _sign(ours)
-
-
-def trust_course_in_use() -> None:
-    """Sign the unchanged notebooks of the course around this kernel, because on a hub nobody runs `lab`."""
-    with contextlib.suppress(Exception):  # a full disk or a locked database must not make `import dslab` fail
-        if course := course_around(Path.cwd()):
-            trust_notebooks(LIST, course)
-            _trust_release(course)
-
-
-def _trust_release(course: Path) -> None:
-    """Sign the notebooks that match their release's record, which may be newer than the installed package.
-
-    Whoever could forge the record could also put a `dslab.py` beside the notebooks, which `import dslab` would run.
-    That argument holds only once the user runs a cell there, so merely opening a notebook must never lead here.
-    """
-    released = from_json(read(course / RELEASED))
-    ours = []
-    for name in sorted({name for name, _ in released if is_notebook(name)}):
-        content = read(course / name)
-        if content and (name, file_hash(content)) in released:
-            ours.append((course / name, hashlib.sha256(content).hexdigest(), content))
-    _sign(ours)
-
-
-def _sign(ours: list[tuple[Path, str, bytes]]) -> list[Path]:
-    """Sign notebooks, each given by its path, SHA-256 digest and content. Returns those not signed before."""
     if not ours:
         return []
     import nbformat
@@ -72,3 +42,13 @@ def _sign(ours: list[tuple[Path, str, bytes]]) -> list[Path]:
             notary.sign(nbformat.reads(content.decode(), as_version=4))
             notary.store.store_signature(digest, SEEN)
     return [path for path, _, _ in new]
+
+
+def trust_course_in_use() -> None:
+    """Sign the unchanged notebooks of the course around this kernel, because on a hub nobody runs `lab`.
+
+    Only the installed package's list counts, since anybody could have written a list that lies beside the notebooks.
+    """
+    with contextlib.suppress(Exception):  # a full disk or a locked database must not make `import dslab` fail
+        if course := course_around(Path.cwd()):
+            trust_notebooks(LIST, course)

@@ -35,7 +35,7 @@ PROXY = Path(__file__).with_name("proxy")
 MANUAL = PAGES["dslab/docs/hosting.md"].partition("## On a JupyterHub")[2]
 USER = "anna"
 UNCHANGED = "notebooks/01-introduction.ipynb"
-CORRECTED = "notebooks/02-consensus.ipynb"  # by the lecturer, after the package was installed
+CORRECTED = "notebooks/02-consensus.ipynb"  # by the lecturer, so the installed package does not list it
 CHANGED = "notebooks/03-storage.ipynb"  # by somebody else
 STRANGE = "notebooks/strange.ipynb"
 STRICT_POLICY = "script-src 'self' 'unsafe-inline' 'unsafe-eval'"
@@ -224,7 +224,7 @@ def try_first_lab(student):
     student.run_first_lab()
     crash_the_leader(student.page.locator(".dslab-lab").first)
     assert student.page.locator(NOTICE).count() == 0
-    assert student.trusted_notebooks() == {UNCHANGED, CORRECTED}
+    assert student.trusted_notebooks() == {UNCHANGED}
     return "Run draws the lab, a leader is crashed, and only the course's unchanged notebooks become trusted"
 
 
