@@ -49,7 +49,7 @@ from dslab.protocols.primary_backup import shortcut_questions, shortcuts, varian
 #    that allowed?
 # 2. Play on. At 900 ms, n2 crashes, and c1 writes x=3. How does this write reach the tail?
 
-# %% name="chain-play" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x=3')"] fold=true
+# %% name="chain-play" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x=3')"] fold=true targets=["*Play*", "*Play*"]
 case = chain.cases.ON_ITS_WAY
 Lab(chain.cluster(3, clients=2, latency=10, disk=0), schedule=case.schedule, until=1_400, start=580,
     properties=[linearizable()], title="On its way to the tail")

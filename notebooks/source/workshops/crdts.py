@@ -632,7 +632,7 @@ Lab(crdt.cases.stage(server=crdt.variants.Sells), schedule=crdt.cases.BOTH_SELL.
 # 1. Press play. Both replicas receive an order. Which customer gets the bicycle?
 # 2. Now break it. Go back to 75 ms, click the message, and choose *Drop*. Which customer gets the bicycle this time?
 
-# %% name="merging-rights-play" tags=["play"] done=["answered('read') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('read')"] fold=true
+# %% name="merging-rights-play" tags=["play"] done=["answered('read') and not had('drop')", "did('drop' where type == 'State' and at < 100) then answered('read')"] fold=true targets=["*Play*", ""]
 Lab(crdt.cases.stage(crdt="bounded-counter"), schedule=crdt.cases.RIGHT_GIVEN.schedule, until=400, start=75,
     beside="value", title="The right to sell")
 

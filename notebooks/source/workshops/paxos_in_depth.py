@@ -913,7 +913,7 @@ for wait in [(35, 35), (35, 50), (35, 70), (50, 50)]:
 # 2. Press *Start over* and *Crash* n1. Click n2 and choose *Crash together with n1*. Who decides?
 # 3. Click n3 and choose *Crash together with n2*. Who decides now?
 
-# %% name="flp-ben-or" tags=["play"] done=["any(decided != none)", "n1.status == 'crashed' and n2.status == 'crashed' then count(decided != none) == 3", "had('crash', 'n1') and had('crash', 'n2') and had('crash', 'n3') and all(decided == none) then end"] fold=true
+# %% name="flp-ben-or" tags=["play"] done=["any(decided != none)", "n1.status == 'crashed' and n2.status == 'crashed' then count(decided != none) == 3", "had('crash', 'n1') and had('crash', 'n2') and had('crash', 'n3') and all(decided == none) then end"] fold=true targets=["*Play*", "*Start over*; n1; n2", "n3"]
 Lab(ben_or.cluster(5, clients=0), seed=2, until=500, beside="decided", title="Toss a coin")
 
 # %% [markdown] name="flp-ben-or-answer" tags=["play"]

@@ -247,7 +247,7 @@ Lab(cases.groceries(cases.Erasing), schedule=cases.DELETED.schedule, until=900, 
 # 1. Press play. When the network heals, n3's tea meets the tombstone. Which one wins?
 # 2. Then press *Request*, and *Send* `tea=3`. Can a deleted key be used again?
 
-# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"] fold=true
+# %% name="repair-play" tags=["play"] done=["answered('delete tea') and side('n3') == ['n3'] then did('heal') then wait 400", "answered('delete tea') then answered('tea=3') then wait 300"] fold=true targets=["*Play*", "*Request*"]
 Lab(cases.groceries(), schedule=cases.away(500), until=1_200, beside="has", request="tea=3",
     title="A tombstone for tea")
 

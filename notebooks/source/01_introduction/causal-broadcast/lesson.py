@@ -29,7 +29,7 @@ from dslab.protocols.causal_delivery.questions import STAMP_WHILE_HOLDING
 # This lab compares stamps using Python's `<`.
 #
 # 1. Press play. The comparison is right for all three messages.
-# 2. Find the "Yes!" that reaches Cem. Drag its arrowhead down, below the point where Cem writes "Hello".
+# 2. Drag the head of the "Yes!" that reaches Cem down, below the point where Cem writes "Hello".
 #
 # <details><summary>With the keyboard</summary>
 #
@@ -37,7 +37,7 @@ from dslab.protocols.causal_delivery.questions import STAMP_WHILE_HOLDING
 #
 # </details>
 
-# %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then violated()"]
+# %% name="vector-break" tags=["play"] done=["end then not had('delay')", "did('delay' where source == 'Ben' and target == 'Cem') then violated()"] targets=["*Play*", "Ben>Cem below Hello at Cem"]
 def less_than(a, b):
     return a < b
 

@@ -29,7 +29,7 @@ from dslab.protocols import chat
 # 1. Ada's question "Lunch?" is in transit. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
 # 2. Watch the messages arrive and compare the three windows.
 
-# %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true
+# %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true targets=["Ada>Cem", ""]
 Lab(chat.cluster(), start=118, title="In the order of arrival")
 
 # %% [markdown] name="chat-server-task" tags=["play"]
@@ -200,7 +200,7 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # 2. Open the *Space-time* tab, which shows the timestamp of each event. If the *Menu* offers *Fill the window*, choose
 #    it for more room.
 
-# %% name="chat-own" tags=["play"] done=["end", ""] fold=true
+# %% name="chat-own" tags=["play"] done=["end", ""] fold=true targets=["*Play*", ""]
 Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,
     tabs=["Chat", "Space-time"], title="Your chat")
 

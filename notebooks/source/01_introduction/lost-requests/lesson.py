@@ -50,7 +50,7 @@ Lab(lost_requests.cluster(client=lost_requests.PatientClient), schedule=lost_req
 #
 # </details>
 
-# %% name="lost-play" tags=["play"] done=["did('delay' where type == 'Reply') then violated() then end", "did('drop' where type == 'Reply') then answered('add 5')"] fold=true
+# %% name="lost-play" tags=["play"] done=["did('delay' where type == 'Reply') then violated() then end", "did('drop' where type == 'Reply') then answered('add 5')"] fold=true targets=["*Play*; n1>c1 below timer: retry", "*Start over*; n1>c1"]
 Lab(lost_requests.cluster(), schedule=lost_requests.cases.ADD, start=75, title="A client that retries")
 
 # %% [markdown] name="lost-play-answer" tags=["play"]
@@ -229,7 +229,7 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 #
 # </details>
 
-# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') then end", "did('drop' where type == 'Reply') then did('crash', 'n1' where at < 350) then did('restart', 'n1') then end"] fold=true
+# %% name="lost-own" tags=["play"] done=["did('drop' where type == 'Reply') then end", "did('drop' where type == 'Reply') then did('crash', 'n1' where at < 350) then did('restart', 'n1') then end"] fold=true targets=["n1>c1", "n1's lane beside timer: retry"]
 Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.cases.ADD, start=75,
     title="Your server")
 

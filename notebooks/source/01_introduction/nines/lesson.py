@@ -38,7 +38,7 @@ from dslab.protocols import chat
 # 3. In the cell, replace `chat.ByServer` with `chat.Peer` and run it. The chat now has no server.
 # 4. Click Cem and choose *Crash*. Who can still chat?
 
-# %% name="nines-chat" tags=["play"] done=["end then not had('crash')", "did('crash', 'Server') then end", "", "did('crash', 'Cem') and not 'Server' in side('Cem') then end"]
+# %% name="nines-chat" tags=["play"] done=["end then not had('crash')", "did('crash', 'Server') then end", "", "did('crash', 'Cem') and not 'Server' in side('Cem') then end"] targets=["*Play*", "*Start over*; Server", "", "Cem"]
 Lab(chat.cluster(chat.ByServer), start=118, hide_properties=True, title="Three friends chat")
 
 # %% [markdown] name="nines-chat-answer" tags=["explain"]

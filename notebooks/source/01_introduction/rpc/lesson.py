@@ -140,7 +140,7 @@ run_grpc(INTERFACE, SlowShop, order_in_a_hurry)
 #
 # </details>
 
-# %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0 and at >= 110) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at >= 110 and at < 170) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at < 110) then did('restart', 'n1') then end"]
+# %% name="rpc-break" tags=["play"] done=["did('crash', 'n1' where len(state.table) == 0 and at >= 110) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at >= 110 and at < 170) then did('restart', 'n1') then end", "did('crash', 'n1' where len(state.table) > 0 and at < 110) then did('restart', 'n1') then end"] targets=["n1's lane below timer: print", "", "*Start over*; n1's lane above timer: print"]
 server = rpc.PrintsFirst
 
 Lab(rpc.cluster(server=server), schedule=rpc.cases.PRINT, start=140, until=1_200, request="print B",
@@ -465,7 +465,7 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # 2. Press *Start over*. Click n1, choose *Pause*, and wait until the call has ended.
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
-# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true
+# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true targets=["stub>n1", "*Start over*; n1", "n1"]
 Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, request="print B",
     title="Your stub")
 

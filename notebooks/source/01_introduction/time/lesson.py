@@ -55,7 +55,7 @@ Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, unti
 # 1. Click the reply, choose *Delay…*, enter 200, and press *Apply*. How far is the estimate from 300?
 # 2. Press *Start over* and try other delays. How does the error change?
 
-# %% name="time-play" tags=["play"] done=["did('delay' where type == 'Reply' and by == 200) then end", ""] fold=true
+# %% name="time-play" tags=["play"] done=["did('delay' where type == 'Reply' and by == 200) then end", ""] fold=true targets=["server>client", "*Start over*"]
 Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="One sample")
 
 # %% [markdown] name="time-wall-task" tags=["play"]
@@ -77,7 +77,7 @@ Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="
 # 1. Click the client, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -2000 and press *Apply*.
 # 2. Watch the graph. How long does the client wait by its monotonic clock?
 
-# %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"] fold=true
+# %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"] fold=true targets=["client", ""]
 Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500, verbs=["skew"],
     title="A timeout of one second")
 
@@ -380,7 +380,7 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 #    press *Apply*.
 # 3. Watch the band. Does your interval still contain the true time?
 
-# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"] fold=true
+# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"] fold=true targets=["*Play*; server", "*Start over*; server", ""]
 Lab(ntp.bounding(BoundedClock), until=5_000, title="Your client",
     verbs=["crash", "restart", "skew", "drop", "delay", "duplicate"])
 

@@ -31,7 +31,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins
 # All three servers chose n3, because every number arrived in time. The next lab opens at the end of that election.
 # Can a single slow message change the result?
 #
-# 1. Find the last arrow that reaches n2, which comes from n3. Drag its head below n2's timer. Who is leader now?
+# 1. The last arrow that reaches n2 comes from n3. Drag its head below n2's timer. Who is leader now?
 #
 # <details><summary>With the keyboard</summary>
 #
@@ -39,7 +39,7 @@ Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins
 #
 # </details>
 
-# %% name="election-break" tags=["play"] catalogue="C1" done=["did('delay' where source == 'n3' and target == 'n2') then count(role == 'leader') > 1"] fold=true
+# %% name="election-break" tags=["play"] catalogue="C1" done=["did('delay' where source == 'n3' and target == 'n2') then count(role == 'leader') > 1"] fold=true targets=["n3>n2 below timer at n2"]
 Lab(highest_id.cluster(3, latency=10, clients=0), start=50, picture="Lanes", title="One slow message")
 
 # %% [markdown] name="election-explain-time" tags=["explain"]
@@ -177,7 +177,7 @@ dslab.verify("ring-pass", pass_on, dslab.ring.steps.passing, like=dslab.ring.ste
 # 1. Press play and see which server becomes the leader.
 # 2. Press *Start over*. Click any server, choose *Crash*, and watch the election again.
 
-# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"] fold=true
+# %% name="election-own-ring" tags=["play"] done=["end then not had('crash')", "did('crash') then end"] fold=true targets=["*Play*", "*Start over*"]
 Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring")
 
 # %% [markdown] name="election-explain-liveness" tags=["explain"]

@@ -75,7 +75,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # 3. The lab now shows what n3 and n4 have received for number 1. Which two quorums have decided, and which servers do
 #    they share?
 
-# %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""]
+# %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""] targets=["*Play*", "", ""]
 byzantine = ["n1"]
 
 Lab(pbft.cluster(4, clients=2), schedule=pbft.cases.lies_of(byzantine), until=400,

@@ -47,7 +47,7 @@ Lab(mutual_exclusion.cluster(3, starts=(40, 10, None)), schedule=slow, start=35,
 # 1. Click n3 and choose *Crash*.
 # 2. Watch the run to the end. Two of the three servers are still up. Does either get the lock?
 
-# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "did('crash', 'n3') then end"] fold=true
+# %% name="mutex-break" tags=["play"] done=["did('crash', 'n3')", "did('crash', 'n3') then end"] fold=true targets=["n3", ""]
 Lab(mutual_exclusion.cluster(3, starts=(10, 10, None)), start=5, until=200, title="n3 wants no lock")
 
 # %% [markdown] name="defer-a-reply-statement" tags=["exercise"]
@@ -155,7 +155,7 @@ Lab(mutual_exclusion.steps.deferring(should_defer), until=700, title="Your lock"
 # Press play and see in the lab's table whose reply each server is missing. Would they finish with `"AB"` in place of
 # `"BA"`?
 
-# %% name="mutex-two-locks" tags=["play"] done=["violated()"]
+# %% name="mutex-two-locks" tags=["play"] done=["violated()"] targets=["*Play*"]
 Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), until=250, title="Two locks")
 
 # %% [markdown] name="mutex-explain-deadlock" tags=["explain"]

@@ -22,7 +22,7 @@ from dslab.protocols import paxos
 # Below, p1 wants the value v. A server that proposes a value is a *proposer*. The servers a1, a2 and a3, which vote on
 # proposals, are called *acceptors*. Press play and watch p1 ask the acceptors twice.
 
-# %% name="paxos-play" tags=["play"] done=["any(chosen != none)"] fold=true
+# %% name="paxos-play" tags=["play"] done=["any(chosen != none)"] fold=true targets=["*Play*"]
 Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], until=100, title="p1 proposes v")
 
 # %% [markdown] name="paxos-explain-roles" tags=["explain"]
@@ -54,7 +54,7 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 #
 # </details>
 
-# %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true
+# %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true targets=["*Start over*; p1>a2:Accept below promised 1.p2 at a2"]
 case = paxos.cases.OWN_MIND
 Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
     predict=Prediction(**paxos.questions.OWN_MIND), title="p2 wants w")
@@ -71,7 +71,7 @@ Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
 # Answer the question above first. In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts
 # its proposal. At that point, does any server know that w is chosen?
 
-# %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true
+# %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true targets=["*Step*"]
 case = paxos.cases.OWN_MIND
 Lab(paxos.cases.stage(proposer=paxos.variants.OwnValueProposer), schedule=case.schedule, until=case.until, start=118,
     title="p2 proposes its own value")

@@ -35,7 +35,7 @@ def majority(n):
 #
 # </details>
 
-# %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then n1.commit_index >= 2 and n3.status == 'crashed' then answered('y=2')", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2", ""] fold=true
+# %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then n1.commit_index >= 2 and n3.status == 'crashed' then answered('y=2')", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2", ""] fold=true targets=["*Play*", "*Play*", "n3; *Request*", "n3", ""]
 write = dslab.at(300, "request", command="x=1", to="n1")
 Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300, tab="Log",
     request="y=2", title="One write")
@@ -101,7 +101,7 @@ Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=
 # First press play and see that `x=1` survives. Then press *Start over*, click one server, and choose *Crash*. Try each
 # server. Does it matter which one crashes?
 
-# %% name="commit-break" tags=["play"] done=["count(commit_index >= 1) == 5 and not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true
+# %% name="commit-break" tags=["play"] done=["count(commit_index >= 1) == 5 and not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true targets=["*Play*", "*Start over*"]
 Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=own_raft.N5_RETURNS, start=352,
     title="A leader that only counts")
 

@@ -29,7 +29,7 @@ from dslab.protocols import raft
 #
 # </details>
 
-# %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3 then any(role == 'leader')"] fold=true
+# %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3 then any(role == 'leader')"] fold=true targets=["*Play*", "n1>n2 below candidate at n2", "n1>n3 below candidate at n3"]
 Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0), seed=3951, picture="Lanes",
     title="One election")
 
@@ -73,7 +73,7 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # 4. Press *Heal*. What happens to `x=2` in n1's log? Committed entries are shown filled in.
 # 5. Press play. Does `x=2` return?
 
-# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true
+# %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true targets=["*Partition*; n1; n2; *Cut 6 links*", "*Request*", "*Request*", "*Heal*", "*Play*"]
 Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
 
 # %% [markdown] name="raft-play-answer" tags=["play"]
@@ -379,7 +379,7 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # 1. Play until a leader is elected. Press *Request* and then *Send*, and wait until all five commit your entry.
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
-# %% name="raft-own" tags=["play"] done=["did('request') then count(commit_index > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true
+# %% name="raft-own" tags=["play"] done=["did('request') then count(commit_index > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]

@@ -37,7 +37,7 @@ from dslab.protocols import total_order
 # %% [markdown] name="total-play-task" tags=["play"]
 # Below, the link from n1 to n2 is slow. Press play and watch how long n2 holds back its own update.
 
-# %% name="total-play" tags=["play"] done=["end"] fold=true
+# %% name="total-play" tags=["play"] done=["end"] fold=true targets=["*Play*"]
 Lab(total_order.cluster(), schedule=total_order.cases.SLOW.schedule, until=100, title="Two updates, one order")
 
 # %% [markdown] name="total-predict-task" tags=["predict"]
@@ -59,7 +59,7 @@ Lab(total_order.cluster(plan=plan), schedule=[at(14, "crash", node="n3")], until
 # 1. Click the update from n1 to n2 and choose *Drop*.
 # 2. Watch n2. Why doesn't it wait for the lost update?
 
-# %% name="total-break" tags=["play"] done=["did('drop' where type == 'Update' and source == 'n1' and target == 'n2')", "did('drop' where type == 'Update' and source == 'n1' and target == 'n2') then violated()"] fold=true
+# %% name="total-break" tags=["play"] done=["did('drop' where type == 'Update' and source == 'n1' and target == 'n2')", "did('drop' where type == 'Update' and source == 'n1' and target == 'n2') then violated()"] fold=true targets=["n1>n2", ""]
 Lab(total_order.cluster(), until=100, start=14, title="Lose one update")
 
 # %% [markdown] name="total-break-answer" tags=["play"]

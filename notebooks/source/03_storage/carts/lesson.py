@@ -38,7 +38,7 @@ Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=ca
 # other. Press play and watch for c3's last reply, which appears beside c3. Then change `cut_at` and run the cell again,
 # until an item is missing from that reply.
 
-# %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", ""]
+# %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", ""] targets=["*Play*", ""]
 cut_at = 400  # ms; the partition ends at 500
 
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
@@ -215,7 +215,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 # These replicas use your function, and n3 is cut off early. The counters in this lab skip some numbers because a client
 # counts all its requests. Press play. The last reply to c3 should now contain both items.
 
-# %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true
+# %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true targets=["*Play*"]
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
     schedule=[*quorum.cases.SHOPPING, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
     until=900, hide_properties=True, picture="Cluster", title="Your store")

@@ -264,7 +264,7 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 # 5. Press *Partition*, draw a line through the ring, and let it settle. How many servers own `song`?
 # 6. Press *Heal* and watch the two rings.
 
-# %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then len(side('n1')) < 10 and rings() >= 2", "did('partition') then did('heal') then rings() == 1"] fold=true
+# %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then len(side('n1')) < 10 and rings() >= 2", "did('partition') then did('heal') then rings() == 1"] fold=true targets=["*Put*", "", "*Get*", "*Add a server*", "*Partition*", "*Heal*"]
 Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=["Put and get", "Lookup"],
     title="A ring to play with")
 

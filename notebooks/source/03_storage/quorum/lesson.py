@@ -37,7 +37,7 @@ Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), see
 # Now c2 includes the newest version it has seen in every request, so n3 can tell that it is behind. Press play. What
 # happens to the second read?
 
-# %% name="sessions-play" tags=["play"] done=["end"] fold=true
+# %% name="sessions-play" tags=["play"] done=["end"] fold=true targets=["*Play*"]
 case = quorum.cases.BOUNCING
 Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
     properties=[linearizable(consistency="monotonic reads")], picture="Cluster",
@@ -72,7 +72,7 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 #
 # </details>
 
-# %% name="quorum-sizes" tags=["play"] done=["violated()", "did('deliver' where source == 'n1' and target == 'n3') then answered('x' where result == '5')"]
+# %% name="quorum-sizes" tags=["play"] done=["violated()", "did('deliver' where source == 'n1' and target == 'n3') then answered('x' where result == '5')"] targets=["", "n1>n3:x=5 above read x"]
 R, W = 2, 2
 
 store = quorum.cluster(3, clients=2, R=R, W=W, always=())
@@ -249,7 +249,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 #
 # </details>
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
 Lab(quorum.steps.reading(Reading, 3, clients=2),
     schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=346, until=700, title="Your store")

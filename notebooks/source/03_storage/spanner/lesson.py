@@ -27,7 +27,7 @@ from dslab.protocols import spanner
 #    Click its leader eu1 and choose *Crash*. Does the transaction end?
 # 2. Click eu2 and choose *Crash together with eu1*. Can eu3 become the leader?
 
-# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true
+# %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true targets=["eu1", "eu2"]
 Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",
     title="Two Paxos groups")
 
@@ -73,7 +73,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 # 3. Press *Start over* and *Inspect* eu1 again. Press *Skew clock…*, enter 1000, and press *Apply*. What does the boss
 #    see?
 
-# %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true
+# %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true targets=["*Play*", "*Start over*; eu1", "*Start over*; eu1"]
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",
     title="Commit wait")
 

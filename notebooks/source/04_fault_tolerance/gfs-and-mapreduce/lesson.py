@@ -61,7 +61,7 @@ Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gf
 # 3. Change `word_count()` to `word_count(worker=mapreduce.variants.Appending)` and repeat both steps. These workers
 #    append directly to the output file.
 
-# %% name="job-play" tags=["play"] done=["did('pause', 'w3') and not store.r1 then store.r1 and store.r2 and w3.status == 'paused'", "did('pause', 'w3') and not store.r1 then did('resume', 'w3') and store.r1 and store.r2 then wait 1000", ""]
+# %% name="job-play" tags=["play"] done=["did('pause', 'w3') and not store.r1 then store.r1 and store.r2 and w3.status == 'paused'", "did('pause', 'w3') and not store.r1 then did('resume', 'w3') and store.r1 and store.r2 then wait 1000", ""] targets=["w3", "w3", ""]
 Lab(mapreduce.word_count(), start=1_400, until=3_000, beside="holds", title="Count the words")
 
 # %% [markdown] name="job-play-answer" tags=["play"]
@@ -343,7 +343,7 @@ dslab.judge_runs("finish-the-job", Coordinator, dslab.mapreduce.steps.UNSEEN, se
 # 1. Press play. When a worker holds pairs, click that worker and choose *Crash*.
 # 2. Wait until the job has finished. Are the counts in the store correct?
 
-# %% name="job-own" tags=["play"] done=["did('crash' where len(state.holds) > 0)", "did('crash' where len(state.holds) > 0) then c1.finished"]
+# %% name="job-own" tags=["play"] done=["did('crash' where len(state.holds) > 0)", "did('crash' where len(state.holds) > 0) then c1.finished"] targets=["*Play*", ""]
 lines = ["one two two", "two six", "one six two"]
 Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, beside="holds", title="Your coordinator")
 

@@ -46,7 +46,7 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 # 1. Click b1 and choose *Crash*. Do Ann's orders move to another partition?
 # 2. Click b1 and choose *Restart*. Does it become leader again?
 
-# %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true
+# %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true targets=["b1", "b1"]
 scene = scenes.keys() | {"start": 1150}
 scene["schedule"] = [*scene["schedule"], at(1200, "resume", node="c1")]
 Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))

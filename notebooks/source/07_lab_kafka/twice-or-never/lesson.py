@@ -50,7 +50,7 @@ def next_message(consumer):
 # 1. Click c2 and choose *Restart*. It is assigned a partition again.
 # 2. Click c1 and choose *Pause*. Watch c2 take over, as it would after a crash.
 
-# %% name="twice-predict" tags=["predict"] done=["did('restart', 'c2') and c2.assigned == [] then c2.assigned == [1]", "did('pause', 'c1') then c2.assigned == [0, 1]"] fold=true
+# %% name="twice-predict" tags=["predict"] done=["did('restart', 'c2') and c2.assigned == [] then c2.assigned == [1]", "did('pause', 'c1') then c2.assigned == [0, 1]"] fold=true targets=["c2", "c1"]
 scene = scenes.group()
 scene["schedule"] = [*scene["schedule"], at(450, "crash", node="c2")]
 Lab(**scene, predict=Prediction(**questions.GROUP_IN_MODEL))
