@@ -37,7 +37,7 @@ def majority(n):
 
 # %% name="commit-write" tags=["play"] done=["n1.commit_index >= 1", "count(last_applied >= 1) == 3", "did('crash', 'n3') then n1.commit_index >= 2 and n3.status == 'crashed' then answered('y=2')", "n3.status == 'crashed' and n1.commit_index >= 2 then did('restart', 'n3') then n3.status == 'up' and n3.last_applied >= 2", ""] fold=true targets=["*Play*", "*Play*", "n3; *Request*", "n3", ""]
 write = dslab.at(300, "request", command="x=1", to="n1")
-Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300, tab="Log",
+Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300,
     request="y=2", title="One write")
 
 # %% [markdown] name="commit-write-answer" tags=["play"]

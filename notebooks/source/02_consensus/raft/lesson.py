@@ -74,7 +74,7 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # 5. Press play. Does `x=2` return?
 
 # %% name="raft-play" tags=["play"] done=["side('n1') == ['n1', 'n2'] and count(role == 'leader') == 2", "did('request', 'x=1' where client == 'c1' and to != 'n1' and state.role == 'leader') and side('n1') == ['n1', 'n2'] then answered('x=1')", "did('request', 'x=2', 'c2' where to == 'n1') and side('n1') == ['n1', 'n2'] then wait 700", "side('n1') == ['n1', 'n2'] and len(n1.log) >= 1 then did('heal') then n1.commit_index >= 1", ""] fold=true targets=["*Partition*; n1; n2; *Cut 6 links*", "*Request*", "*Request*", "*Heal*", "*Play*"]
-Lab(raft.cluster(5, clients=2), seed=7, start=400, tab="Log", title="Two sides")
+Lab(raft.cluster(5, clients=2), seed=7, start=400, title="Two sides")
 
 # %% [markdown] name="raft-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
@@ -380,7 +380,7 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
 # %% name="raft-own" tags=["play"] done=["did('request') then count(commit_index > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
-Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
+Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]
 # ### In short
