@@ -15,7 +15,7 @@ from ..words import SITUATION, Said, plain_text
 from .chapters import IN_SIGHT, Chapters
 from .draft import Draft
 from .general import FAULTS, GENERAL, bare_headline, is_intervention, together
-from .verdicts import Decided, tell_goal, tell_violation
+from .verdicts import GOAL, Decided, tell_goal, tell_violation
 
 MOST_SITUATIONS = 200  # in a chapter; a line that keeps changing is left empty
 MOST_THINNED = 6  # turns just before a lab opens
@@ -85,6 +85,7 @@ def for_the_browser(turns: Mapping[int, TurningPoint]) -> list[dict[str, Any]]:
     """Returns turning points as static/time/story.js reads them."""
     return [
         {"event": number, "headline": turn[0], "reason": turn.told[1], "major": turn.major}
+        | ({"goal": True} if turn.kind == GOAL else {})
         for number, turn in sorted(turns.items())
     ]
 

@@ -11,6 +11,7 @@ from .general import GENERAL
 
 FILLERS = re.compile(r"\b(a|an|and|as|at|both|but|from|goes|had|has|into|is|it|its|now|of|s|that|the|to|was)\b")
 SECOND_CLAUSE = re.compile(r"(, and | into )[^,]*?(?=\.?$)")
+GOAL = "(goal)"  # the kind of a turning point whose reason is that a goal is reached
 OF_A_PROOF = re.compile(r"(Step|Lemma) [\d.]+")  # the titles that the course gives to the lines of its proofs
 
 
@@ -40,7 +41,7 @@ def tell_goal(verdict: Decided, headline: str) -> TurningPoint:
     choices = [f"Goal reached: “{verdict.title}”{source}."]
     if verdict.title[-1:].isdigit() and verdict.sentence:
         choices.insert(0, f"Goal reached: “{verdict.sentence}”")
-    return turning(say(headline, tuple(choices)), GENERAL, why=True)
+    return turning(say(headline, tuple(choices)), GOAL, why=True)
 
 
 def _without_repeated_clause(sentence: str, other: str) -> str:

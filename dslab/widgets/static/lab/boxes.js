@@ -84,7 +84,7 @@ export function createBoxes(
   function relayout() {
     if (!room) return;
     const need = tabs.need();
-    const widens = crowded && (need === "picture" || need === "table");
+    const widens = crowded && ["sentence", "picture", "table"].includes(need);
     const { labHeight, stacked, left: usual } = frameSizes(room, widens ? "words" : need);
     const presented = widthForLanes();
     const left = Math.max(usual, presented, widthBesideCode());

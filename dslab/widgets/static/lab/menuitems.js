@@ -106,7 +106,7 @@ function timeItems({ store }, { controls: { go, reason }, panels }) {
  * @param {MenuNeeds} needs
  * @returns {MenuGroup}
  */
-function showItems({ spec, store, showTab }, { arrangement: { tabs, question, shape }, stage }) {
+function showItems({ spec, store, showTab }, { arrangement: { tabs, calm, question, shape }, stage }) {
   const views = tabs.offered().map(([id, label]) => ({
     name: `show-${id}`,
     label,
@@ -130,6 +130,7 @@ function showItems({ spec, store, showTab }, { arrangement: { tabs, question, sh
     title: "Show",
     items: [
       question?.el.hidden && { name: "show-question", label: "Question", run: () => showTab("question") },
+      store.presenting && !calm.button.hidden && { name: "all", label: "Details", checked: !store.calm, run: calm.toggle },
       ...views,
       ...pictures,
       !spec.places && stage.pictures.shown() === "Cluster" && rows,

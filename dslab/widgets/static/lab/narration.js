@@ -40,6 +40,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
   const headline = createNarratedLine(h(doc, "div", { class: "ds-headline" }));
   const because = createNarratedLine(h(doc, "p", {}));
   const situation = createNarratedLine(h(doc, "div", { class: "ds-situation" }));
+  const el = h(doc, "div", { class: "ds-say" }, headline.el, because.el, situation.el);
   const run = h(doc, "span", {});
   const noticeBar = h(doc, "p", { class: "ds-notice", hidden: true });
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
@@ -53,7 +54,8 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
   let over = "";                 // why Python answers no more, once that is so
 
   const plainHeadline = () => plainText(words().sentence[0]);
-  const plainSentence = () => [headline, because].map(({ el }) => el.textContent).filter(Boolean).join(". ");
+  const plainSentence = () => [plainText(shown.sentence[0]), plainText(reasonOf(shown.sentence))].filter(Boolean).join(". ");
+  const reasonOf = ([, reason]) => over || (store.asking ? "" : reason ?? "");
 
   /** Draws the words at the cursor, and returns them. */
   function update() {
@@ -61,8 +63,10 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     shown = words();
     const time = shown.turn && `${clockText(store.trace.time(shown.turn.event))} s`;
     setAttrs(headline.el, { "data-letter": store.branch.id, "data-time": time });
-    headline.show(shown.sentence[0]);
-    because.show(over || (store.asking ? "" : shown.sentence[1]));
+    const sentence = shown.lead ?? shown.sentence;
+    headline.show(sentence[0]);
+    because.show(reasonOf(sentence));
+    el.classList.toggle("is-cause", !sentence[0]);
     if (situation.show(over ? "" : shown.situation ?? "") && before) sayIfLasting();
     if (before && (store.playing || wasPlaying) && store.telling) sayNewTurns(before);
     wasPlaying = Boolean(store.playing);
@@ -146,7 +150,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
   }
 
   return {
-    el: h(doc, "div", { class: "ds-say" }, headline.el, because.el, situation.el), run, noticeBar, live,
+    el, run, noticeBar, live,
     update, isBehind, narrate, notice, busy, end, ended: () => Boolean(over), headline: plainHeadline,
     say: speaker.say, sayHeadline, saySentence, destroy,
   };

@@ -2,12 +2,14 @@
 
 import { clockText, countText } from "../shared/format.js";
 import { LISTED, isFailure, storyAt } from "../time/story.js";
+import { leadAt } from "./lead.js";
 /** @import { Store, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
 /**
  * @typedef {object} Words
  * @property {string[]} sentence the headline and the reason
+ * @property {string[] | null} [lead] what a calm lab shows in place of the sentence, which is still spoken
  * @property {string} [situation]
  * @property {Turn | null} [turn] the turning point that the sentence tells
  * @property {Turn[]} [listed] the turning points to list, oldest first; missing if the run has no story
@@ -39,7 +41,7 @@ export function wordsAt(store, spec) {
   if (needsOneSentence) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
 
   const passed = story.heading ? [...story.list, story.heading] : story.list;
-  const turns = store.asking ? bareTurns(store, passed) : passed;
+  const turns = store.asking ? bareTurns(store, passed) : passed.map((turn) => withoutPraise(store, turn));
   const newest = turns.at(-1)?.event;
   const outranksCaption = newest > saidAt || (newest === saidAt && isFailure(store.branch, newest));
   const tellsStory = outranksCaption || (store.telling && !standsAtMainMoment(store, story.heading));
@@ -50,10 +52,20 @@ export function wordsAt(store, spec) {
   const situation = deadEnd ? deadEnd.join(". ") : story.situation;
   return {
     sentence: limit ?? [headline, reason === situation ? "" : reason],
+    lead: store.calm && !store.asking && !limit ? leadAt(store, turns, situation, Boolean(deadEnd)) : null,
     situation: store.asking ? "" : situation,
     turn,
     listed: others.slice(-LISTED),
   };
+}
+
+/**
+ * A task may be to break the very goal that the run has reached, so only its steps say what is achieved.
+ * @param {Store} store
+ * @param {Turn} turn
+ */
+function withoutPraise({ hasTask, calm }, turn) {
+  return turn.goal && (hasTask || calm) ? { ...turn, reason: "" } : turn;
 }
 
 /**

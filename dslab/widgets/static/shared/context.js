@@ -63,6 +63,9 @@
  * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
  * @property {number} [knownUs] how far the cursor has come in a lab with a prediction
  * @property {boolean} [guided] a guide hides the controls that it has not introduced
+ * @property {boolean} [lacksLogRoom] the logs do not fit under their servers, so even a calm lab shows the Log view
+ * @property {boolean} [calm] the lab shows one sentence, and keeps the rest behind Details
+ * @property {boolean} [hasTask] a lesson has given the lab steps
  * @property {Set<string>} [interesting] where "next" and "previous" stop
  * @property {any} [answer] the prediction that was made
  * @property {any} feedback what Python says about it

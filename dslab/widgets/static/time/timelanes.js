@@ -62,6 +62,7 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
     return barsOf(lane).flatMap(({ fault, top, a, b }) => [
       s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
       s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, rx: 1, class: "ds-fault-edge" }),
+      ...(store.guided && fault.kind === "down" ? [s(doc, "path", { d: `M${a - 5} ${lane.y - 5}l10 10m0 -10l-10 10`, class: "ds-guide-crash" })] : []),
     ]);
   }
 
@@ -73,6 +74,9 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
     const shapes = [];
     for (const commit of (branch.commits ?? []).filter(({ us }) => current && inside(us))) {
       shapes.push(s(doc, "path", { d: `M${fix(x(commit.us))} ${y - 11}v4`, class: "ds-tick-commit" }));
+    }
+    for (const fault of (branch.faults ?? []).filter(({ kind, from_us: us }) => current && kind === "down" && inside(us))) {
+      shapes.push(iconGroup(doc, "cross", fix(x(fault.from_us)) - 8, y + 2, 16, "is-danger ds-crash-mark"));
     }
     shapes.push(...stations([...inForce(branch, begin), ...(branch.stations ?? []).filter(({ us }) => inside(us))], y));
     const flagged = store.onSlide ? [] : branch.verdicts ?? [];
