@@ -9,12 +9,14 @@ from .errors import NodeError
 
 Texts = str | tuple[str, ...]
 DECLARATIONS = ("tint", "subject", "staging")
+LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted")
 
 
 class Staging(NamedTuple):
     """How a lab presents the nodes of a class, which declares it as `staging = Staging(...)`.
 
     A subclass adds to what its parents declare. All but `role` count for the whole system.
+    `system.staging = Staging(...)` adds to them, except to `role`, for the labs of that one system.
 
     Attributes:
         role: a word that stands with the node's name, such as "coordinator"; or {node: its word}.
@@ -24,6 +26,12 @@ class Staging(NamedTuple):
         order: nodes in the order of their lanes, from the left.
         labels, tints: {type of message: its `label` or `tint` in this system}, for a shared type such as `ClientReply`.
         values: tints that get the first colours in this order, so that each has the same colour in every run.
+        captions: {node: its `caption` if its class declares none}, for a node whose class a student writes.
+        hidden_notes: beginnings of notes that lanes do not draw, such as "heard" for the part "heard 2 of 3" of a
+            caption, or "timer: look".
+        unlabelled: types of messages whose arrows on lanes have no label, unless a fault hits them.
+        omitted: types of messages that lanes only count, with their replies, as they do with heartbeats. One is still
+            drawn if it causes a note or a fault hits it.
 
     Example:
         >>> from dslab import Node
@@ -38,18 +46,28 @@ class Staging(NamedTuple):
     labels: Mapping[str, Texts] | None = None
     tints: Mapping[str, Texts] | None = None
     values: tuple[str, ...] | None = None
+    captions: Mapping[str, Texts] | None = None
+    hidden_notes: tuple[str, ...] | None = None
+    unlabelled: tuple[str, ...] | None = None
+    omitted: tuple[str, ...] | None = None
 
 
-def staging_of(*classes: type) -> Staging:
-    """Merges what these classes and their parents declare. An attribute `staging` of another type is the user's own."""
+def staging_of(*classes: type, system: object = None) -> Staging:
+    """Merges what these classes, their parents and then the system declare.
+
+    An attribute `staging` of another type is the user's own.
+    """
+    owners = dict.fromkeys(base for cls in classes for base in reversed(cls.__mro__))
+    declarations = [(owner.__name__, getattr(owner, "staging", None)) for owner in owners if "staging" in vars(owner)]
     merged = Staging()
-    for owner in dict.fromkeys(base for cls in classes for base in reversed(cls.__mro__)):
-        declared = getattr(owner, "staging", None) if "staging" in vars(owner) else None
+    for owner, declared in [*declarations, ("system", getattr(system, "staging", None))]:
         if isinstance(declared, Staging):
-            _check(declared, owner.__name__)
+            _check(declared, owner)
             given = {name: value for name, value in declared._asdict().items() if value is not None}
             given["labels"] = {**(merged.labels or {}), **(declared.labels or {})}
             given["tints"] = {**(merged.tints or {}), **(declared.tints or {})}
+            for name in LANE_FILTERS:
+                given[name] = (*(getattr(merged, name) or ()), *given.get(name, ()))
             merged = merged._replace(**given)
     return merged
 
@@ -63,6 +81,10 @@ def _check(staging: Staging, owner: str) -> None:
                 f"{owner}.staging has {name}={table!r}; use a dict whose keys are message names, such as "
                 "{'ClientReply': '{result}'}"
             )
+    for name in LANE_FILTERS:
+        texts = getattr(staging, name) or ()
+        if not isinstance(texts, (tuple, list)) or not all(isinstance(text, str) for text in texts):
+            raise NodeError(f"{owner}.staging has {name}={texts!r}; use a tuple of texts, such as ('Ack',)")
 
 
 class ClassOnly:

@@ -65,7 +65,7 @@ class Wording(_Words):
     Attributes:
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
-        picture, to_scale, order, values: as in `Staging`.
+        picture, to_scale, order, values, hidden_notes, unlabelled, omitted: as in `Staging`.
     """
 
     tints: Mapping[str, list[str]] = {}
@@ -77,6 +77,9 @@ class Wording(_Words):
     to_scale: bool = False
     order: Sequence[str] = ()
     values: Sequence[str] = ()
+    hidden_notes: Sequence[str] = ()
+    unlabelled: Sequence[str] = ()
+    omitted: Sequence[str] = ()
 
     def as_spec(self) -> dict[str, Any]:
         """Returns what the browser needs of the declarations."""
@@ -149,8 +152,8 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     classes = system.classes if system else {}
     sent = dict.fromkeys(type(raw[2]) for raw in trace._messages if isinstance(raw[2], Message))
     kinds = [*_handled_messages(list(dict.fromkeys(classes.values()))), *sent]
-    staging = staging_of(*dict.fromkeys(classes.values()))
-    found = Wording(_of_nodes(classes, "caption"), _of_messages(kinds, "label", staging.labels))
+    staging = staging_of(*dict.fromkeys(classes.values()), system=system)
+    found = Wording(_captions(classes, system), _of_messages(kinds, "label", staging.labels))
     found.tints = _with_fields(_of_nodes(classes, "tint"))
     found.subjects = _with_fields(_of_nodes(classes, "subject"))
     found.message_tints = _of_messages(kinds, "tint", staging.tints)
@@ -158,15 +161,23 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
     found.values = [str(value) for value in staging.values or ()]
+    found.hidden_notes = staging.hidden_notes or ()
+    found.unlabelled, found.omitted = staging.unlabelled or (), staging.omitted or ()
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
     return found
 
 
 def node_wording(system: System) -> Wording:
     """Reads only the captions and their subjects, which takes no pass over a trace."""
-    found = Wording(_of_nodes(system.classes, "caption"), {})
+    found = Wording(_captions(system.classes, system), {})
     found.subjects = _with_fields(_of_nodes(system.classes, "subject"))
     return found
+
+
+def _captions(classes: Mapping[str, type[Node]], system: System | None) -> dict[str, list[str]]:
+    """Reads each node's caption. A node without one gets that which the system has staged for it, if any."""
+    staged = staging_of(*dict.fromkeys(classes.values()), system=system).captions or {}
+    return {node: _texts(texts) for node, texts in staged.items() if node in classes} | _of_nodes(classes, "caption")
 
 
 def _of_nodes(classes: Mapping[str, type[Node]], name: str) -> dict[str, list[str]]:

@@ -20,6 +20,7 @@ BRACE = re.compile(r"[{}]")             # one that is not
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
 NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask"
                      r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare|Read|State")
+TAUGHT_NAMES = ("RequestVote", "AppendEntries", "InstallSnapshot", "PrePrepare", "ViewChange", "NewView")
 WORD = re.compile(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])")
 
 
@@ -194,5 +195,14 @@ def short_name(record: MessageRecord) -> str:
 
 
 @lru_cache(256)
+def type_in_words(kind: str) -> str:
+    """Returns "put reply" for the class `PutReply`. A single word, and a name that the lessons teach, stay."""
+    words = WORD.split(kind)
+    return kind if len(words) == 1 or kind in TAUGHT_NAMES else " ".join(words).lower()
+
+
+@lru_cache(256)
 def _noun(kind: str) -> str:
+    if type_in_words(kind) != kind:
+        return f"“{type_in_words(kind)}” message"
     return f"`{kind}`" if WORD.search(kind) or NO_NOUN.fullmatch(kind) else kind.lower()

@@ -22,6 +22,7 @@ from dslab import (
     at,
     check_trace,
     echo,
+    highest_id,
     lost_requests,
     message,
     paxos,
@@ -33,6 +34,7 @@ from dslab import (
     transfer,
     violation,
 )
+from dslab.sim.errors import NodeError
 from dslab.sim.staging import Staging
 from dslab.sim.verbs import VERB_TABLE
 from dslab.view import read, storyboard
@@ -468,3 +470,69 @@ def test_a_retry_stands_below_the_loss_that_caused_it():
     (cross,) = marks_of(lanes, "cross")
     (timer,) = [note for note in marks_of(lanes, "note") if note["lines"] == ["timer: retry"]]
     assert cross["y"] < timer["y"]
+
+
+def staged(**fields):
+    """The lanes and the text form of a request whose first reply is lost."""
+    system = lost_requests.cluster()
+    system.staging = Staging(**fields)
+    trace = simulate(system, seed=1, schedule=lost_requests.cases.NO_REPLY, until=500)
+    return packed(trace), still(trace, wording(trace, system)).text
+
+
+def test_hidden_notes_and_labels_stay_in_the_text_form():
+    usual, usual_text = staged()
+    lanes, text = staged(hidden_notes=("timer",), unlabelled=("Request", "Reply"))
+    assert "timer: retry" in texts_of(usual) and "timer: retry" not in texts_of(lanes)
+    assert [label["style"] for label in marks_of(lanes, "label")] == ["fault"]
+    assert len(marks_of(lanes, "arrow")) == len(marks_of(usual, "arrow")) and text == usual_text
+
+
+def test_an_omitted_message_is_counted_unless_a_fault_hits_it():
+    lanes, _ = staged(omitted=("Request", "Reply"), hidden_notes=("",))
+    assert [arrow["style"] for arrow in marks_of(lanes, "arrow")] == ["lost"] and lanes["omitted"][-1] == 3
+
+
+def test_a_filter_that_lacks_its_comma_is_refused():
+    with pytest.raises(NodeError, match="system.staging has omitted='Ack'; use a tuple"):
+        staged(omitted="Ack")
+
+
+def test_a_timer_that_repeats_is_drawn_once_and_told_each_time():
+    trace = asked(at(1, "cut", **LINK), at(1, "crash", node="n2"), at(1, "crash", node="n3"), until=3000)
+    assert texts_of(packed(trace)).count("timer: retry") == 1
+    assert still(trace, wording(trace)).text.count("retry timer expires") > 1
+
+
+def test_a_small_election_has_no_tallies_and_a_colour_for_each_sender():
+    trace = simulate(highest_id.cluster(3), seed=1, until=200)
+    lanes = packed(trace)
+    assert "leader" in texts_of(lanes) and not any("heard" in text for text in texts_of(lanes))
+    assert "heard" in still(trace, wording(trace, trace.source)).text
+    colours = {(trace.messages[arrow["m"]].source, arrow["tint"]) for arrow in marks_of(lanes, "arrow")}
+    assert colours == {("n1", 1), ("n2", 2), ("n3", 3)}
+
+
+def test_an_arrow_of_raft_has_the_colour_of_its_term():
+    schedule = [at(500, "timeout", node="n1"), at(500, "timeout", node="n2"), at(700, "request", command="x=1")]
+    trace = simulate(raft.cluster(3), seed=1, schedule=schedule, until=1000)
+    arrows = marks_of(packed(trace), "arrow")
+    assert all(arrow["tint"] == trace.messages[arrow["m"]].fields.get("term", 0) for arrow in arrows)
+    assert {arrow["tint"] for arrow in arrows} >= {0, 1, 2}
+
+
+def test_undeclared_classes_are_shown_in_words():
+    @message
+    class LastWord:
+        text: str
+
+    class Speaker(Node):
+        def on_start(self):
+            self.last_word = "hello"
+            self.broadcast(LastWord("bye"))
+
+        def on_last_word(self, sender, m):
+            self.last_word = None
+
+    texts = texts_of(packed(simulate(System(Speaker, nodes=2), seed=1, until=100)))
+    assert set(texts) == {"last word: hello", "last word bye", "last word: none"}

@@ -27,6 +27,7 @@ class Election:
 
     number: int
     label = "Election {number}"
+    tint = "{number}"
 
 
 @message
@@ -36,6 +37,7 @@ class Elected:
     number: int
     leader: str
     label = "Elected {leader}"
+    tint = "{number}"
 
 
 @assumes(CRASH_STOP, ONCE)

@@ -2,7 +2,7 @@
 
 Live labs, saved pictures and exported pages all use this one layout:
 
-    trace -> steps      reader.py decides what each event shows, with states.py, latencies.py and phrases.py
+    trace -> steps      reader.py decides what each event shows, with states.py, notes.py, latencies.py and phrases.py
     steps -> marks      layout.py gives each a place, with space.py, flights.py and recalls.py
     marks -> browser    runs.py packs them for widgets/static/lanes/; marks.py describes the data
     marks -> SVG        picture.py, with shapes.py

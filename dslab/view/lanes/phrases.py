@@ -7,6 +7,7 @@ from typing import Any
 
 from dslab.sim import Event, MessageRecord
 from dslab.view.captions import Wording, fill_in
+from dslab.view.gloss import type_in_words
 from dslab.view.scene import Scene
 from dslab.view.sentences.faults import link_changes
 from dslab.view.words import in_words, shorten
@@ -39,16 +40,21 @@ def is_simple(value: Any) -> bool:
 
 def value_phrase(value: Any) -> str:
     """Returns a value in a few characters. Of a long list, the end is kept."""
+    if value is None:
+        return "none"
+    if isinstance(value, bool):
+        return "yes" if value else "no"
     if isinstance(value, list) and len(value) > 1:
         if len(value) > MOST_ITEMS or len(in_words(value)) > LONGEST_VALUE:
             return f"… {value_phrase(value[-1])}"
     elif isinstance(value, dict) and "@" not in value and len(value) > MOST_ITEMS:
         return shorten(in_words(dict(islice(value.items(), MOST_ITEMS))) + " …", LONGEST_VALUE)
-    return shorten(str(value) if value is None or isinstance(value, bool) else in_words(value), LONGEST_VALUE)
+    return shorten(in_words(value), LONGEST_VALUE)
 
 
 def field_phrase(name: str, value: Any, before: Any = None) -> str:
     """Returns a field with its value. Of a dict that is too long, only what differs from `before` is kept."""
+    name = name.replace("_", " ").strip()
     if isinstance(value, bool):
         return name if value else f"not {name}"
     if name in SELF_EXPLAINING and isinstance(value, (str, list)) and value:
@@ -63,13 +69,14 @@ def field_phrase(name: str, value: Any, before: Any = None) -> str:
 
 def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = False) -> tuple[str, bool]:
     """Returns the words on a message, and whether it is routine, as the heartbeat of a sender with Raft's log is."""
+    kind = one_line(type_in_words(record.type))
     declared = fill_in(wording.labels.get(record.type, []), record.fields)
     if declared is not None:
-        return one_line(declared) or one_line(record.type), not declared
+        return one_line(declared) or kind, not declared
     if has_log and record.fields.get("entries") == [] and "term" in record.fields:
         return "heartbeat", True
     if record.type in wording.labels:
-        return one_line(record.type), False
+        return kind, False
     fields = {name: value for name, value in record.fields.items() if value is not None and name not in ENVELOPE}
     telling = [name for name in (*(record.forged or ()), "command", "result") if name in fields]
     names = list(dict.fromkeys(telling)) or sorted(fields, key=lambda name: not is_simple(fields[name]))
@@ -77,7 +84,7 @@ def message_phrase(record: MessageRecord, wording: Wording, has_log: bool = Fals
         field_phrase(name, fields[name]) if isinstance(fields[name], bool) else value_phrase(fields[name])
         for name in names[:2]
     ]
-    return one_line(f"{record.type} {', '.join(values)}") or "message", False
+    return one_line(f"{kind} {', '.join(values)}") or "message", False
 
 
 def node_fault(event: Event) -> tuple[str, str]:

@@ -20,10 +20,11 @@ from .runs import lay_out, lay_out_disagreement
 from .shapes import HEAD_HEIGHT, Shapes, centred_lines
 from .space import Plate, Segment
 from .steps import Message, Step
-from .text import LINE_HEIGHT, one_line, wrap
+from .text import FONT_SIZE, LINE_HEIGHT, one_line, wrap
 
 MOST_TIPS = 60
 MOST_SENTENCES = 60
+ZOOM = 1.2  # makes the layout's type 13 px, where the picture is wide enough
 
 
 class Still(NamedTuple):
@@ -60,7 +61,9 @@ def draw(
     trace: Trace, wording: Wording, layout: Layout, violation: Violation | None, window: int | None, width: int
 ) -> Still:
     """Draws a layout at its last step, as `still` does. The labels of flying messages stay in the layout's space."""
-    width, present = max(width, layout.width), layout.now[-1] if layout.now else 0
+    full_width, present = max(width, layout.width), layout.now[-1] if layout.now else 0
+    zoom = min(ZOOM, full_width / layout.width)
+    width, window = int(full_width / zoom), None if window is None else int(window / zoom)
     tips = list(_tips(trace, layout, present - 6))
     labels = list(_flying_labels(layout, tips))
     bottom = max(present, layout.space.bottom + 2)
@@ -88,13 +91,14 @@ def draw(
     for text, ink in foot:
         body += centred_lines(width / 2, y, [text], ink, bold=ink == DANGER)
         y += LINE_HEIGHT
-    return Still(body, width, y + 6, _text_form(layout, verdict))
+    body = f'<g transform="scale({zoom:.3f})">{body}</g>'
+    return Still(body, full_width, int((y + 6) * zoom), _text_form(layout, verdict))
 
 
 def _heads(
     layout: Layout, shapes: Shapes, violation: Violation | None, recalls: dict[str | None, Recall], recall_top: int
 ) -> str:
-    drawn = note(GUTTER * shapes.stretch / 2, 24, "ms", INK2, anchor="middle", size=10)
+    drawn = note(GUTTER * shapes.stretch / 2, 24, "ms", INK2, anchor="middle", size=FONT_SIZE)
     for head in layout.heads:
         x = head["x"] * shapes.stretch
         drawn += shapes.head(head, guilty=violation is not None and head["node"] in violation.nodes)

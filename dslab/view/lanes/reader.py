@@ -8,11 +8,12 @@ from typing import NamedTuple
 
 from dslab.sim import Event, MessageRecord, Trace
 from dslab.view.captions import Wording
-from dslab.view.colours import ISLANDS
-from dslab.view.scene import STATUS, Reading, Scene, ignored, services_of
+from dslab.view.colours import ISLANDS, TERMS
+from dslab.view.scene import STATUS, Reading, Scene, ignored, services_of, term_of
 from dslab.view.tints import Tints
 
 from .latencies import TRIGGER_US, Latencies
+from .notes import NoteFilter
 from .phrases import message_phrase, network_fault, node_fault, partition_sides, value_phrase
 from .states import States
 from .steps import Lane, Message, SpanChange, Step
@@ -65,6 +66,9 @@ class StepReader:
         self._lanes = {lane.node: lane for lane in lanes}
         self._scene = Scene(trace.servers, trace.clients, trace.shown_as, services=services_of(trace), in_place=True)
         self._states, self._tints = States(wording, beside), Tints(run, wording)
+        self._notes = NoteFilter(wording.hidden_notes, self._states.tallies)
+        self._declares_tints = bool(wording.tints or wording.message_tints)
+        self._sender_tints = {server: _nth_tint(place) for place, server in enumerate(trace.servers, 1)}
         self._latencies = Latencies(trace)
         self._arrived_tint = 0
         self._conduct: dict[str, str] = {}  # of Byzantine nodes
@@ -93,6 +97,8 @@ class StepReader:
                 record = next(records, None)
             if is_timer and (step.news or step.flying):
                 self._name_timer(event, step, timer)
+            if step.node is not None:
+                self._notes.apply(event, step, self._lanes[step.node].role)
             step.omitted = len(self._omitted)
             yield step
 
@@ -133,13 +139,18 @@ class StepReader:
             step.condition = node.status if node.status in SPAN_OF_STATUS else self._conduct.get(name, "")
             step.caption = () if node.status in ("crashed", "absent") else self._states.captions[name]
             step.tint = self._tints.of_node(name, node.state, subject)
+            if not self._declares_tints:
+                step.tint = _nth_tint(term_of(node.fields))
+                if step.tint or "term" in node.fields:  # from now on, a colour means a term
+                    self._sender_tints.clear()
         if event.kind in STATUS:
             step.spans = [SpanChange(name, kind, node.status == status) for status, kind in SPAN_OF_STATUS.items()]
         if event.kind in ("invoke", "complete", "crash"):
             step.spans.append(SpanChange(name, "waits", event.kind == "invoke"))
         step.continues = event.kind == "write"
         if event.kind == "complete":
-            step.news = step.caption = (one_line(f"gets {value_phrase(event.detail['result'])}"),)
+            result = event.detail["result"]
+            step.news = step.caption = (one_line(f"gets {'nothing' if result is None else value_phrase(result)}"),)
             step.tint = self._arrived_tint
 
     def _name_timer(self, event: Event, step: Step, timer: list[int] | None) -> None:
@@ -187,6 +198,8 @@ class StepReader:
             self._omitted.add(record.id)
             return
         words, is_routine, tint, subject = self._describe(record)
+        if not self._declares_tints:
+            tint = _nth_tint(term_of(record.fields)) or self._sender_tints.get(record.source, 0)
         faint = False
         if self._focus:
             content = record.source, record.target, record.type, str(record.fields)
@@ -196,6 +209,8 @@ class StepReader:
         elif self._routine_sender.get(event.cause if event.kind == "write" else event.id) == record.target:
             is_routine = is_routine or not (record.forged or record.fields.get("entries"))
         message = Message(record.id, record.source, record.target, event.id, record.sent_us, words, tint, faint=faint)
+        if record.type in self._wording.unlabelled:
+            message = message._replace(unlabelled=True)
         if self._latencies.is_slow(record.source, record.target) and not self._wording.to_scale:
             message = message.with_fault("slow")
         if record.forged:
@@ -215,6 +230,7 @@ class StepReader:
         key = f"{record.type}{record.fields}{record.forged}{has_log}"
         if key not in self._descriptions:
             words, is_routine = message_phrase(record, self._wording, has_log)
+            is_routine = is_routine or (record.type in self._wording.omitted and not record.forged)
             tint, subject = self._tints.of_message(record), self._wording.subject(record)
             self._descriptions[key] = Description(words, is_routine, tint, subject)
         return self._descriptions[key]
@@ -237,7 +253,7 @@ class StepReader:
 
     def _deliver(self, message: Message, step: Step) -> None:
         self._losses.pop((message.source, message.target), None)
-        if message.id in self._omitted and not step.news:
+        if message.id in self._omitted and not self._notes.wanted(step.news):
             self._routine_sender[step.event] = message.source
             return
         self._omitted.discard(message.id)
@@ -258,6 +274,11 @@ class StepReader:
         elif earlier and not message.faults:
             step.arrival = step.arrival._replace(expected=True, faint=look in earlier)
         earlier.add(look)
+
+
+def _nth_tint(number: int) -> int:
+    """Returns the colour of a term, as in the cluster diagram, or of a server by its place. Both count from 1."""
+    return (number - 1) % len(TERMS) + 1 if number > 0 else 0
 
 
 def _reminder(message: Message) -> str:

@@ -81,7 +81,7 @@ class Shapes:
         if mark["kind"] == "rule":
             return line(GUTTER * self.stretch, mark["y"], self._width - 1, mark["y"])
         if mark["kind"] == "time":
-            return note(GUTTER * self.stretch / 2, mark["y"] + 3.5, mark["text"], INK2, anchor="middle", size=10)
+            return note(GUTTER * self.stretch / 2, mark["y"] + 3.5, mark["text"], INK2, anchor="middle", size=FONT_SIZE)
         if mark["kind"] == "cross":
             return cross(mark["x"] * self.stretch, mark["y"])
         return self._text(mark)

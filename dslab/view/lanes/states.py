@@ -29,6 +29,7 @@ class States:
         self._phrases: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by node and field, the latest first
         self._values: defaultdict[str, dict[str, Any]] = defaultdict(dict)
         self.captions: defaultdict[str, Parts] = defaultdict(tuple)
+        self.tallies: set[str] = set()  # collections of nodes whose role tells their story, such as the votes so far
 
     def news(self, event: Event, node: NodeScene, is_client: bool, subject: str | None) -> Parts:
         """Returns what is new in a node's caption after an event. After a restart, all of it is."""
@@ -39,7 +40,7 @@ class States:
         if declared is None:
             return () if is_client else self._undeclared_news(event, node, changed)
         if self._beside is not None and self._beside in node.state and not self._names_field(node.id, self._beside):
-            declared = [*declared, f"{self._beside}: {value_phrase(node.state[self._beside])}"]
+            declared = [*declared, f"{self._beside.replace('_', ' ')}: {value_phrase(node.state[self._beside])}"]
         parts = tuple(filter(None, map(one_line, declared)))
         key = node.id, self._wording.with_subject(node.id, node.state, subject).get("$")
         before = self._parts.get(key, ())
@@ -69,6 +70,8 @@ class States:
             phrase = field_phrase(name, value, values.get(name))
             values[name] = value
             is_wanted = is_simple(value) or is_empty or name in (self._beside, "logged")
+            if "role" in node.state and not is_simple(value) and name not in (self._beside, "logged"):
+                self.tallies.add(one_line(phrase))
             repeats_role = name != self._beside and (name, value) == (node.state.get("role"), node.id)  # "leader: n3"
             if repeats_role or (not is_wanted and (fresh or phrase.endswith("…"))):
                 phrases.pop(name, None)

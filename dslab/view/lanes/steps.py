@@ -22,6 +22,7 @@ class Message(NamedTuple):
         faults: what has happened to it so far: "lie", "duplicate", "held", "delayed", "slow", "early" or "lost".
         faint: it is beside the point, and gets no label.
         expected: it is lost to a fault that has already cost its link a message, so its label is plain.
+        unlabelled: its arrow has a label only if a fault hits it; see `Staging.unlabelled`.
     """
 
     id: int
@@ -34,6 +35,11 @@ class Message(NamedTuple):
     faults: tuple[str, ...] = ()
     faint: bool = False
     expected: bool = False
+    unlabelled: bool = False
+
+    @property
+    def labelled(self) -> bool:
+        return not self.faint and (bool(self.faults) or not self.unlabelled)
 
     @property
     def label(self) -> str:
@@ -78,6 +84,7 @@ class Step:
         fault: such as "crashes" or "cut n1 → n2".
         remark: such as the name of a timer.
         news: the parts of the node's caption that changed. `tint` is its colour.
+        drawn_remark, drawn_news: what the picture shows of these two; see notes.py.
         caption: all of it; None if the node's head stays as it is.
         condition: the faults that now affect the node, such as "paused".
         flying: the messages that leave, and those whose labels change on their way.
@@ -94,6 +101,8 @@ class Step:
     fault: str = ""
     remark: str = ""
     news: tuple[str, ...] = ()
+    drawn_remark: str = ""
+    drawn_news: tuple[str, ...] = ()
     caption: tuple[str, ...] | None = None
     condition: str = ""
     tint: int = 0

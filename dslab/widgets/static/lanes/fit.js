@@ -5,9 +5,9 @@ import { boldWidth, labelWidth } from "../stage/labelboxes.js";
 /** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
 
 export const LANE_LINE = 13; // px of a line of text
-const LANE_ZOOM = { least: 0.52, legible: 0.7, large: 1.1, most: 1.25 }; // below the least, the stage scrolls sideways
+const LANE_ZOOM = { least: 0.52, legible: 0.7, large: 1.1, usual: 1.19, most: 1.25 }; // usual: type of 13 px
 const LANES_GROW_FROM = 450; // px of height
-const FEW_LANES = 3;
+const MOST_LANE_SPREAD = 2.2;
 const LEAST_LANE_PITCH = 56;
 const NAME_PLATE_PADDING = 12;
 const LANE_SCROLLBAR = 10;
@@ -74,16 +74,41 @@ export function legibleLaneWidth(layout, isPresented) {
  */
 export function fitLanes(layout, size) {
   const leastWidth = leastLaneWidth(layout);
-  const usual = Math.max(
-    layout.lanes.length > FEW_LANES ? 1 : LANE_ZOOM.large,
-    Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM),
-  );
+  const usual = Math.max(LANE_ZOOM.usual, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
   const wanted = size.bare ? LANE_ZOOM.large : usual;
+  // Below the least zoom, the stage scrolls sideways.
   const zoom = Math.max(LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
   const width = Math.max(leastWidth, size.width / zoom);
   const stretch = (width - LANE_SCROLLBAR) / layout.width;
   const xOf = new Map(layout.lanes.map(({ node, x }) => [node, x * stretch]));
-  return { layout, stretch, zoom, width, height: size.height / zoom, xOf };
+  return { source: layout, layout, stretch, spread: 1, zoom, width, height: size.height / zoom, xOf };
+}
+
+/**
+ * The factor by which a run, up to the event `last`, must be spread to fill a height. It is 1 for a longer run.
+ * @type {(layout: LaneLayout, last: number, height: number) => number}
+ */
+export function spreadToFill({ marks }, last, height) {
+  const length = Math.max(1, ...marks.filter(({ e }) => e <= last).map((mark) => laneMarkExtent(mark).bottom));
+  return Math.max(1, Math.min(MOST_LANE_SPREAD, height / length));
+}
+
+/**
+ * Multiplies every height of a layout. A text keeps its size and moves with its middle, so it stays on its arrow.
+ * @type {(layout: LaneLayout, spread: number) => LaneLayout}
+ */
+export function spreadLanes(layout, spread) {
+  if (spread === 1) return layout;
+  /** @param {Record<string, any>} item */
+  function move(item) {
+    const [moved, half] = [{ ...item }, (item.h ?? 0) / 2];
+    for (const name of ["y", "y1", "y2"]) {
+      if (typeof item[name] === "number") moved[name] = Math.round((item[name] + half) * spread - half);
+    }
+    return moved;
+  }
+  const lists = ["marks", "rows", "spans", "flights", "recalls"].map((name) => [name, layout[name].map(move)]);
+  return { ...layout, ...Object.fromEntries(lists) };
 }
 
 /**

@@ -89,8 +89,12 @@ export interface LaneFlight {
 
 /** A layout in a stage of some size. Every x is multiplied by `stretch`, and then all is drawn at `zoom`. */
 export interface LaneFit {
+  /** The layout as Python sent it. */
+  source: LaneLayout;
   layout: LaneLayout;
   stretch: number;
+  /** The factor by which the heights in `layout` have been multiplied, so that a short run fills the stage. */
+  spread: number;
   zoom: number;
   /** Of the stage, before the zoom. */
   width: number;
