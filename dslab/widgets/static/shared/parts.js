@@ -4,5 +4,6 @@
  * The parts that are there, by name; a part has `tabs(spec)`, [[id, title], ...], and `views(ctx)`, {id: view}.
  * With `overlay(ctx)` it adds to the space-time diagram; see spacetime/model.js.
  * With `underStage(ctx)`, {tab, view}, a view stands under the stage while that tab is closed.
+ * With `underServers(ctx)`, a layer of the cluster diagram takes the place of its view in a calm lab; see stage/stage.js.
  */
 export const parts = {};

@@ -2,7 +2,7 @@
 
 import { valueText } from "../shared/format.js";
 import { operationOutcome } from "../shared/operations.js";
-import { boldWidth, cutToWidth, labelWidth } from "./labelboxes.js";
+import { boldCaptionWidth, cutToWidth, captionWidth } from "./labelboxes.js";
 /** @import { Operation } from "../shared/operations.js" */
 /** @import { CaptionRow } from "./types.js" */
 
@@ -21,7 +21,7 @@ export function listedOperations(operations, rows) {
 /** Command and outcome within a width. A reply may be an error, so it is cut last. A number is never cut in two. */
 export function clientListRow(operation, width) {
   const { client, status } = operation;
-  const fits = (command, outcome) => labelWidth(`${command} `) + boldWidth(outcome) <= width;
+  const fits = (command, outcome) => captionWidth(`${command} `) + boldCaptionWidth(outcome) <= width;
   let command = valueText(operation.command).slice(0, 60);
   let outcome = operationOutcome(operation).slice(0, 60);
   const shortenCommand = (least) => {
@@ -42,14 +42,14 @@ export function requestRows(operations, width, most) {
   const [present] = listedOperations(operations, Math.min(1, most));
   if (!present) return [];
   const whole = clientListRow(present, Infinity);
-  const wraps = most > 1 && labelWidth(`${whole.command} `) + boldWidth(whole.outcome) > width;
+  const wraps = most > 1 && captionWidth(`${whole.command} `) + boldCaptionWidth(whole.outcome) > width;
   const row = (text, outcome, status) => ({
-    text, klass: "", width: labelWidth(text) + boldWidth(outcome), outcome: { text: outcome, klass: status === "done" ? "ds-b" : "ds-s" },
+    text, klass: "", width: captionWidth(text) + boldCaptionWidth(outcome), outcome: { text: outcome, klass: status === "done" ? "ds-b" : "ds-s" },
   });
   return listedOperations(operations, wraps ? most - 1 : most).flatMap((operation) => {
     if (wraps && operation === present) {
       const { outcome } = clientListRow({ ...present, command: "" }, width);
-      return [row(cutToWidth(whole.command, width), "", present.status), row("", cutToWidth(outcome, width, boldWidth), present.status)];
+      return [row(cutToWidth(whole.command, width), "", present.status), row("", cutToWidth(outcome, width, boldCaptionWidth), present.status)];
     }
     const { command, outcome, status } = clientListRow(operation, width);
     return [row(`${command} `, outcome, status)];

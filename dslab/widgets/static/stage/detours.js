@@ -49,8 +49,10 @@ function wordsBox({ x, y, scale, room }, { footprint }) {
   const w = Math.min(room.w, USUAL_WORDS);
   if (!w || !room.rows) return null;
   if (room.side) return { x: room.side > 0 ? x + room.gap : x - room.gap - w, y: y - LABEL_ROW / 2, w, h: LABEL_ROW };
+  const top = captionTop(scale);
+  if (footprint.hasLog) return { x: x - footprint.w / 2, y: y + top, w: footprint.w, h: footprint.foot - top };
   const rows = footprint.hasValues ? Math.min(room.rows, footprint.rows) : 1;
-  return { x: x - w / 2, y: y + captionTop(scale), w, h: rows * LABEL_ROW };
+  return { x: x - w / 2, y: y + top, w, h: rows * LABEL_ROW };
 }
 
 /**

@@ -4,7 +4,7 @@ import { s, setAttrs, setText, termClass } from "../shared/format.js";
 import { emblemMark } from "./emblems.js";
 import { NODE, arcPath, fix } from "./geometry.js";
 import { badgeMark, nodeMarks, starPath, tally, timerFraction } from "./glyphs.js";
-import { boldWidth, shownName } from "./labelboxes.js";
+import { boldCaptionWidth, boldWidth, shownName } from "./labelboxes.js";
 import { labelNode } from "./partition.js";
 /** @import { NodeView } from "./types.js" */
 
@@ -12,7 +12,7 @@ import { labelNode } from "./partition.js";
 /** @typedef {ReturnType<typeof buildNode>} BuiltNode */
 
 const BADGE_ICONS = { skew: "clock", disk: "disk" };
-const NAME_PX = { least: 12, most: 17.5 };
+const NAME_PX = { least: 13, most: 17.5 };
 const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
 const MOST_PIPS = 12;
 
@@ -165,7 +165,7 @@ function nameShapes(doc, id, scale, fill, absence) {
     name,
   );
   if (fitting >= NAME_PX.least - 2) return [text];
-  const w = boldWidth(name) + 8;
+  const w = boldCaptionWidth(name) + 8;
   return [
     s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }),
     text,

@@ -2,7 +2,7 @@
 
 import { captionTop } from "./footprints.js";
 import { NODE } from "./geometry.js";
-import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
+import { LABEL_ROW, boldCaptionWidth, shownName } from "./labelboxes.js";
 /** @import { Box, Place } from "./types.js" */
 
 const DOCK = {
@@ -76,7 +76,7 @@ function dockColumn(ids, area) {
  * @param {Box} area
  */
 function dockLines(ids, area) {
-  const widest = ids.reduce((most, id) => Math.max(most, boldWidth(shownName(id)) + 12), DOCK.leastPitch);
+  const widest = ids.reduce((most, id) => Math.max(most, boldCaptionWidth(shownName(id)) + 12), DOCK.leastPitch);
   const lines = Math.min(DOCK.mostLines, Math.ceil((ids.length * widest) / area.w));
   const columns = Math.ceil(ids.length / lines);
   const pitch = Math.min(ids.length > 1 ? 220 : 300, area.w / columns);
@@ -84,7 +84,7 @@ function dockLines(ids, area) {
   const middle = area.x + area.w / 2;
   const places = ids.map((id, i) => {
     const y = area.y + area.h - (lines - Math.floor(i / columns) - 0.5) * DOCK.line + 4;
-    const half = Math.max(NODE.body * scale, boldWidth(shownName(id)) / 2 + 4);
+    const half = Math.max(NODE.body * scale, boldCaptionWidth(shownName(id)) / 2 + 4);
     if (ids.length <= 2) {
       const side = ids.length === 2 && i === 0 ? -1 : 1;
       const aside = ids.length === 2 ? half + 6 : -Math.max(0, 170 - area.w / 2);

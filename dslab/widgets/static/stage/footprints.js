@@ -4,7 +4,7 @@ import { isPlain } from "../shared/trace.js";
 import { declaredRole, declaresWords } from "./captions.js";
 import { NODE } from "./geometry.js";
 import { standsInGroups } from "./groups.js";
-import { LABEL_ROW, boldWidth, shownName } from "./labelboxes.js";
+import { LABEL_ROW, boldCaptionWidth, shownName } from "./labelboxes.js";
 /** @import { Footprint, Point, Room } from "./types.js" */
 
 /** [scale of the disc, widest caption, most rows], from generous to tight. */
@@ -28,6 +28,18 @@ const FOOTPRINT_STEPS = [
   [0.6, 0, 0],
   [0.5, 0, 0],
 ];
+/** [scale of the disc, width of the log under it]. With less room, the picture has no logs. */
+const LOG_STEPS = [
+  [1.1, 156],
+  [1, 156],
+  [0.9, 156],
+  [0.8, 156],
+  [0.8, 122],
+  [0.7, 122],
+  [0.6, 122],
+  [0.6, 104],
+];
+export const LOG_ROW = 20;
 const SMALLEST_SCALE = 0.02;
 const WIDEST_CAPTION = 230;
 const MOST_VALUE_ROWS = 4;
@@ -38,6 +50,28 @@ const MOST_VALUE_ROWS = 4;
  */
 export function captionTop(scale) {
   return NODE.ring * scale + 5;
+}
+
+/**
+ * From the middle of a server to the top of its log, which lies under its caption.
+ * @param {Pick<Footprint, "scale" | "rows">} footprint
+ */
+export function logTop({ scale, rows }) {
+  return captionTop(scale) + rows * LABEL_ROW + 5;
+}
+
+/**
+ * The footprints of servers that show their logs, the largest first.
+ * @param {Record<string, any>} spec
+ * @param {boolean} beside
+ * @returns {Footprint[]}
+ */
+export function footprintsWithLogs(spec, beside) {
+  const { rows, hasValues } = captionWishes(spec, beside);
+  return LOG_STEPS.map(([scale, w]) => {
+    const [head, foot] = [(NODE.ring + 21) * scale, logTop({ scale, rows }) + LOG_ROW];
+    return { scale, rows, w, head, foot, named: true, hasValues, hasLog: true };
+  });
 }
 
 /**
@@ -68,7 +102,7 @@ function captionWishes(spec, beside) {
  */
 export function footprintsFor(spec, beside) {
   const wishes = captionWishes(spec, beside);
-  const nameWidth = spec.servers.reduce((most, id) => Math.max(most, boldWidth(shownName(id)) + 8), 0);
+  const nameWidth = spec.servers.reduce((most, id) => Math.max(most, boldCaptionWidth(shownName(id)) + 8), 0);
   const steps = FOOTPRINT_STEPS.flatMap(([scale, widest, mostRows]) => {
     const plain = [scale, widest, Math.min(wishes.rows, mostRows)];
     return wishes.mayWrap && mostRows > wishes.rows ? [[scale, widest, wishes.rows + 1], plain] : [plain];

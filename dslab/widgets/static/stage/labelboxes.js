@@ -14,11 +14,16 @@ export function labelWidth(text) {
 /** The same in bold. */
 export const boldWidth = (text) => 1.12 * labelWidth(text);
 
+/** @type {(text: string) => number} The same at 13 px, the size of the words in the cluster diagram. */
+export const captionWidth = (text) => (13 / 12) * labelWidth(text);
+/** @type {(text: string) => number} */
+export const boldCaptionWidth = (text) => (13 / 12) * boldWidth(text);
+
 /** A node's name as it stands on its disc. */
 export const shownName = (id) => cutToLetters(id, NAME_LETTERS);
 
 /** A text that is at most so wide; if it has to be cut, it ends in "…". */
-export function cutToWidth(text, width, widthOf = labelWidth) {
+export function cutToWidth(text, width, widthOf = captionWidth) {
   let letters = Math.min(text.length, Math.ceil(width / 4));
   while (letters > 2 && widthOf(cutToLetters(text, letters)) > width) letters--;
   return cutToLetters(text, letters);

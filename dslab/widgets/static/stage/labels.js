@@ -6,8 +6,8 @@ import { captionTop } from "./footprints.js";
 import { fix } from "./geometry.js";
 import { nodeMarks } from "./glyphs.js";
 import { standsInGroups } from "./groups.js";
-import { LABEL_ROW, boldWidth, cutToWidth, labelWidth } from "./labelboxes.js";
-import { VALUE_CHAR, besideValue, contrastedValues, valueLine, wholeValueLines } from "./values.js";
+import { LABEL_ROW, boldCaptionWidth, cutToWidth, captionWidth } from "./labelboxes.js";
+import { VALUE_CHAR, besideValue, contrastedValues, inPlainWords, valueLine, wholeValueLines } from "./values.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Operation } from "../shared/operations.js" */
 /** @import { Box, CaptionRow, Layout, NodeView, Place, Room, Scene } from "./types.js" */
@@ -30,6 +30,7 @@ export function createLabelLayer({ doc, store, spec }) {
    */
   function draw({ frame, layout, views }, operations) {
     const beside = store.beside || (standsInGroups(spec) && "has");
+    const worded = (value) => (store.calm ? inPlainWords(value) : value);
     for (const [id, place] of layout.places) {
       const view = views.get(id);
       if (!labels.has(id)) {
@@ -39,9 +40,10 @@ export function createLabelLayer({ doc, store, spec }) {
       const label = labels.get(id);
       if (layout !== placed) label.g.setAttribute("transform", `translate(${fix(place.x)} ${fix(place.y)})`);
       const isClient = view.kind === "client";
-      const chosen = isClient || !beside ? null : besideValue(frame.nodes.get(id), beside);
+      const field = isClient || !beside ? null : besideValue(frame.nodes.get(id), beside);
+      const chosen = field && worded(field);
       const own = isClient ? operations.filter(({ client }) => client === id).slice(-8) : [];
-      const listed = isClient ? [] : contrastedValues(view, frame, spec, place.room.rows, Math.floor(place.room.w / VALUE_CHAR));
+      const listed = isClient ? [] : contrastedValues(view, frame, spec, place.room.rows, Math.floor(place.room.w / VALUE_CHAR)).map(worded);
       const look = JSON.stringify([view.captions, view.status, view.emblem, view.ring, listed, chosen, own, place.room, place.scale]);
       if (look === label.look) continue;
       const isCrowd = !layout.footprint.rows && !place.room.side;
@@ -75,7 +77,7 @@ function captionRows({ captions, status, emblem, ring, title }, width, most) {
   if (!captions.length) return [];
   const isSolid = Boolean(emblem) && status === "up";
   const klass = isSolid ? "ds-b ds-on-ink" : { crashed: "ds-b ds-danger", paused: "ds-b" }[status] ?? (ring ? "" : "ds-s");
-  const widthOf = klass.includes("ds-b") ? boldWidth : labelWidth;
+  const widthOf = klass.includes("ds-b") ? boldCaptionWidth : captionWidth;
   const padding = isSolid ? 2 * PILL_PADDING : 0;
   const fits = (text) => widthOf(text) + padding <= width;
   const halves = most > 1 && (!isSolid || title) && !fits(captions[0]) && twoRows(captions[0], fits);
@@ -83,9 +85,9 @@ function captionRows({ captions, status, emblem, ring, title }, width, most) {
   return texts.map((text) => ({ text, klass, isSolid, width: widthOf(text) + padding }));
 }
 
-/** A text broken at a comma, or else at a space, so that both rows fit; null if there is no such place. */
+/** A text broken at a semicolon or a comma, or else at a space, so that both rows fit; null if there is no such place. */
 function twoRows(text, fits) {
-  const breaks = [...text.matchAll(/, /g), ...[...text.matchAll(/ /g)].reverse()].map((match) => match.index + match[0].length);
+  const breaks = [...text.matchAll(/; /g), ...text.matchAll(/, /g), ...[...text.matchAll(/ /g)].reverse()].map((match) => match.index + match[0].length);
   return breaks.map((at) => [text.slice(0, at - 1), text.slice(at)]).find((rows) => rows.every(fits)) ?? null;
 }
 
@@ -110,7 +112,7 @@ function serverRows(view, chosen, { w, rows: most }, isCrowd) {
   if (isCrowd) return rows.filter(({ text }) => !text.endsWith("…"));
   if (chosen && rows.length < most) {
     const lines = wholeValueLines(chosen, letters, most - rows.length) ?? [valueLine(chosen, letters)];
-    rows.push(...lines.map((text) => valueRow(text, chosen[1] === "True" ? "ds-beside ds-b" : "ds-beside")));
+    rows.push(...lines.map((text) => valueRow(text, ["True", "yes"].includes(chosen[1]) ? "ds-beside ds-b" : "ds-beside")));
   }
   const free = most - rows.length;
   const shown = values.length > free && free > 1 ? values.slice(0, free - 1) : values.slice(0, free);
@@ -121,7 +123,7 @@ function serverRows(view, chosen, { w, rows: most }, isCrowd) {
     rows.push(...lines.map((text) => valueRow(text, "ds-s")));
   });
   const more = `+${values.length - shown.length} more`;
-  return shown.length < values.length && rows.length < most ? [...rows, { text: more, klass: "ds-s", width: labelWidth(more) }] : rows;
+  return shown.length < values.length && rows.length < most ? [...rows, { text: more, klass: "ds-s", width: captionWidth(more) }] : rows;
 }
 
 /** @returns {CaptionRow[]} */
@@ -151,7 +153,7 @@ function rowBoxes(rows, { scale, room: { side, gap } }) {
 function rowShapes(doc, { text, klass, isSolid, outcome }, { x, y, w, h }) {
   const isCentred = isSolid || Math.abs(x + w / 2) < 0.01;
   const place = isCentred ? { x: fix(x + w / 2), "text-anchor": "middle" } : x < 0 ? { x: fix(x + w), "text-anchor": "end" } : { x: fix(x) };
-  const words = s(doc, "text", { ...place, y: fix(y + h / 2 + 4), class: `ds-t12 ${klass}` },
+  const words = s(doc, "text", { ...place, y: fix(y + h / 2 + 4.4), class: `ds-t12 ${klass}` },
     text, outcome && s(doc, "tspan", { class: outcome.klass }, outcome.text));
   return isSolid ? [s(doc, "rect", { x: fix(x), y: fix(y), width: fix(w), height: h, rx: h / 2, class: "ds-pill" }), words] : [words];
 }

@@ -1,7 +1,7 @@
 // Where every node stands, for one size of the stage and one state of the network. Pure numbers in design pixels.
 
 import { dockPlaces, dockTiers } from "./dock.js";
-import { captionRoom, elbowRoom, footprintsFor } from "./footprints.js";
+import { LOG_ROW, captionRoom, elbowRoom, footprintsFor, footprintsWithLogs } from "./footprints.js";
 import { gridFormation, ringFormation, rowFormation, tierFormation } from "./formations.js";
 import { SVG_NODES, passesRound } from "./geometry.js";
 import { isChainMaster, isConsumer } from "./glyphs.js";
@@ -19,12 +19,14 @@ const TOOLS_LEAVE_MIDDLE_FROM = 510; // px of width
 const USUAL_STAGE_HEIGHT = 316;
 const MOST_CAPTIONED = 150; // finding the room for captions takes the square of this
 const FEW_SERVERS = 12;
+const LOG_KEY_FROM = 400; // px of height; a lower stage needs all of it for the logs themselves
 
 /**
  * The layout of a system whose network has these sides; by default it is whole.
  * Servers with fixed links stay where they are, and all others move to an island for each side.
  * @param {Record<string, any>} spec
- * @param {Partial<StageSize> & {beside?: boolean}} size with `beside`, a chosen field needs room under every server
+ * @param {Partial<StageSize> & {beside?: boolean, logs?: boolean}} size with `beside`, a chosen field needs room under
+ *   every server; with `logs`, so does its log, and `footprint.hasLog` tells whether there was enough
  * @param {Side[]} [sides]
  * @returns {Layout}
  */
@@ -39,7 +41,7 @@ export function stageLayout(spec, size, sides) {
 
 /**
  * @param {Record<string, any>} spec
- * @param {Partial<StageSize> & {beside?: boolean}} size
+ * @param {Partial<StageSize> & {beside?: boolean, logs?: boolean}} size
  * @param {Side[]} sides
  * @param {Map<string, Point> | null} home the places in the whole network, if this one is cut
  */
@@ -50,12 +52,15 @@ function layoutWith(spec, size, sides, home) {
   const offshore = [...(spec.clients ?? []), ...spec.servers].filter((id) => !ashore.has(id));
   const isTopFree = size.guided || (!home && (size.bare || leavesCornersFree(spec, size)));
   const top = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
-  const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: stage.height - top - STAGE_EDGE };
+  const keyTop = size.logs && stage.height >= LOG_KEY_FROM ? stage.height - STAGE_EDGE - LOG_ROW : null;
+  const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: (keyTop ?? stage.height) - top - STAGE_EDGE };
   const clients = offshore.filter((id) => spec.shown_as?.[id]?.includes("session"));
   const others = offshore.filter((id) => !clients.includes(id));
   const tiers = home ? null : dockTiers(clients, others, area);
   const dock = tiers ?? dockPlaces(offshore, spec.servers.length - (spec.services?.length ?? 0), area);
-  const { footprint, points } = largestFit(footprintsFor(spec, Boolean(size.beside)), [...ashore], (tried) => {
+  const beside = Boolean(size.beside);
+  const footprints = [...(size.logs ? footprintsWithLogs(spec, beside) : []), ...footprintsFor(spec, beside)];
+  const { footprint, points } = largestFit(footprints, [...ashore], (tried) => {
     if (!home) return wholePlaces(spec, [...ashore], dock, tried, size.shape);
     const title = tried.rows && (Object.keys(spec.quorums ?? {}).length || standsInGroups(spec)) ? ISLAND_TITLE : 0;
     return islandPlaces(
@@ -82,6 +87,7 @@ function layoutWith(spec, size, sides, home) {
   return {
     ...stage,
     footprint,
+    keyTop,
     scale: footprint.scale,
     isBetweenTools: !home && leavesCornersFree(spec, size),
     many: spec.servers.length > FEW_SERVERS,

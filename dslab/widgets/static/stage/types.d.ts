@@ -114,6 +114,8 @@ export interface Footprint {
   named: boolean;
   /** Its rows hold values that the lesson is about. */
   hasValues: boolean;
+  /** A server's log lies under its caption. */
+  hasLog?: boolean;
 }
 
 /** The room for a node's words: below it (`side` 0), or `gap` to its right (1) or left (-1). */
@@ -155,6 +157,8 @@ export interface Layout {
   width: number;
   height: number;
   footprint: Footprint;
+  /** Where the key to the servers' logs stands; null if it has no room. */
+  keyTop?: number | null;
   scale: number;
   /** The servers have links of their own, so a cut does not move them. */
   fixed: boolean;
@@ -180,6 +184,17 @@ export interface Scene {
   readonly views: ReadonlyMap<string, NodeView>;
   /** The nodes that the sentence speaks of; known only among many. */
   readonly named: ReadonlySet<string>;
+}
+
+/** The logs under the servers, which the part "log" supplies. */
+export interface LogLayer {
+  el: Element;
+  /** Returns false if there are entries that it has no room for. */
+  draw(scene: Scene): boolean;
+  /** What a screen reader hears about a server's log, after its name. */
+  describe(frame: Frame, id: string): string;
+  /** Where a server's slots are, seen from its middle. */
+  boxesOf(id: string): Box[];
 }
 
 /** The point towards which a way curves: `at` this fraction of the straight line, and `aside` px to its right. */

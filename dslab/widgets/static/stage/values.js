@@ -5,9 +5,10 @@ import { valueText } from "../shared/format.js";
 import { valueNames } from "../shared/trace.js";
 /** @import { FrameNode } from "./types.js" */
 
-export const VALUE_CHAR = 7.3; // px of a letter in a fixed pitch
+export const VALUE_CHAR = 7.85; // px of a letter in a fixed pitch
 const VALUE_LETTERS = 40;      // of a line, at most
 const LISTED_VALUES = 4;       // of one server
+const PLAIN_WORDS = { None: "none", True: "yes", False: "no" };
 
 /**
  * [name, text] of what a running server shows, if its class declares nothing.
@@ -71,6 +72,17 @@ export function besideValue({ state, fields, status }, name) {
 /** A value as in Python. */
 export function writtenValue(value) {
   return value === true ? "True" : value === false ? "False" : value === null ? "None" : valueText(value) || "''";
+}
+
+/**
+ * A name and its value without the notation of Python: "holds: m3, m1", "job lines: none".
+ * @param {[string, string]} value
+ * @returns {[string, string]}
+ */
+export function inPlainWords([name, text]) {
+  const items = text.replace(/^\[([^[\]]*)\]$|^\{([^{}]*)\}$|^''$/, "$1$2");
+  const words = items.replace(/\b(None|True|False)\b/g, (word) => PLAIN_WORDS[word]);
+  return [name.replaceAll("_", " ").trim(), words || "none"];
 }
 
 /** "ready: True" in so many letters; a long name leaves the value some room, and in very few the value stands alone. */

@@ -6,6 +6,7 @@ import { lastLogIndex, logServers } from "./log/entries.js";
 import { createLogGrid } from "./log/grid.js";
 import { createLogLegend } from "./log/legend.js";
 import { createCommitNote } from "./log/note.js";
+import { createLogSlots } from "./log/slots.js";
 import { createLogViewport } from "./log/viewport.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame } from "../stage/types.js" */
@@ -14,7 +15,19 @@ import { createLogViewport } from "./log/viewport.js";
 parts.log = {
   tabs: (spec) => (logServers(spec).length ? [["log", "Log"]] : []),
   views: (ctx) => (logServers(ctx.spec).length ? { log: createLogView(ctx) } : {}),
+  underServers: (ctx) => (suitsPicture(ctx.spec) ? createLogSlots(ctx) : null),
 };
+
+/**
+ * Whether the logs belong in the cluster diagram: they are the protocol's first view, clients can fill them, and the
+ * cell does not ask for the Log view.
+ * @param {Record<string, any>} spec
+ */
+function suitsPicture(spec) {
+  const [first] = Object.values(parts).flatMap((part) => part.tabs(spec));
+  const isNamed = [spec.tab, ...(spec.tabs ?? [])].includes("Log");
+  return first?.[0] === "log" && !isNamed && spec.clients?.length > 0 && logServers(spec).length === spec.servers.length;
+}
 
 /** @param {Context} ctx */
 export function createLogView(ctx) {
