@@ -10,6 +10,7 @@ from typing import Any
 
 from dslab.authoring.cells import Source
 from dslab.authoring.settings import suggestion
+from dslab.authoring.targets import nodes_in
 from dslab.sim.verbs import VERBS
 
 _QUANTIFIERS = ("any", "all", "count")
@@ -84,10 +85,14 @@ def slips_in(condition: str, nodes: list[str]) -> Iterator[str]:
 
 
 def condition_mistakes(source: Source, labs: Mapping[str, Mapping[str, Any]]) -> Iterator[str]:
-    """Name each step that can never be ticked. `labs` has the `spec` of each cell's lab, by the cell's name."""
+    """Name each step that can never be ticked or marked. `labs` has the `spec` of each cell's lab, by its name."""
     for cell in source.cells:
         spec = labs.get(cell.name, {})
         nodes = [*spec.get("servers", ()), *spec.get("clients", ())]
         for step, condition in enumerate(cell.keys.get("done", ()), start=1):
             for slip in slips_in(condition, nodes):
                 yield str(source.error(cell, f'step {step} of "{cell.name}" can never be ticked, because {slip}'))
+        for step, targets in enumerate(cell.keys.get("targets", ()), start=1):
+            for node in (node for node in nodes_in(targets) if nodes and node not in nodes):
+                slip = f'there is no node "{node}": {suggestion(node, nodes)}'
+                yield str(source.error(cell, f'step {step} of "{cell.name}" cannot mark its target, because {slip}'))

@@ -13,6 +13,7 @@ from dslab.authoring.folding import fold_label, with_heading
 from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
 from dslab.authoring.plain_checks import as_run
+from dslab.authoring.targets import read_targets
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.program_cells import program_cell
 from dslab.grading.reading.required_programs import is_needed
@@ -71,6 +72,8 @@ def _metadata(cell: SourceCell) -> dict[str, Any]:
     metadata["dslab"] = {"role": role}
     if "done" in cell.keys:
         metadata["dslab"]["done"] = cell.keys["done"]
+    if "targets" in cell.keys:
+        metadata["dslab"]["targets"] = [read_targets(step) for step in cell.keys["targets"]]
     if role in ("answer", "check"):
         metadata["dslab"]["exercise"] = cell.exercise
         metadata["nbgrader"] = _nbgrader(cell, role)

@@ -80,7 +80,7 @@ def refuse_ignored_headers(path: Path, text: str, cells: Sequence[SourceCell]) -
     above = ""
     for at, line in enumerate(text.split("\n"), start=1):
         if line.startswith("# %%"):
-            lists = re.sub(r"\b(?:done|needs|needs_any)=\[[^\]]*\]?", "", line)
+            lists = re.sub(r"\b(?:done|targets|needs|needs_any)=\[[^\]]*\]?", "", line)
             lost = [tag for tag in re.findall(_SECRET_TAG, lists) if tag not in tags.get(at, ())]
             if at not in tags and (lost or above in ('"""', "'''")):
                 raise BuildError(

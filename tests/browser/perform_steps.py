@@ -1,8 +1,9 @@
 """Performs the steps that labs judge, in Chromium, by pressing only the controls that their texts name.
 
-    python -m tests.browser.perform_steps [--play-first] [CELL ...]
+    python -m tests.browser.perform_steps [--play-first] [--brisk] [CELL ...]
 
 A step must be open before its gestures, and ticked by the time that play stops. The gestures are in step_gestures.py.
+With --brisk, no step waits for the one before. In the end, all must be ticked, or the lab must say what to do.
 """
 
 from __future__ import annotations
@@ -10,14 +11,16 @@ from __future__ import annotations
 import argparse
 import math
 import re
+from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
 from markdown_it import MarkdownIt
-from playwright.sync_api import Error, Page, sync_playwright
+from playwright.sync_api import Error, Page, expect, sync_playwright
 
 from dslab import Lab
+from dslab.authoring.targets import read_targets
 from dslab.joiner import join
 from dslab.widgets.bundle import STATIC
 from tests.sections import shipped_sources
@@ -26,22 +29,25 @@ from .beside_python import answer, show
 from .conftest import CHROMIUM, FLAGS
 from .course_labs import course_labs, edited_lab
 from .edits import Place, click_arrow, click_lane, drag_head, message_on_lanes
-from .step_gestures import require_gestures
+from .step_gestures import fill_in_targets, require_gestures
 
 LAB_ON_A_LAPTOP = {"width": 935, "height": 535}
 FRAMES_PER_SECOND = 10  # of fast_clock.js
 PATIENCE_SECONDS = 180  # on that clock
+MARKED = ".dslab-lab [data-target]"
+ADVICE = ".ds-task-advice:visible"
 
 # Does what addSteps does in a notebook, and returns the words of each step.
 ADD_ROW = """
   const root = document.querySelector(".dslab-lab");
   const steps = stepsOf(element("div", { innerHTML: html }), predicts, conditions?.length);
+  if (!steps.length) return [];
   const place = before ? placeAfterRun({ at: before.shown, done: new Set(before.ticked) }, steps, true)
     : { at: 0, done: new Set() };
   const words = (node) => node.textContent.replace(/\\s+/g, " ");
   document.head.append(element("style", {}, STYLE));
   for (const step of steps) linkTabs(root, step);
-  root.prepend(createRow(root, steps, place, conditions));
+  root.prepend(createRow(root, steps, place, conditions, targets));
   openTab(root, steps[place.at]);
   return steps.map((step) => [words(step), [...step.querySelectorAll("em")].map(words), asksForRun(step)]);
 """
@@ -56,6 +62,7 @@ READ_STATE = """() => {
 class Task(NamedTuple):
     markdown: str
     conditions: list[str]
+    targets: Sequence[str] = ()
 
 
 class StepText(NamedTuple):
@@ -85,7 +92,7 @@ def judged_tasks() -> dict[str, Task]:
             if cell.kind == "markdown":
                 markdown = cell.text
             elif "done" in cell.keys:
-                tasks[cell.name] = Task(markdown, cell.keys["done"])
+                tasks[cell.name] = Task(markdown, cell.keys["done"], cell.keys.get("targets", ()))
     return tasks
 
 
@@ -111,13 +118,14 @@ class Student:
 
     def perform(self, step: int, gestures: str) -> None:
         """Turns to a step, which counts from 0, makes its gestures, and watches until it is ticked."""
-        for _ in range(step - self.state().shown):
-            self._press("Next instruction")
-        for gesture in filter(None, gestures.split("; ")):
+        self._turn_to(step)
+        for gesture, is_marked in self._gestures_of(step, gestures):
             has_played, self._has_played = self._has_played, False
             if gesture == "play" and has_played:
                 continue
             assert step not in self.state().ticked, f"it is ticked before {gesture!r}"
+            if is_marked:
+                self._notice_mark(gesture)
             self._make(gesture, self._text_of(step))
             answer(self.page, self.lab)
             if not self.state().playing:
@@ -125,6 +133,16 @@ class Student:
         state = self.watch(step=step)
         unticked = [k + 1 for k in range(step + 1) if self.task.conditions[k] and k not in state.ticked]
         assert not unticked, f"at {state.ms:g} ms, play is over, but there is no tick for {unticked}"
+
+    def _turn_to(self, step: int) -> None:
+        for _ in range(step - self.state().shown):
+            self._press("Next instruction")
+
+    def _gestures_of(self, step: int, gestures: str) -> list[tuple[str, bool]]:
+        return fill_in_targets(gestures, self.task.targets[step] if self.task.targets else "")
+
+    def _notice_mark(self, gesture: str) -> None:
+        """Is called before a gesture whose target the lab should mark."""
 
     def watch(self, step: int | None = None, until_ms: float = math.inf) -> State:
         """Waits until play stops, or reaches a time, or goes on although the step is ticked."""
@@ -142,15 +160,7 @@ class Student:
         self.lab = lab
         self._has_played = False  # if so, a reader skips an order to press play
         show(self.page, lab)
-        code = join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + ADD_ROW
-        given = [
-            MarkdownIt().enable("table").render(self.task.markdown),
-            bool(lab.spec["predict"]),
-            self.task.conditions,
-            before and before._asdict(),
-        ]
-        texts = self.page.evaluate(f"([html, predicts, conditions, before]) => {{{code}}}", given)
-        self.texts = [StepText(*text) for text in texts]
+        self._add_row(before)
         assert len(self.texts) >= len(self.task.conditions), f"the text has too few steps: {self.texts}"
         is_clipped = self.page.locator(".ds-task-words").evaluate("words => words.scrollWidth > words.clientWidth")
         assert not is_clipped, "the steps are wider than their card"
@@ -162,6 +172,18 @@ class Student:
             self._predict()
         elif self.plays_first:
             self._play_first()
+
+    def _add_row(self, before: State | None) -> None:
+        code = join(STATIC.parent / "labextensions" / "dslab" / "steps.js") + ADD_ROW
+        given = [
+            MarkdownIt().enable("table").render(self.task.markdown),
+            bool(self.lab.spec["predict"]),
+            self.task.conditions,
+            [read_targets(step) for step in self.task.targets],
+            before and before._asdict(),
+        ]
+        texts = self.page.evaluate(f"([html, predicts, conditions, targets, before]) => {{{code}}}", given)
+        self.texts = [StepText(*text) for text in texts]
 
     def _predict(self) -> None:
         """Chooses the first option and plays to the outcome, with which the steps appear."""
@@ -280,16 +302,88 @@ class Student:
         self.page.mouse.up()
 
 
+class GuidedStudent(Student):
+    """Requires that exactly the target of each gesture is marked, and that no mark outlasts its step."""
+
+    def perform(self, step: int, gestures: str) -> None:
+        super().perform(step, gestures)
+        assert self.state().shown != step or not self.page.locator(MARKED).count(), "a mark stays"
+        assert not self.page.locator(ADVICE).count(), "the lab says that a step was missed"
+
+    def _notice_mark(self, gesture: str) -> None:
+        match gesture.partition(" as ")[0].split():
+            case ["click", _, "lane", *_]:
+                wanted = self.page.locator(".ds-lane-sheet > .ds-target")
+            case ["click" | "drag", arrow, *_] if ">" in arrow:
+                source, target, *label = re.split("[>:]", arrow)
+                named = "".join(f"[aria-label*='{words}']" for words in (f" {source} to {target}", *label))
+                wanted = self.page.locator(f".dslab-message{named}:has(.ds-target)")
+            case ["click", node]:
+                wanted = self.page.locator(f".dslab-node[data-node='{node}']:has(.ds-target)")
+            case _:
+                wanted = self.page.get_by_role("button", name=gesture[0].upper() + gesture[1:], exact=True)
+        expect(wanted.and_(self.page.locator(MARKED)), f"the target of {gesture!r} is not marked").to_be_visible()
+        assert self.page.locator(MARKED).count() == 1, f"more than the target of {gesture!r} is marked"
+
+
+class BriskStudent(Student):
+    """Goes on to the next step a second after a gesture. Only a control that is not there yet makes this student wait."""
+
+    def perform(self, step: int, gestures: str) -> None:
+        if gestures:
+            self._turn_to(step)
+        for gesture, _ in self._gestures_of(step, gestures):
+            if gesture.startswith("edit"):
+                self.watch(step=step - 1)  # typing takes its time
+            if gesture != "play" or not self.state().playing:
+                self._make_when_possible(gesture, step)
+                answer(self.page, self.lab)
+        self._pass_second()
+
+    def _make_when_possible(self, gesture: str, step: int) -> None:
+        while self.state().playing and not self._is_possible(gesture):
+            assert self.state().ms < 1000 * PATIENCE_SECONDS, f"{gesture!r} never becomes possible"
+            self._pass_second()
+        self._make(gesture, self._text_of(step))
+
+    def _is_possible(self, gesture: str) -> bool:
+        """Whether the arrow and the words that a gesture aims at are on the lanes yet."""
+        match gesture.partition(" as ")[0].split():
+            case ["drag", *_] | ["click", _, "lane", *_] | ["go", "back", *_]:
+                return False
+        return True
+
+    def finish(self) -> str:
+        """Lets the lab play on. Returns its advice if a step is not ticked, and fails if there is none."""
+        judged = [step for step, condition in enumerate(self.task.conditions) if condition]
+        state = self.state()
+        for _ in range(PATIENCE_SECONDS):
+            has_advice = self.page.locator(ADVICE).count()
+            if not state.playing or has_advice or set(judged) <= set(state.ticked):
+                break
+            self._pass_second()
+            state = self.state()
+        unticked = [step + 1 for step in judged if step not in state.ticked]
+        advice = "".join(self.page.locator(ADVICE).all_inner_texts())
+        assert bool(advice) == bool(unticked), (
+            f"at {state.ms:g} ms, {unticked} have no tick, and the advice is {advice!r}"
+        )
+        return advice
+
+
 def _read_place(words: list[str]) -> Place:
     """Reads a place such as "below timer: retry" or "below promised at a2"."""
     side, *rest = words
     return Place(side, *" ".join(rest).split(" at "))
 
 
-def perform_steps(page: Page, name: str, play_first: bool = False) -> None:
-    """Performs the steps of a lab in their order, and fails at the first that goes wrong."""
+def perform_steps(page: Page, name: str, play_first: bool = False, brisk: bool = False) -> str:
+    """Performs the steps of a lab in their order, and fails at the first that goes wrong.
+
+    Returns what the lab tells a brisk student who has missed a step, or else "".
+    """
     steps = require_gestures(name, judged_tasks()[name].conditions)
-    student = Student(page, name, play_first)
+    student = (BriskStudent if brisk else Student if play_first else GuidedStudent)(page, name, play_first)
     for step, gestures in enumerate(steps):
         if gestures is None:
             continue
@@ -297,12 +391,14 @@ def perform_steps(page: Page, name: str, play_first: bool = False) -> None:
             student.perform(step, gestures)
         except (AssertionError, Error) as error:
             raise AssertionError(f'step {step + 1}, "{student.texts[step].words}": {error}') from error
+    return student.finish() if brisk else ""
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("cells", nargs="*", help="names of cells with the key `done`; all of them by default")
     parser.add_argument("--play-first", action="store_true", help="play each lab before its first step")
+    parser.add_argument("--brisk", action="store_true", help="do not wait for a step to finish")
     arguments = parser.parse_args()
     names = arguments.cells or list(judged_tasks())
     if unknown := set(names) - set(judged_tasks()):
@@ -313,11 +409,11 @@ def main() -> int:
         page.set_default_timeout(10_000)
         for name in names:
             try:
-                perform_steps(page, name, arguments.play_first)
+                advice = perform_steps(page, name, arguments.play_first, arguments.brisk)
             except (AssertionError, Error) as error:
                 print(f"FAILED {name}: {error}", flush=True)
             else:
-                print(f"ticked {name}", flush=True)
+                print(f"advised {name}: {advice}" if advice else f"ticked {name}", flush=True)
                 passed.append(name)
     steps = sum(bool(condition) for name in passed for condition in judged_tasks()[name].conditions)
     print(f"{len(passed)} of {len(names)} labs passed, with {steps} judged steps.")

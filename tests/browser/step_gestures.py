@@ -20,6 +20,9 @@ A lab has one entry for each condition in its key `done`. Semicolons separate th
 A PLACE is "above", "beside" or "below", and then some words on the lanes. In "below promised at a2", they stand on a2's
 lane. With "p1>a2:Accept", a drag takes the first message from p1 to a2 that has the word "Accept".
 
+TARGET stands for the step's next node, arrow or place in the lesson's key `targets`, as in "click TARGET; Crash". Only
+what a step leaves unmarked is spelled out here.
+
 A step that says "repeat step 2" or "in the same way" may also use what that earlier step names.
 """
 
@@ -28,99 +31,95 @@ from __future__ import annotations
 WATCH = ""  # the lab still plays after the step before
 BY_HAND = None  # the step has no condition, and later steps do not need it
 
-DROP_REPLY = "click n1>c1 as the reply; Drop"
-SPLIT_BRAIN = "Start over; click n1; Pause; watch until 2700; click n1; Resume"
+DROP_REPLY = "click TARGET as the reply; Drop"
+SPLIT_BRAIN = "Start over; click TARGET; Pause; watch until 2700; click n1; Resume"
 
 GESTURES: dict[str, list[str | None]] = {
-    "nines-chat": ["play", "Start over; click Server; Crash", "edit chat.ByServer => chat.Peer", "click Cem; Crash"],
-    "lost-play": ["play; watch; drag n1>c1 below timer: retry as the reply", f"Start over; {DROP_REPLY}"],
-    "lost-own": [DROP_REPLY, "click n1's lane beside timer: retry; Crash and restart"],
-    "chat-play": ["click Ada>Cem as from Ada to Cem; Delay…; Apply", WATCH],
+    "nines-chat": ["play", "Start over; click TARGET; Crash", "edit chat.ByServer => chat.Peer", "click TARGET; Crash"],
+    "lost-play": ["play; watch; drag TARGET as the reply", f"Start over; {DROP_REPLY}"],
+    "lost-own": [DROP_REPLY, "click TARGET; Crash and restart"],
+    "chat-play": ["click TARGET as from Ada to Cem; Delay…; Apply", WATCH],
     "chat-server": ["click Ada>Server as any message; Delay…; Apply", WATCH],
     "chat-own": ["play", BY_HAND],
     "rpc-break": [
-        "click n1's lane below timer: print; Crash and restart",
+        "click TARGET; Crash and restart",
         "edit PrintsFirst => SavesFirst; click n1's lane below timer: print; Crash and restart",
-        "Start over; click n1's lane above timer: print; Crash and restart",
+        "Start over; click TARGET; Crash and restart",
     ],
-    "rpc-own": ["click stub>n1 as the request; Drop", "Start over; click n1; Pause", "click n1; Resume"],
-    "time-play": ["click server>client as the reply; Delay…; set By, ms to 200; Apply", BY_HAND],
-    "time-wall": ["click client; Inspect; Skew clock…; set Ahead by, ms to -2000; Apply", WATCH],
+    "rpc-own": ["click TARGET as the request; Drop", "Start over; click TARGET; Pause", "click TARGET; Resume"],
+    "time-play": ["click TARGET as the reply; Delay…; set By, ms to 200; Apply", BY_HAND],
+    "time-wall": ["click TARGET; Inspect; Skew clock…; set Ahead by, ms to -2000; Apply", WATCH],
     "time-own": [
-        "play; watch until 1500; click server; Crash",
-        "Start over; click server; Inspect; Skew clock…; set Ahead by, ms to -1000; Apply",
+        "play; watch until 1500; click TARGET; Crash",
+        "Start over; click TARGET; Inspect; Skew clock…; set Ahead by, ms to -1000; Apply",
         WATCH,
     ],
-    "vector-break": ["play", "drag Ben>Cem below Hello at Cem as reaches Cem"],
-    "election-break": ["drag n3>n2 below timer at n2 as the last arrow that reaches n2"],
+    "vector-break": ["play", "drag TARGET as reaches Cem"],
+    "election-break": ["drag TARGET as the last arrow that reaches n2"],
     "election-own-ring": ["play", "Start over; click n2 as any server; Crash"],
     "paxos-play": ["play"],
-    "paxos-predict-own-mind": ["Start over; drag p1>a2:Accept below promised 1.p2 at a2 as Accept"],
+    "paxos-predict-own-mind": ["Start over; drag TARGET as Accept"],
     "paxos-own-mind-broken": ["Step; Step; Step; Step; Step"],
-    "raft-elect": [
-        "play",
-        "drag n1>n2 below candidate at n2 as reaches n2",
-        "drag n1>n3 below candidate at n3 as from n1 to n3",
-    ],
+    "raft-elect": ["play", "drag TARGET as reaches n2", "drag TARGET as from n1 to n3"],
     "raft-play": [
-        "Partition; click n1; click n2; Cut 6 links",
+        "Partition; click TARGET; click TARGET; Cut 6 links",
         "Request; Send",
         "Request; set Command to x=2; set From to c2; set To to n1; Send",
         "Heal",
         BY_HAND,
     ],
     "raft-own": ["play; watch until 400; Request; Send", "click n1 as the leader; Crash"],
-    "commit-write": ["play", "play", "click n3; Crash; Request; Send", "click n3; Restart", BY_HAND],
+    "commit-write": ["play", "play", "click TARGET; Crash; Request; Send", "click TARGET; Restart", BY_HAND],
     "commit-break": ["play", "Start over; click n1 as one server; Crash"],
     "liars-play": ["play", 'edit ["n1"] => ["n1", "n2"]; play', BY_HAND],
     "total-play": ["play"],
-    "total-break": ["click n1>n2 as from n1 to n2; Drop", WATCH],
-    "mutex-break": ["click n3; Crash", WATCH],
+    "total-break": ["click TARGET as from n1 to n2; Drop", WATCH],
+    "mutex-break": ["click TARGET; Crash", WATCH],
     "mutex-two-locks": ["play"],
     "histories-lag": ["play", BY_HAND],
     "sessions-play": ["play"],
-    "quorum-sizes": ["edit = 2, 2 => = 1, 2; play", "drag n1>n3:x=5 above read x as x=5"],
-    "quorum-own": ["click n1's lane beside gets 5 at c1; Crash", "click n2; Crash together with n1"],
+    "quorum-sizes": ["edit = 2, 2 => = 1, 2; play", "drag TARGET as x=5"],
+    "quorum-own": ["click TARGET; Crash", "click TARGET; Crash together with n1"],
     "siblings-cut": ["play", BY_HAND],
     "siblings-own": ["play"],
     "chord-dht": ["Put", "click n5 as the owner; Crash", "Get", "Add a server", "Partition; draw a line", "Heal"],
-    "transfer-break": ["play; watch; drag n1>n3:Commit below timer at n3 as Commit"],
-    "spanner-play": ["Start over; click eu1; Crash", "click eu2; Crash together with eu1"],
+    "transfer-break": ["play; watch; drag TARGET as Commit"],
+    "spanner-play": ["Start over; click TARGET; Crash", "click TARGET; Crash together with eu1"],
     "spanner-break": [
         "play",
-        "Start over; click eu1; Inspect; More; Skew clock…; set Ahead by, ms to 90; Apply",
-        "Start over; click eu1; Inspect; Skew clock…; set Ahead by, ms to 1000; Apply",
+        "Start over; click TARGET; Inspect; More; Skew clock…; set Ahead by, ms to 90; Apply",
+        "Start over; click TARGET; Inspect; Skew clock…; set Ahead by, ms to 1000; Apply",
     ],
-    "dead-play": ["click n1; Crash", SPLIT_BRAIN],
-    "dead-wait": ["play", "click n1; Crash", "Start over; click n2; Crash", "click n2; Restart"],
-    "dead-own": ["click n1; Crash", SPLIT_BRAIN],
-    "lease-play": ["click n3; Pause", "click n3; Resume"],
-    "order-predict": ["click b1; Crash", "click b1; Restart"],
-    "twice-predict": ["click c2; Restart", "click c1; Pause"],
+    "dead-play": ["click TARGET; Crash", SPLIT_BRAIN],
+    "dead-wait": ["play", "click TARGET; Crash", "Start over; click TARGET; Crash", "click TARGET; Restart"],
+    "dead-own": ["click TARGET; Crash", SPLIT_BRAIN],
+    "lease-play": ["click TARGET; Pause", "click TARGET; Resume"],
+    "order-predict": ["click TARGET; Crash", "click TARGET; Restart"],
+    "twice-predict": ["click TARGET; Restart", "click TARGET; Pause"],
     "broker-predict": ["Heal"],
-    "broker-cut": ["click b1; Cut off", "Heal", 'edit "all" => 1; click b1; Cut off'],
+    "broker-cut": ["click TARGET; Cut off", "Heal", 'edit "all" => 1; click b1; Cut off'],
     "balance-play": [
-        "click s2; Restart",
-        "click s1; Pause",
-        "click s3; Cut off",
-        "click s2; Crash",
-        "Heal; click s1; Resume",
+        "click TARGET; Restart",
+        "click TARGET; Pause",
+        "click TARGET; Cut off",
+        "click TARGET; Crash",
+        "Heal; click TARGET; Resume",
     ],
-    "frees-predict": ["click c1; Restart; Request; Send", "click c2; Pause", "click c2; Resume"],
-    "line-predict": ["Start over; click c1; Crash", "Start over; click c3; Pause"],
+    "frees-predict": ["click TARGET; Restart; Request; Send", "click TARGET; Pause", "click TARGET; Resume"],
+    "line-predict": ["Start over; click TARGET; Crash", "Start over; click TARGET; Pause"],
     "ensemble-follower": ["Heal"],
     "ensemble-cut": [
-        "Partition; click z3; click c1; Cut 4 links",
-        "Start over; click z3; Crash; click z2; Crash",
+        "Partition; click TARGET; click TARGET; Cut 4 links",
+        "Start over; click TARGET; Crash; click TARGET; Crash",
         'edit "z3", fencing=False => "z1", fencing=True; Partition; click z1; click c1; Cut 4 links',
     ],
-    "job-play": ["click w3; Pause", "click w3; Resume", BY_HAND],
+    "job-play": ["click TARGET; Pause", "click TARGET; Resume", BY_HAND],
     "job-own": ["play; watch until 1400; click w1 as that worker; Crash", WATCH],
     "elect-own": ["play", "click n1 as click it; Crash"],
     "flp-ben-or": [
         "play",
-        "Start over; click n1; Crash; click n2; Crash together with n1",
-        "click n3; Crash together with n2",
+        "Start over; click TARGET; Crash; click TARGET; Crash together with n1",
+        "click TARGET; Crash together with n2",
     ],
     "chain-play": ["play", "play"],
     "merging-rights-play": ["play", "go back to 75; click n1>n2 as the message; Drop"],
@@ -137,3 +136,21 @@ def require_gestures(name: str, conditions: list[str]) -> list[str | None]:
     for step, condition in enumerate(conditions):
         assert not condition or gestures[step] is not None, f"step {step + 1} of {name} is judged, so it needs gestures"
     return gestures
+
+
+def fill_in_targets(gestures: str, targets: str) -> list[tuple[str, bool]]:
+    """Returns each gesture of a step with its target from the lesson, and whether the lab should mark that target."""
+    waiting = [target.strip() for target in targets.split(";") if target.strip()]
+    filled = []
+    for gesture in filter(None, gestures.split("; ")):
+        if "TARGET" in gesture:
+            while waiting and waiting[0].startswith("*"):
+                del waiting[0]
+            assert waiting, f"the lesson has no target left for {gesture!r}"
+            filled.append((gesture.replace("TARGET", waiting.pop(0)), True))
+        elif waiting and waiting[0].lower() == f"*{gesture.lower()}*":
+            del waiting[0]
+            filled.append((gesture, True))
+        else:
+            filled.append((gesture, False))
+    return filled

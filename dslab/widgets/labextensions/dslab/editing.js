@@ -5,7 +5,7 @@ import { sourceOf } from "./exercises.js";
 const FACTORY = "Jupytext Notebook";
 // By itself, jupytext saves only the keys that the file had: it would drop a first tag "solution".
 const KEYS =
-  "name,tags,points,property,catalogue,title,service,learned,number,program,done,needs,needs_any,code,moved_to,fold,recalls";
+  "name,tags,points,property,catalogue,title,service,learned,number,program,done,targets,needs,needs_any,code,moved_to,fold,recalls";
 // jupytext copies the value of this key into the header as it is.
 const VERBATIM = "incorrectly_encoded_metadata";
 const SECRET_TAGS = ["solution", "mutant", "hidden", "off"];

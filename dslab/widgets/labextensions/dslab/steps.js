@@ -1,6 +1,8 @@
 // The steps of a task, one at a time, at the top of the column of its lab, or above its chart. They come from the text cell above; see task.js.
 // A widget says "dslab-placed" when it stands in a notebook (static/shared/host.js), and makes room for the row by itself.
 // With "dslab-steps" a lab gets the conditions of the steps, and reports those that its run shows done (static/lab/progress.js).
+// It also gets their targets, which it marks (static/lab/targets.js).
+import { playIfStarted } from "./autoplay.js";
 import { element } from "./cells.js";
 import { about } from "./exercises.js";
 import { asksForRun, stepsOf } from "./task.js";
@@ -18,6 +20,7 @@ const STYLE = `
 .ds-task code { font-family: var(--jp-code-font-family, monospace); font-size: .93em; line-height: 1; }
 .ds-task em > button { padding: 0; border: 0; background: none; cursor: pointer; text-decoration: underline; text-underline-offset: .2em; }
 .ds-task-words:only-child { padding-bottom: .45em; }
+.ds-task-advice { flex: 1 0 100%; order: 1; margin: 0; padding-block: .15em .3em; font-weight: 650; }
 .ds-task-paging { display: flex; flex: 1 0 auto; align-items: center; }
 .ds-task-place { display: flex; flex: 1 0 auto; gap: .7em; align-items: center; min-height: 2em; font-size: .923em; color: var(--ds-ink2); white-space: nowrap; }
 .ds-task-marks { display: flex; gap: .2em; }
@@ -73,12 +76,13 @@ function openTab(root, step) {
 }
 
 /** Returns a function that tells speech.js what is new in the row. It also runs when the row appears, as after a prediction. */
-function createAnnouncer(row, steps, place) {
+function createAnnouncer(row, steps, place, targets) {
   const tasks = steps.map((step, i) => (steps.length > 1 ? `Step ${i + 1} of ${steps.length}. ` : "") + step.textContent);
   let spoken = [];
   function announce() {
     if (!row.offsetHeight) return;
     const lines = [...[...place.done].map((step) => `Step ${step + 1} done.`), tasks[place.at]];
+    if (targets[place.at]?.length) lines.push("N focuses what is marked.");
     row.dispatchEvent(new CustomEvent("dslab-say", { bubbles: true, detail: lines.filter((line) => !spoken.includes(line)).join(" ") }));
     spoken = lines;
   }
@@ -86,7 +90,7 @@ function createAnnouncer(row, steps, place) {
   return announce;
 }
 
-export function createRow(root, steps, place, conditions = []) {
+export function createRow(root, steps, place, conditions = [], targets = []) {
   const button = (name, sign, onclick) => element("button", { type: "button", className: "ds-btn", title: name, ariaLabel: name, onclick }, sign);
   const words = element("div", { className: "ds-task-words" }, ...steps);
   const count = element("span"), marks = steps.map((_, i) => element("i", { className: conditions[i] ? "is-judged" : "" }));
@@ -95,7 +99,12 @@ export function createRow(root, steps, place, conditions = []) {
   const position = element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks));
   const paging = element("div", { className: "ds-task-paging" }, position, ...(steps.length > 1 ? [back, next] : []));
   const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 || conditions.length ? [paging] : []));
-  const announce = createAnnouncer(row, steps, place);
+  const advice = element("p", { className: "ds-task-advice" });
+  const firstStep = place.at;      // earlier steps were about the cell before it was changed
+  let missedStep;
+  const announce = createAnnouncer(row, steps, place, targets);
+  const tellLab = () => root.dispatchEvent(new CustomEvent("dslab-step-shown"));
+  new ResizeObserver(tellLab).observe(row);      // the reader can hide the row
 
   function show(wanted) {
     const at = (place.at = Math.max(0, Math.min(steps.length - 1, wanted)));
@@ -108,6 +117,7 @@ export function createRow(root, steps, place, conditions = []) {
     back.ariaDisabled = String(at === 0);
     next.ariaDisabled = String(at === steps.length - 1);
     announce();
+    tellLab();
   }
 
   /** The first step from `step` on that is still to do; the last one if all are done. */
@@ -128,6 +138,17 @@ export function createRow(root, steps, place, conditions = []) {
     if (!place.done.has(step) && place.at < step && step <= openFrom(place.at) + 1) show(step);
   }
 
+  // A reader who did not wait for a step learns how to make up for it.
+  function missed(behind) {
+    const step = behind.find((k) => k >= firstStep && !place.done.has(k));
+    if (step === missedStep) return;
+    missedStep = step;
+    if (step === undefined) return advice.remove();
+    advice.textContent = `Step ${step + 1} was not finished. Press “Start over”, and wait for each tick.`;
+    row.append(advice);
+    if (isShown()) row.dispatchEvent(new CustomEvent("dslab-say", { bubbles: true, detail: advice.textContent }));
+  }
+
   const isShown = () => row.isConnected && !row.hidden;
 
   function awaited() {
@@ -135,15 +156,20 @@ export function createRow(root, steps, place, conditions = []) {
     return isShown() && step < steps.length - 1 ? step : null;
   }
 
-  const follow = () => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { conditions: conditions.slice(0, steps.length), begun, done, awaited, isShown } }));
+  const task = {
+    conditions: conditions.slice(0, steps.length), targets, begun, done, missed, awaited, isShown,
+    shown: () => place.at, isDone: (step) => place.done.has(step),
+  };
+  const follow = (hasStartedOver = false) => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { ...task, hasStartedOver } }));
 
-  // The task goes back to the latest step that begins with a fresh run, or else to the first.
+  // The task goes back to the latest step that begins with a fresh run, or else to the first. It never skips a missed step.
   root.addEventListener("dslab-started-over", () => {
-    const reached = conditions[place.at] ? openFrom(place.at) : place.at + 1;
+    const reached = missedStep ?? (conditions[place.at] ? openFrom(place.at) : place.at + 1);
+    missed([]);
     const fresh = Math.max(0, steps.findLastIndex((step, i) => i <= reached && /Start\sover/.test(step.textContent)));
     for (const step of place.done) if (step >= fresh) place.done.delete(step);
     show(fresh);
-    follow();
+    follow(true);
   });
   show(openFrom(place.at));
   follow();
@@ -190,7 +216,7 @@ async function addSteps(notebook, root, runs) {
   if (!steps.length) return;
   const place = enterRun(runs, cell.model, steps);
   for (const step of steps) linkTabs(root, step);
-  const row = createRow(root, steps, place, about(cell.model).done);
+  const row = createRow(root, steps, place, about(cell.model).done, about(cell.model).targets);
   root.prepend(row);
   if (row.textContent.includes("$")) notebook.rendermime.latexTypesetter?.typeset(row);
   if (!predicts) openTab(root, steps[place.at]);
@@ -205,6 +231,9 @@ export function activate({ onNotebook, addStyle }) {
     sessionContext.statusChanged.connect((_, status) => {
       if (["restarting", "autorestarting"].includes(status)) runs.clear();
     });
-    content.node.addEventListener("dslab-placed", ({ target }) => addSteps(content, target, runs));
+    content.node.addEventListener("dslab-placed", async ({ target }) => {
+      await addSteps(content, target, runs);
+      playIfStarted(target, content);
+    });
   });
 }

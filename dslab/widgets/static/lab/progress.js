@@ -8,6 +8,9 @@ import { isAtRest } from "../time/pace.js";
 /** @typedef {{event: number, us: number}} Moment */
 /** @typedef {Readonly<ReturnType<typeof createProgress>>} Progress */
 
+const GESTURE_CALLS = /(?<!not )(?:did|had)\((?:[^()]|\([^()]*\))*\)/g;
+const EFFECT_US = 1_000_000;      // during play, a step is not called missed sooner than this after an action
+
 /** Reads one stage of a condition. The result looks for its moment from `from` on, up to the cursor. */
 function readStage(text, spec) {
   const wait = /^wait (\d+)$/.exec(text);
@@ -76,22 +79,32 @@ function followBeginning(conditions, step, spec) {
   return before && gesture ? followStep(`${before} then ${gesture}`, spec) : () => null;
 }
 
+/** Follows whether the reader has made a gesture that only a later step asks for. */
+function followOvertaking(conditions, step, spec) {
+  const calls = conditions.slice(step + 1).join(" ").match(GESTURE_CALLS) ?? [];
+  const isNew = (call) => !conditions.slice(0, step + 1).some((earlier) => earlier.includes(call.slice(3, -1)));
+  const gestures = calls.filter(isNew).map((call) => followStep(call, spec));
+  return (store) => gestures.some((follow) => follow(store));
+}
+
 /** @param {HTMLElement} root */
 export function createProgress(root, { store, spec }) {
   const open = new Map();
   const beginnings = new Map();
   const readable = new Set();
   let task = null;
+  let latestDone = -1;
 
   root.addEventListener("dslab-steps", (event) => {
     task = /** @type {CustomEvent} */ (event).detail;
+    latestDone = -1;
     open.clear();
     beginnings.clear();
     readable.clear();
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
-        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec) });
+        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec), isOvertaken: followOvertaking(task.conditions, step, spec) });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
         readable.add(condition);
       } catch {
@@ -100,11 +113,20 @@ export function createProgress(root, { store, spec }) {
     }
   });
 
+  /** The steps that the reader has left behind, and that more play would not complete. */
+  function missedSteps() {
+    const actedUs = 1000 * Math.max(0, ...store.branch.actions.map(({ at }) => at).filter((ms) => 1000 * ms <= store.cursor.time_us));
+    const hasSettled = !store.playing || store.cursor.time_us > actedUs + EFFECT_US;
+    const isMissed = (step, { isOvertaken, foresee }) => (step < latestDone || (hasSettled && isOvertaken(store))) && !foresee(store);
+    return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
+  }
+
   return {
-    /** Where play should stop, because the step on show is done there and the next one begins. */
+    /** Where play should stop, because the step on show is done there and the reader has not begun a later one. */
     stop() {
-      const found = !store.asking && open.get(task?.awaited())?.follow(store);
-      return found && { us: found.us };
+      const awaited = !store.asking && open.get(task?.awaited());
+      const found = awaited && awaited.follow(store);
+      return found && !awaited.isOvertaken(store) && { us: found.us };
     },
     /**
      * Where the next step will be done without a further gesture, if that is later than `moment`.
@@ -128,7 +150,7 @@ export function createProgress(root, { store, spec }) {
       const missed = [...readable].map((condition) => missedFailureUs(condition, { store, spec }, us) ?? us);
       return Math.min(us, ...missed.filter((failureUs) => failureUs >= editedUs));
     },
-    /** Reports the steps that are begun or done at the cursor. */
+    /** Reports the steps that are begun, done or missed at the cursor. */
     update() {
       for (const [step, { follow }] of open) {
         if (!store.asking && beginnings.get(step)?.(store)) {
@@ -137,8 +159,10 @@ export function createProgress(root, { store, spec }) {
         }
         if (store.asking || !follow(store)) continue;
         open.delete(step);
+        latestDone = Math.max(latestDone, step);
         task.done(step, Boolean(ownGesture(task.conditions, step)));
       }
+      if (task && !store.asking) task.missed?.(missedSteps());
     },
   };
 }

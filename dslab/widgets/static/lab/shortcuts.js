@@ -6,7 +6,7 @@ const PLAIN_KEYS = {
   "?": "help", "/": "condition",
 };
 const LETTER_KEYS = {
-  k: "crash", r: "restart", p: "pause", m: "nextMessage", M: "prevMessage", d: "drop", u: "duplicate", h: "hold",
+  k: "crash", r: "restart", p: "pause", m: "nextMessage", M: "prevMessage", d: "drop", u: "duplicate", h: "hold", n: "target",
   b: "nextBranch", B: "fork", g: "group", x: "links", c: "request", i: "properties", y: "cone", l: "events", e: "code", t: "table", s: "spacetime", f: "lookup", j: "join", o: "leave", v: "compare",
 };
 

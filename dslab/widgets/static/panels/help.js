@@ -9,6 +9,7 @@ import { keyTable, playKeyRows } from "./keytable.js";
 
 const KEYS = [
   ["Tab, Shift-Tab", "next, previous region"], ["Arrows", "move among servers, cells, events"], ["Enter", "open the menu of a server, a message or a fault"],
+  ["N", "go to what the step marks"],
   ["/", "run until a condition"], ["[ ]", "slower, faster"],
   ["K R P", "crash, restart, pause the server"], ["C", "client request"], ["M, Shift-M", "next, previous message in transit"],
   ["← →", "in Lanes: previous, next message, including past ones"],
