@@ -8,6 +8,8 @@ A guide is a list of steps, and a step is a dict; protocols/raft/guides.py has a
     when        the condition under which `says` is true; always, if left out
     verb        an action such as "crash": while `when` holds, a server's menu offers it, and its consequence plays
     shows       what appears with this step, and stays: "play", "timers", "messages", "timeline"
+    note        a line that explains the picture, in place of the one about timers
+    loop        how many milliseconds the picture replays while it has no play button; the run itself stands still
     hint        a word of the glossary that lights up if the reader does nothing for ten seconds
     otherwise   for a reader who strays: dicts with `when` and `says`, and perhaps their own `task` and `verb`
 
@@ -44,7 +46,9 @@ NAMES = ("leader", "down", "chosen", "first")
 CONTROLS = ("play", "timers", "messages", "timeline")
 VERBS = ("crash", "restart", "pause", "resume")
 _CASE = ("says", "task", "when", "verb")
-_STEP = (*_CASE, "until", "shows", "hint", "otherwise")
+_STEP = (*_CASE, "until", "shows", "note", "loop", "hint", "otherwise")
+_KINDS = {"shows": "list", "otherwise": "list", "loop": "number"}  # all other keys take a string
+_TYPES = {"list": (list, tuple), "number": (int, float), "string": (str,)}
 _CLAUSE = re.compile(r"no (\S+)|(\S+)(?: is (not )?(\S+))?")
 _BRACES = re.compile(r"\{([^{}]*)\}")
 # If the first step is true from time t on, a lab opens near this many times t. That leaves room to go back.
@@ -101,7 +105,8 @@ class Guide:
             _check_keys(case, inner, _CASE, ("when", "says"))
             cases.append(self._case({"task": step["task"], **case}, inner))
         until = None if last else self._condition(step["until"], where)
-        return {"cases": cases, "until": until, "shows": list(step.get("shows", ())), "hint": step.get("hint")}
+        return {"cases": cases, "until": until, "shows": list(step.get("shows", ())), "hint": step.get("hint"),
+                "note": step.get("note"), "loop": max(0, step.get("loop", 0))}
 
     def _case(self, case: Mapping[str, Any], where: str) -> dict[str, Any]:
         if "verb" in case:
@@ -146,9 +151,9 @@ def _check_keys(given: Any, where: str, known: Sequence[str], needed: Sequence[s
         raise GuideError(f"{where} must be a dict with the keys {', '.join(map(repr, needed))}, not {given!r}")
     for key, value in given.items():
         _check_choice(key, known, f"{where} has the unknown key")
-        many = key in ("shows", "otherwise")
-        if not isinstance(value, (list, tuple) if many else str):
-            raise GuideError(f"{key!r} in {where} must be a {'list' if many else 'string'}, not {value!r}")
+        kind = _KINDS.get(key, "string")
+        if not isinstance(value, _TYPES[kind]):
+            raise GuideError(f"{key!r} in {where} must be a {kind}, not {value!r}")
     for key in needed:
         if not given.get(key):
             raise GuideError(f"{where} has no {key!r}; it needs {', '.join(map(repr, needed))}")

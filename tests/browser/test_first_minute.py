@@ -69,7 +69,7 @@ def press_until(page: Page, key: str, found: Locator) -> None:
 
 def with_the_mouse(lab: Locator) -> None:
     reads(lab, "Three servers store the same data. One is leader.", "Click the leader.")
-    assert lab.locator(":is(button, [tabindex='0']):visible").count() == 4
+    assert lab.locator(":is(button, [tabindex='0']):visible").count() == 5
     expect(lab).not_to_have_attribute("aria-hidden", "true")
     assert lab.evaluate(AXE) == []
     first, other = name(lab, LEADER), name(lab, FOLLOWER)
@@ -222,3 +222,51 @@ def test_a_guide_for_a_class_of_ones_own_gives_its_hint_after_ten_seconds(page: 
     lab.locator(".dslab-node[data-node=n2]").click()
     reads(lab, "You chose n2.", "Go on.")
     expect(lab.locator("[data-lit]")).to_have_count(0)
+
+
+def heartbeats_move(page: Page) -> bool:
+    """Whether the picture changes during the next two seconds of the page's clock."""
+    pictures = set()
+    for _ in range(5):
+        page.clock.run_for(400)
+        pictures.add(page.locator(".ds-stage-svg").inner_html())
+    return len(pictures) > 1
+
+
+def test_heartbeats_flow_silently_and_leave_the_run_where_it_is(page: Page):
+    python = Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE)
+    page.clock.install()
+    show(page, python, above="<style>main { margin-bottom: 300vh }</style>")
+    lab = page.locator(".dslab-lab")
+    colour = "disc => getComputedStyle(disc).fill"
+    follower = lab.locator(f"{FOLLOWER} .ds-nf").first
+    before = follower.evaluate(colour)
+    assert heartbeats_move(page)
+    button(lab, "Pause").click()
+    assert not heartbeats_move(page)
+    lab.press(" ")
+    assert heartbeats_move(page)
+
+    page.clock.fast_forward(600_000)
+    expect(lab.locator(LEADER)).to_have_attribute("data-lit", "true")
+    assert follower.evaluate(colour) == before
+    assert not any(lab.locator("[role=status], [aria-live]").all_text_contents())
+
+    page.evaluate("() => scrollTo(0, 2000)")
+    expect(lab).not_to_be_in_viewport()
+    assert not heartbeats_move(page)
+
+    first = name(lab, LEADER)
+    lab.locator(LEADER).click()
+    item(lab, f"Crash {first}").click()
+    answer(page, python)
+    assert [action["at"] for action in python.schedule()] == [python.spec["start_us"] / 1000]
+    expect(lab.locator("[data-control=loop]")).to_be_hidden()
+
+
+def test_nothing_flows_for_a_student_who_prefers_reduced_motion(page: Page):
+    page.emulate_media(reduced_motion="reduce")
+    page.clock.install()
+    show(page, Lab(raft.cluster(3), guide=raft.guides.FIRST_MINUTE))
+    assert not heartbeats_move(page)
+    expect(button(page.locator(".dslab-lab"), "Pause")).to_have_count(0)

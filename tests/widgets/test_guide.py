@@ -48,6 +48,7 @@ def test_only_a_guided_lab_carries_the_program_of_guides():
     ([STEP | {"say": ""}, END], "unknown key 'say'; choose from says"),
     ([STEP | {"shows": "play"}, END], "'shows' in step 1 of the guide must be a list"),
     ([STEP | {"shows": ["clock"]}, END], "cannot show 'clock'; choose from play"),
+    ([STEP | {"loop": "75"}, END], "'loop' in step 1 of the guide must be a number"),
     ([STEP | {"verb": "kill"}, END], "the verb 'kill'; choose from crash"),
     ([STEP | {"hint": "boss"}, END], "the word 'boss'; choose from leader"),
     ([STEP | {"until": "chosen == n2"}, END], "write 'A', 'no A'"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .protocol import Server
+from .protocol import HEARTBEAT, Server
 
 
 class Narrated(Server):
@@ -20,17 +20,21 @@ _NOBODY = {"when": "down and no leader", "says": "{down} is down. There is no le
 _NOT_YET = {"when": "no down and no leader", "says": "There is no leader yet."}
 _REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} is leader."}
 _LEADS = {"when": "leader and no down", "says": "{leader} is leader, and no server is down."}
+_HEARTBEATS = {"loop": HEARTBEAT, "note": "The leader's heartbeats keep refilling the followers' timers, shown as arcs."}
 
 FIRST_MINUTE: list[dict[str, Any]] = [
     {
+        **_HEARTBEATS,
         "when": "leader and no down and no chosen",
         "says": "{servers} servers store the same data. One is leader.",
         "task": "Click the leader.",
+        "shows": ["timers", "messages"],
         "hint": "leader",
         "until": "chosen is leader",
         "otherwise": [_FOLLOWS],
     },
     {
+        **_HEARTBEATS,
         "when": "chosen is leader",
         "says": "{leader} is leader: every change goes through it.",
         "task": "Crash it.",
@@ -41,7 +45,7 @@ FIRST_MINUTE: list[dict[str, Any]] = [
     {
         **_NOBODY,
         "task": "Let it play. Who takes over?",
-        "shows": ["play", "timers", "messages"],
+        "shows": ["play"],
         "until": "down and leader",
     },
     {

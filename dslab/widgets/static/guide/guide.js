@@ -2,6 +2,7 @@
 
 import { h, icon, setAttrs, setText } from "../shared/format.js";
 import { parts } from "../shared/parts.js";
+import { createLoop } from "./loop.js";
 import { fittingCase, followingStep, serversByName } from "./steps.js";
 /** @import { Context } from "../shared/context.js" */
 
@@ -34,6 +35,7 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
   const chosen = () => (store.selection?.kind === "node" ? store.selection.id : null);
   const view = createGuideView(doc, steps.length - 1, { leave, save });
   const fitSpan = createSpanFitter(ctx, timeline);
+  const loop = createLoop(ctx, root, stage);
   const hint = createHint(win, [light, view.mark]);
   const awaitHint = () => hint.lightLater(store.guided && steps[at].hint);
   const listeners = Object.entries({ keydown: onKey, pointerdown: awaitHint, focusout: () => win.setTimeout(allTabbable) });
@@ -53,7 +55,8 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
     shows = [...steps.slice(0, at + 1).flatMap((step) => step.shows), ...(fitting ? [] : ["play", "timeline"]), ...(store.branch.actions?.length && first ? ["play"] : [])];
     setAttrs(root, { "data-guide": shows.join(" "), "data-step": at + 1 });
     root.classList.toggle("has-idle-clients", !store.trace.messageColumns.from.some((id) => spec.clients?.includes(id)));
-    view.draw({ ...shown, at });
+    view.draw({ ...shown, at, note: steps[at].note });
+    loop.repeat(shows.includes("play") ? 0 : steps[at].loop);
     allTabbable();
     fitSpan();
     if (!before) return undefined;
@@ -123,15 +126,24 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
       event.preventDefault();
       event.stopPropagation();
       choose(target.dataset.node);
+    } else if (key === " " && !loop.button.hidden && !target.closest("button")) {
+      event.preventDefault();
+      loop.toggle();
     }
     const control = { " ": "play", Home: "timeline", End: "timeline" }[key];
     const shortcut = event.ctrlKey || event.metaKey ? key.toLowerCase() === "z" : key.length === 1;
     if (control ? !shows.includes(control) : shortcut) event.stopPropagation();
   }
 
+  function destroy() {
+    hint.cancel();
+    loop.destroy();
+  }
+
   function leave() {
     store.guided = false;
     keep(null);
+    loop.destroy();
     awaitHint();
     for (const [name, listener] of listeners) root.removeEventListener(name, listener, true);
     for (const el of [view.head, view.foot]) el.remove();
@@ -151,9 +163,10 @@ function createGuide(ctx, root, { model, controls, stage, save, headline, light 
   stage.relayout({ guided: true });
   root.prepend(view.head);
   transport.el.append(view.foot);
+  transport.el.prepend(loop.button);
   for (const [name, listener] of listeners) root.addEventListener(name, listener, true);
   awaitHint();
-  return { update, choose, leave, destroy: hint.cancel };
+  return { update, choose, leave, destroy };
 }
 
 /** Returns a function that keeps the cursor on the time line. That always begins at 0, so that the way back stays in sight. */
@@ -191,14 +204,15 @@ function createGuideView(doc, count, { leave, save }) {
   const place = h(doc, "span", {});
   const marks = Array.from({ length: count }, () => h(doc, "i", { "aria-hidden": "true" }));
   const progress = h(doc, "p", { class: "ds-guide-steps" }, place, marks);
-  const timers = h(doc, "p", { class: "ds-guide-timers" }, "The arc around a server shows the time left on its timer.");
+  const timers = h(doc, "p", { class: "ds-guide-timers" });
   const live = h(doc, "div", { class: "ds-vh", role: "status" });
   const grow = button("ds-solid", leave, "Show all controls");
   const skip = button("ds-lab ds-out", leave, "All controls");
   const saveButton = save && button("ds-save", save, icon(doc, "download"));
   if (saveButton) setAttrs(saveButton, { "aria-label": "Save as a page", title: "Save as a page" });
 
-  function draw({ says, task, at }) {
+  function draw({ says, task, at, note }) {
+    setText(timers, note ?? "The arc around a server shows the time left on its timer.");
     setText(sentence, says);
     setText(asked, task);
     setText(place, `Step ${at + 1} of ${count}`);
