@@ -1,6 +1,7 @@
 // JupyterLab's side of a saved widget. Where no kernel has it any more, its output shows the picture that was saved with it
 // in place of an error, and a click on the picture or its button runs the cell. Before such a cell runs, the kernel gets
 // the names that it needs.
+import { playWhenLive } from "./autoplay.js";
 import { element, outputsOf, python, selectAndRun, textOf } from "./cells.js";
 import { about, isCheck } from "./exercises.js";
 
@@ -105,6 +106,7 @@ function frame(model, run, panel) {
   async function start() {
     if (root.classList.contains("is-asked")) return;
     root.classList.add("is-asked");
+    playWhenLive(root);
     try {
       await run();
     } finally {
@@ -193,9 +195,16 @@ function supply(notebook, cell, kernel) {
   kernel.requestExecute({ code: ask, silent: true, stop_on_error: false }).done.catch(() => {}); // the kernel was ended
 }
 
+/** Shift+Enter on a picture's cell does what a click on the picture does. */
+function playOnShiftEnter({ key, shiftKey, target }) {
+  const saved = key === "Enter" && shiftKey && target.closest?.(".jp-Cell")?.querySelector(".dslab-saved.is-playable");
+  if (saved) playWhenLive(saved);
+}
+
 /** @type {import("./cells.js").Feature} */
 export function activate({ NotebookActions, panels, panelOf, onNotebook, addStyle }) {
   addStyle(STYLE);
+  window.addEventListener("keydown", playOnShiftEnter, true);
   const prepared = new WeakSet();
   const runCell = async (node) => {
     const panel = [...panels].find((one) => one.node.contains(node));
