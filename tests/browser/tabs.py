@@ -25,6 +25,13 @@ def use_control(lab: Page | Locator, name: str) -> None:
     button.click()
 
 
+def open_details(lab: Page | Locator) -> None:
+    """Presses *Details* in a calm lab, unless the page remembers that choice already."""
+    button = lab.get_by_role("button", name="Details", exact=True)
+    if button.get_attribute("aria-expanded") == "false":
+        button.click()
+
+
 def open_tab(lab: Page | Locator, name: str) -> None:
     """Clicks the tab with this `data-tab`, or chooses its view in the Menu. "cluster" is the lab's first view."""
     lab.locator("[data-control=menu]").wait_for(state="attached")

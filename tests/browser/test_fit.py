@@ -20,7 +20,7 @@ from tests.sections import shipped_sources
 
 from . import charts
 from .course_labs import course_charts, course_labs, course_questions
-from .tabs import open_tab
+from .tabs import open_details, open_tab
 
 MISFITS = Path(__file__).with_name("misfits.js").read_text("utf-8").partition("export ")[2]
 # What JupyterLab leaves for an output on a screen of 1366 x 650, and the highest lab that has air around it there.
@@ -168,6 +168,7 @@ def test_each_outcome_shows_its_answer_and_its_evidence(page: Page) -> None:
 def test_an_outcome_that_is_cut_off_is_noticed(page: Page) -> None:
     [(_, lab)] = course_questions("paxos-predict-own-mind")
     draw_outcome(page, lab)
+    open_details(page)
     assert page.evaluate(MISFITS, MOST) + page.evaluate(CUT_OFF, False) == []
     page.add_style_tag(content=".ds-reply { min-height: 250px }")
     assert [box.split()[0] for box in page.evaluate(CUT_OFF, False)] == ["ds-predict", "ds-inset-scroll"]
@@ -191,7 +192,7 @@ def test_the_main_labs_open_with_few_controls_on_a_laptop_and_with_play_on_a_pho
         controls = page.evaluate(CONTROLS)
         others = [control for control in controls if control not in ("Lanes", "Cluster")]  # the switch of the picture
         assert len(controls) - len(others) <= 1, (name, controls)
-        assert {"Play", "Speed", "Menu", "Next instruction"} <= set(others) and len(others) <= 14, (name, controls)
+        assert {"Play", "Details", "Menu", "Next instruction"} <= set(others) and len(others) <= 14, (name, controls)
         assert page.locator(".ds-stage-area").bounding_box()["height"] > 430
         expect(page.locator(".ds-side")).not_to_be_empty()
         page.set_viewport_size({"width": 390, "height": 660})

@@ -11,7 +11,7 @@ from dslab.protocols import raft
 
 from .accessibility import axe_violations
 from .course_labs import course_labs
-from .tabs import use_control
+from .tabs import open_details, use_control
 from .test_fit import MISFITS, add_steps, draw
 from .test_room import HOLDS
 
@@ -35,6 +35,7 @@ def test_the_story_and_the_logs_stay_in_sight_and_a_click_goes_back(page: Page, 
     crashes = [at(300 + 20 * number, "crash", node=f"n{number}") for number in (2, 3, 4, 5)]
     draw(page, Lab(raft.cluster(5), seed=7, start=300, until=600, speed=0.5, schedule=crashes), 934, 523)
     add_steps(page, {"Choose Partition, click n1 and n2, and play until the other side has a leader.": "", "": ""})
+    open_details(page)
     assert page.evaluate(MISFITS, 511) == []
     assert len(page.evaluate(PLAY)) == 1
     assert page.evaluate(MISFITS, 511) == []
@@ -54,6 +55,7 @@ def test_an_outcome_makes_room_for_the_story_of_a_replay(page: Page) -> None:
     [(_, lab)] = course_labs("flp-predict-duel")
     lab.answer(lab.spec["predict"]["options"][0]["id"])
     draw(page, lab, 934, 523)
+    open_details(page)
     use_control(page, "end")
     page.get_by_role("button", name="Why?").click()
     page.get_by_role("button", name="The moment of the question").click()

@@ -215,6 +215,7 @@ def test_verdicts_are_told_without_the_words_of_the_red_sentence():
     lab = Lab(ring(always=[few_visits], eventually=[many_visits]), schedule=faults, until=900)
     assert "n2 receives Token from n1 / Now visits is 3." in told(lab)
     assert "n3 receives Token from n2 / Goal reached: “Many visits”." in told(lab)
+    assert all(turn.get("goal", False) == ("Goal" in turn["reason"]) for turn in lab.branches[0]["story"]["turns"])
     assert "Few visits" not in outcome(lab)
 
 

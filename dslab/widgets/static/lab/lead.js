@@ -32,13 +32,16 @@ function standingFailure({ branch, cursor, telling, playing }) {
 
 /**
  * What led to a failure: the event with its reason, or else the situation that it brought about.
+ * Where timers expire together, the last only completes what the major turn before it has begun.
  * @param {Store} store
  * @param {number} event
  */
-function causeOf({ branch: { story } }, event) {
-  const turn = story.turns.find((each) => each.event === event);
+function causeOf({ branch: { story }, trace }, event) {
+  const together = story.turns.filter((each) => each.event <= event && trace.time(each.event) === trace.time(event));
+  const begun = trace.kind(event) === "timer" && together.find((each) => each.major && each.event < event);
+  const turn = begun || together.at(-1);
   const [, situation] = story.situations[situationIndex(story, event)] ?? [];
-  return turn?.reason || !situation ? asLine(turn?.headline, turn?.reason) : situation;
+  return begun || turn?.reason || !situation ? asLine(turn?.headline, turn?.reason) : situation;
 }
 
 /**
@@ -46,16 +49,20 @@ function causeOf({ branch: { story } }, event) {
  * The heading is the newer of the situation and the last turn that is not bookkeeping. After a failure it is empty,
  * because the red sentence of panels/chips.js takes its place.
  * @param {Store} store
- * @param {Turn[]} turns the latest, oldest first
- * @param {string} situation
- * @param {boolean} isDeadEnd whether the situation says that nothing more will happen
+ * @param {object} story
+ * @param {Turn[]} story.turns the latest, oldest first
+ * @param {string} story.situation
+ * @param {boolean} story.isDeadEnd whether the situation says that nothing more will happen
+ * @param {boolean} story.isAtOpening whether the cursor stands where the lab opens
  * @returns {string[] | null}
  */
-export function leadAt(store, turns, situation, isDeadEnd) {
+export function leadAt(store, { turns, situation, isDeadEnd, isAtOpening }) {
   const failure = standingFailure(store);
   if (failure) return ["", causeOf(store, failure.event)];
   const last = turns.at(-1);
-  if (!store.telling || store.telling.turn || !last) return null;
+  // A lab may open just after a result of its set-up, which is no news.
+  const opensOnResult = last && isAtOpening && store.trace.kind(last.event) === "complete";
+  if (!last || store.telling?.turn || !(store.telling || opensOnResult)) return null;
   if (store.presenting && !store.playing && store.trace.saidAt(store.cursor.event) > last.event) return null;
 
   const { story } = store.branch;

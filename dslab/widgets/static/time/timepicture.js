@@ -32,7 +32,7 @@ export function timelinePicture(ctx, scale, ids) {
   ].flat().filter(Boolean);
 
   function axis() {
-    const count = plot.right - plot.left < 340 ? 3 : 5;
+    const count = store.calm || plot.right - plot.left < 340 ? 3 : 5;
     const { ticks: all, decimals } = axisTicks(view.from, view.to, count);
     const ticks = all.filter((us) => us <= endUs);
     const labels = ticks.map((us) => ({
