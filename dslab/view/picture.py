@@ -30,7 +30,7 @@ from .still.islands import (
     sides_of,
 )
 from .still.links import draw_links
-from .still.logs import LOGS_WIDTH, draw_logs, has_logs
+from .still.logs import LOGS_WIDTH, draw_key, draw_logs, draw_slots, fit_under_servers, has_logs
 from .still.messages import draw_messages, in_flight
 from .still.nodes import draw_client, draw_server, draw_words
 from .still.services import SERVICE_WIDTH, draw_service, service_rows
@@ -67,16 +67,20 @@ def cluster(
         return ring(scene, reading.events[event].node, asking, moved_keys(reading, scene, event))
     busy = {*said.replace("'", " ").split(), *(end for m in in_flight(reading, event) for end in (m.source, m.target))}
     clients = [client for client in scene.clients if len(scene.clients) <= MOST_IDLE_CLIENTS or client in busy]
-    rows, logs = service_rows(scene, asking), has_logs(scene)
+    rows = service_rows(scene, asking)
+    slots = has_logs(scene) and not rows and not beside and fit_under_servers(scene, len(sides_of(scene)))
+    logs = has_logs(scene) and not slots
     aside = FRAME._replace(left=FRAME.right - (SERVICE_WIDTH if rows else LOGS_WIDTH))
     canvas = Canvas(FRAME._replace(right=aside.left - 5) if rows or logs else FRAME)
     declared = declared or wording(reading.trace)
     tints = Tints(reading, declared)
     lettering = Lettering(declared, beside, asking, tints, tints.contested_subject(scene))
-    spots, islands = draw_cluster(canvas, scene, clients, lettering)
+    spots, islands = draw_cluster(canvas, scene, clients, lettering, slots)
     if beside and any(0 < spot.room < NAMED_FROM_LETTERS * MONO_LETTER + 8 for spot in spots.values()):
         words = f"with {shorten(beside, 14)}"
         canvas.marks.append(centred(text_width(words) / 2, FRAME.bottom - 5, words))
+    if slots and not asking:
+        draw_key(canvas, scene)
     draw_messages(canvas, reading, event, spots, [] if scene.topology else islands, answers, lettering)
     if rows:
         draw_service(canvas, rows, aside)
@@ -85,8 +89,13 @@ def cluster(
     return canvas.svg()
 
 
-def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Lettering) -> tuple[Spots, list[Island]]:
-    """Draws the servers, these clients and the ground on the whole canvas, and returns where they are."""
+def draw_cluster(
+    canvas: Canvas, scene: Scene, clients: list[str], lettering: Lettering, slots: bool = False
+) -> tuple[Spots, list[Island]]:
+    """Draws the servers, these clients and the ground on the whole canvas, and returns where they are.
+
+    With `slots`, the last line under each server shows its log.
+    """
     drawn = {node for node in [*scene.servers, *clients] if "shared_file" not in scene.nodes[node].shown_as}
     sides = [[node for node in side if node in drawn] for side in sides_of(scene)]
     places = graph_places(scene.topology)
@@ -104,7 +113,7 @@ def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Le
     else:
         spots, box = in_row(offshore, box), box._replace(bottom=box.bottom - (CLIENT_ROW if offshore else 0))
     islands = divide(sides, [columns_for(sum(node in scene.servers for node in side)) for side in sides], box)
-    needs = _needs(scene, lettering)
+    needs = _needs(scene, lettering, slots)
     if places:
         spots |= on_graph({node: place for node, place in places.items() if node in scene.servers}, box, needs)
     else:
@@ -116,7 +125,11 @@ def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Le
     for name in [name for name in spots if name in offshore or name in clients]:
         draw_client(canvas, scene.nodes[name], spots[name], lettering.emblem(scene.nodes[name]))
     for node in sorted(servers, key=lambda node: not lettering.emblem(node)):
-        draw_words(canvas, node, spots[node.id], lettering)
+        spot = spots[node.id]
+        if slots:
+            draw_slots(canvas, node, spot, lettering.asking)
+            spot = spot._replace(lines=spot.lines - 1)
+        draw_words(canvas, node, spot, lettering)
     for island in islands:
         if not places:
             draw_island(canvas, scene, island, titled)
@@ -126,11 +139,11 @@ def draw_cluster(canvas: Canvas, scene: Scene, clients: list[str], lettering: Le
     return spots, islands
 
 
-def _needs(scene: Scene, lettering: Lettering) -> Needs:
+def _needs(scene: Scene, lettering: Lettering, slots: bool) -> Needs:
     servers = [scene.nodes[server] for server in scene.servers]
     may_lead = any(node.role or lettering.emblem(node) or "mutex" in node.shown_as for node in servers)
     lines = max((lettering.lines(node, WIDE_CAPTION) for node in servers), default=0)
-    return Needs(CROWN_HEIGHT if may_lead else 2, max(1, lines))
+    return Needs(CROWN_HEIGHT if may_lead else 2, max(1, lines) + (1 if slots else 0), slots)
 
 
 def _inhabit(scene: Scene, island: Island, needs: Needs) -> Spots:

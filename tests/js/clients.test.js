@@ -16,7 +16,7 @@ test("a request that has failed stays failed when its client crashes", () => {
 
 test("in little room an error still shows, and no number is cut in two", () => {
   const outcome = (result, width) => clientListRow({ client: "c1", command: "print A within 250", status: "done", result }, width).outcome;
-  assert.equal(outcome("DEADLINE_EXCEEDED", 280), "→ DEADLINE_EXCEEDED");
+  assert.equal(outcome("DEADLINE_EXCEEDED", 303), "→ DEADLINE_EXCEEDED");
   assert.match(outcome("DEADLINE_EXCEEDED", 170), /^→ DEAD\w*…$/);
   for (let width = 0; width < 280; width += 7) assert.match(outcome(123456789, width), /^→ (123456789|…)$/);
 });

@@ -130,6 +130,14 @@ def test_a_puzzle_can_be_rebuilt_from_its_text_which_says_nothing_else(arguments
         assert replace(op, process=client, do=do, invoked=int(start), completed=end and int(end)) == op
 
 
+def test_a_still_of_a_small_cluster_shows_the_last_commands_and_counts_the_rest():
+    schedule = [at(500 + 100 * i, "request", command=f"x={i}") for i in range(5)]
+    reading = read(simulate(raft.cluster(3), seed=1, schedule=schedule, until=1200))
+    svg = storyboard(reading, only=len(reading.events) - 1).svg
+    assert [svg.count(f">{text}</text>") for text in ("+2", "x=1", "x=2", "x=3", "x=4")] == [3, 0, 3, 3, 3]
+    assert "n2's log after entry 2: entry 3 from term 1" in description(svg)
+
+
 def test_a_still_tells_sides_and_logs_but_no_commit_while_a_prediction_is_open():
     schedule = [at(500, "request", command="x=1"), at(900, "partition", groups=[["n1"], ["n2", "n3"]])]
     reading = read(simulate(raft.cluster(3), seed=1, schedule=schedule, until=910))

@@ -16,6 +16,8 @@ CROWN_HEIGHT, TITLE_HEIGHT, CLIENT_ROW = 13, 11, 21
 STRAIT, BEACH = 7, 4  # between two islands, and between a shore and what stands on it
 MOST_IN_ROWS, MOST_SIDE_BY_SIDE = 6, 4
 WIDE_CAPTION, NARROW_CAPTION, WIDEST_PITCH = 82, 46, 130
+# The lower two stand close together, so that the logs of their neighbours pass them.
+PENTAGON = ((0, 0), (0.35, 0.35), (0.15, 1), (-0.15, 1), (-0.35, 0.35))
 
 
 class Spot(NamedTuple):
@@ -29,10 +31,14 @@ class Spot(NamedTuple):
 
 
 class Needs(NamedTuple):
-    """What the servers of a picture need: the height above them, and the number of lines under them."""
+    """What the servers of a picture need: the height above them, and the number of lines under them.
+
+    With `has_log`, the last of those lines holds the server's log.
+    """
 
     above: float
     lines: int
+    has_log: bool = False
 
 
 class Island(NamedTuple):
@@ -117,6 +123,8 @@ def settle(servers: list[str], box: Box, needs: Needs, alone: bool, chain: Seque
     if alone and chain and len(servers) <= MOST_IN_ROWS:
         master, *row = dict.fromkeys([*chain, *servers])
         return _in_rows([[master], row], box, needs)
+    if alone and needs.has_log and len(servers) == len(PENTAGON):
+        return _on_pentagon(servers, box, needs)
     if len(servers) > MOST_IN_ROWS or (alone and len(servers) > 4 and needs.lines <= 1):
         return _on_ellipse(servers, box, needs)
     half = len(servers) // 2
@@ -137,6 +145,14 @@ def _in_rows(rows: list[list[str]], box: Box, needs: Needs) -> Spots:
         )
         for row, y in zip(rows, levels, strict=True)
         for column, server in enumerate(row)
+    }
+
+
+def _on_pentagon(servers: list[str], box: Box, needs: Needs) -> Spots:
+    top, bottom = box.top + needs.above + SERVER_R, box.bottom - SERVER_R - 3 - needs.lines * LINE_HEIGHT
+    return {
+        server: Spot(box.x + across * box.width, top + down * (bottom - top), SERVER_R, WIDE_CAPTION, needs.lines)
+        for server, (across, down) in zip(servers, PENTAGON, strict=True)
     }
 
 

@@ -1,21 +1,86 @@
-"""Draws the servers' logs, one row each: a committed entry is filled, and any other is hollow and dashed."""
+"""Draws the servers' logs: a committed entry is filled, and any other is hollow and dashed.
+
+In a small cluster each log lies under its server, as in a lesson's lab. Otherwise they form a table, one row each.
+"""
 
 from __future__ import annotations
 
 from ..scene import NodeScene, Scene, term_of
 from ..svg import DANGER, INK, INK2, PAPER, WASH2, n, rect, term_fill
-from ..words import shorten
-from .canvas import Box, Canvas, centred
+from ..words import payload, shorten
+from .canvas import LINE_HEIGHT, Box, Canvas, centred, text_width
 from .ground import tint_colour
-from .islands import Island
+from .islands import Island, Spot
 
 LOGS_WIDTH, NAME_WIDTH, CELL_WIDTH, CELL_HEIGHT = 90, 18, 12, 13
 CELLS, MOST_LOGS = 6, 9
+MOST_SLOTS, MOST_SERVERS_WITH_SLOTS, SLOT_LETTERS = 3, 5, 7
+SLOT_HEIGHT, SLOT_GAP = 11, 1.5
 
 
 def has_logs(scene: Scene) -> bool:
     """Whether there are entries to draw, and few enough servers."""
     return len(scene.servers) <= MOST_LOGS and any(scene.nodes[server].last_index for server in scene.servers)
+
+
+def fit_under_servers(scene: Scene, sides: int) -> bool:
+    """Whether the cluster is small enough, and its last commands short enough, for a log under each server."""
+    nodes = [scene.nodes[server] for server in scene.servers]
+    is_small = len(nodes) <= MOST_SERVERS_WITH_SLOTS and sides <= 2 and not scene.topology
+    is_brief = all(len(payload(entry)) <= SLOT_LETTERS for node in nodes for entry in node.log[-MOST_SLOTS:])
+    return is_small and is_brief and all("log" in node.fields for node in nodes)
+
+
+def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, asking: bool) -> None:
+    """Draws a server's last entries in the last line under it. "+4" before them counts those that are left out."""
+    entries = node.log[-MOST_SLOTS:]
+    pitch = max((_slot_width(entry) for entry in entries), default=0) + SLOT_GAP
+    lead = 0.0
+    if len(entries) < node.last_index or len(entries) * pitch > spot.room:
+        lead = text_width(f"+{node.last_index}") + SLOT_GAP
+        entries = entries[-max(1, int((spot.room - lead) / pitch)) :]
+    first, width = node.last_index - len(entries), lead + len(entries) * pitch
+    left, y = spot.x - width / 2, spot.y + spot.r + 5 + (spot.lines - 0.5) * LINE_HEIGHT
+    canvas.take(Box.around(spot.x, y, width, SLOT_HEIGHT), node.id)
+    canvas.sentences.append(_describe_log(node, first, asking))
+    if first:
+        canvas.marks.append(centred(left + lead / 2, y, f"+{first}"))
+    for place, entry in enumerate(entries):
+        box = Box.around(left + lead + (place + 0.5) * pitch, y, pitch - SLOT_GAP, SLOT_HEIGHT)
+        shape, ink = _entry_box(node, first + place, box, asking)
+        canvas.marks.append(shape)
+        if term := term_of(entry):
+            canvas.marks.append(centred(box.left + _term_width(entry) / 2 + 1, y, str(term), ink, bold=True))
+        canvas.marks.append(centred(box.x + _term_width(entry) / 2, y, payload(entry), ink))
+
+
+def draw_key(canvas: Canvas, scene: Scene) -> None:
+    """Explains filled and dashed entries in the lower left corner, if that is free."""
+    left, y = canvas.box.left + 2, canvas.box.bottom - 6
+    is_judged = any("commit_index" in scene.nodes[server].fields for server in scene.servers)
+    if is_judged and canvas.claim(Box(left, y - 4, left + 104, y + 4)):
+        canvas.marks += [rect(left, y - 3.5, 7, 7, INK2, ""), centred(left + 32, y, "committed", size=8)]
+        canvas.marks += [rect(left + 61, y - 3.5, 7, 7, PAPER, INK2, "2 1.5"), centred(left + 86, y, "not yet", size=8)]
+
+
+def _term_width(entry: object) -> float:
+    return text_width(str(term_of(entry)), bold=True) + 2 if term_of(entry) else 0
+
+
+def _slot_width(entry: object) -> float:
+    return _term_width(entry) + text_width(payload(entry)) + 4
+
+
+def _entry_box(node: NodeScene, index: int, box: Box, asking: bool) -> tuple[str, str]:
+    """Returns the box of the entry at `index`, counted from 0, and the colour of the text on it."""
+    term = term_of(node.entry_at(index + 1))
+    colour, ink = term_fill(term) if term else (INK2, PAPER)
+    place = box.left, box.top, box.width, box.height
+    if asking or "commit_index" not in node.fields:
+        return f'<g fill-opacity=".25">{rect(*place, colour, colour)}</g>', INK
+    if index < node.committed:
+        return rect(*place, colour, colour), ink
+    return rect(*place, PAPER, colour, "2 1.5"), INK
 
 
 def draw_logs(canvas: Canvas, scene: Scene, box: Box, islands: list[Island], asking: bool) -> None:
@@ -61,16 +126,8 @@ def _cells(node: NodeScene, first: int, left: float, y: float, asking: bool) -> 
         cells.append(centred(left + width / 2, y, f"1–{node.base}" if width > CELL_WIDTH else "…", INK))
     for index, entry in enumerate(node.log[max(0, first - node.base) :], start=max(first, node.base)):
         x, term = left + (index - first) * CELL_WIDTH + 0.7, term_of(entry)
-        colour, ink = term_fill(term) if term else (INK2, PAPER)
-        box = x + 0.3, top, CELL_WIDTH - 2, CELL_HEIGHT
-        if asking or "commit_index" not in node.fields:
-            cells.append(f'<g fill-opacity=".25">{rect(*box, colour, colour)}</g>')
-            ink = INK
-        elif index < node.committed:
-            cells.append(rect(*box, colour, colour))
-        else:
-            cells.append(rect(*box, PAPER, colour, "2 1.5"))
-            ink = INK
+        shape, ink = _entry_box(node, index, Box(x + 0.3, top, x + CELL_WIDTH - 1.7, top + CELL_HEIGHT), asking)
+        cells.append(shape)
         if term:
             cells.append(centred(x + CELL_WIDTH / 2 - 0.7, y, str(term), ink, term < 10, 8.5 if term < 10 else 7))
     return cells

@@ -32,12 +32,12 @@ const FOOTPRINT_STEPS = [
 const LOG_STEPS = [
   [1.1, 156],
   [1, 156],
-  [0.9, 156],
-  [0.8, 156],
+  [0.9, 142],
+  [0.8, 142],
   [0.8, 122],
   [0.7, 122],
-  [0.6, 122],
-  [0.6, 104],
+  [0.62, 122], // at 0.6, servers may form a grid, in which messages pass over them
+  [0.62, 104],
 ];
 export const LOG_ROW = 20;
 const SMALLEST_SCALE = 0.02;

@@ -62,6 +62,11 @@ export function ringFormation(count, box, footprint, turn) {
       : Array.from({ length: count }, (_, i) => (2 * Math.PI * (i + turn)) / count);
   const circle = angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) }));
   const points = stretchedOver(circle, box, w, h);
+  if (footprint.hasLog && count === 5 && !turn) {
+    // On a low stage, the two at the sides move up a little, so that their logs clear the two at the bottom.
+    const y = Math.max(points[0].y + h / 4, Math.min(points[1].y, points[2].y - high - 1));
+    points[1].y = points[4].y = y;
+  }
   return elbowRoom(points, footprint) >= 1 ? points : null;
 }
 

@@ -53,7 +53,12 @@ function layoutWith(spec, size, sides, home) {
   const isTopFree = size.guided || (!home && (size.bare || leavesCornersFree(spec, size)));
   const top = isTopFree ? STAGE_EDGE : size.bare ? SMALL_TOOL_ROW : TOOL_ROW;
   const keyTop = size.logs && stage.height >= LOG_KEY_FROM ? stage.height - STAGE_EDGE - LOG_ROW : null;
-  const area = { x: STAGE_SIDE, y: top, w: stage.width - 2 * STAGE_SIDE, h: (keyTop ?? stage.height) - top - STAGE_EDGE };
+  const area = {
+    x: STAGE_SIDE,
+    y: top,
+    w: stage.width - 2 * STAGE_SIDE,
+    h: (keyTop ?? stage.height) - top - STAGE_EDGE,
+  };
   const clients = offshore.filter((id) => spec.shown_as?.[id]?.includes("session"));
   const others = offshore.filter((id) => !clients.includes(id));
   const tiers = home ? null : dockTiers(clients, others, area);

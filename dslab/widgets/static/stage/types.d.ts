@@ -189,8 +189,8 @@ export interface Scene {
 /** The logs under the servers, which the part "log" supplies. */
 export interface LogLayer {
   el: Element;
-  /** Returns false if there are entries that it has no room for. */
-  draw(scene: Scene): boolean;
+  /** Draws the logs if the layout has room for them. If it has none although they are wanted, the Log view opens. */
+  draw(scene: Scene, isWanted: boolean): void;
   /** What a screen reader hears about a server's log, after its name. */
   describe(frame: Frame, id: string): string;
   /** Where a server's slots are, seen from its middle. */

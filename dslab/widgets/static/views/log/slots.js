@@ -63,7 +63,9 @@ export function placeSlots(slots, length, widest, room) {
     x: left + i * (w + SLOT.gap),
     w,
   }));
-  return isWhole ? placed : [{ kind: "earlier", text: `+${length - shown.length}`, x: left - lead, w: lead }, ...placed];
+  return isWhole
+    ? placed
+    : [{ kind: "earlier", text: `+${length - shown.length}`, x: left - lead, w: lead }, ...placed];
 }
 
 /** @type {(doc: Document, slot: Slot & {x: number, w: number}) => Element} */
@@ -90,19 +92,31 @@ function slotShape(doc, { kind, term, text, conflicting, x, w }) {
  * @param {Context} ctx
  * @returns {LogLayer}
  */
-export function createLogSlots({ doc, store, spec, settings }) {
+export function createLogSlots({ doc, store, spec, settings, showTab }) {
   const key = s(doc, "g", {});
   const logs = new Map(spec.servers.map((id) => [id, { g: s(doc, "g", { "data-log": id }), look: "", boxes: [] }]));
-  const el = s(doc, "g", { class: "ds-logslots", "aria-hidden": "true" }, [...logs.values()].map(({ g }) => g), key);
+  const el = s(
+    doc,
+    "g",
+    { class: "ds-logslots", "aria-hidden": "true" },
+    [...logs.values()].map(({ g }) => g),
+    key,
+  );
   /** @type {Frame | null} */
   let before = null;
   let keyLook = "";
+  let lacksRoom = false;
 
   /** @type {(frame: Frame, id: string) => Slot[]} */
-  const slotsOf = ({ nodes }, id) => lastSlots(nodes.get(id), spec.servers.map((server) => nodes.get(server)), store.asking);
+  const slotsOf = ({ nodes }, id) =>
+    lastSlots(
+      nodes.get(id),
+      spec.servers.map((server) => nodes.get(server)),
+      store.asking,
+    );
 
   /** @type {LogLayer["draw"]} */
-  function draw(scene) {
+  function draw(scene, isWanted) {
     const { frame, layout } = scene;
     const { footprint } = layout;
     const isInPlay = spec.servers.some((id) => lastLogIndex(frame.nodes.get(id)) > 0);
@@ -113,7 +127,8 @@ export function createLogSlots({ doc, store, spec, settings }) {
     for (const [id, log] of logs) {
       const { x, y } = layout.places.get(id);
       const node = frame.nodes.get(id);
-      const slots = isDrawn && node.status !== "absent" ? placeSlots(all.get(id), lastLogIndex(node), widest, footprint.w - 6) : [];
+      const slots =
+        isDrawn && node.status !== "absent" ? placeSlots(all.get(id), lastLogIndex(node), widest, footprint.w - 6) : [];
       setAttrs(log.g, { transform: `translate(${fix(x)} ${fix(y + logTop(footprint))})` });
       log.boxes = slots.map((slot) => ({ x: slot.x, y: logTop(footprint), w: slot.w, h: LOG_ROW }));
       const look = JSON.stringify(slots);
@@ -123,7 +138,17 @@ export function createLogSlots({ doc, store, spec, settings }) {
     }
     drawKey(layout.keyTop ? entries : [], scene);
     before = frame;
-    return !isInPlay || Boolean(isDrawn && widest <= footprint.w);
+    fallBack(isWanted && isInPlay && (!isDrawn || widest > footprint.w));
+  }
+
+  /**
+   * Opens the Log view while the logs lack room. The lab is rearranged only once this frame has been drawn.
+   * @param {boolean} isLacking
+   */
+  function fallBack(isLacking) {
+    if (isLacking === lacksRoom) return;
+    store.lacksLogRoom = lacksRoom = isLacking;
+    queueMicrotask(() => showTab("cluster"));
   }
 
   /**
@@ -158,7 +183,9 @@ export function createLogSlots({ doc, store, spec, settings }) {
     /** @type {Slot[]} */
     const samples = [
       term !== undefined && { kind: "stored", term, text: eraWord(frame) },
-      ...Object.entries(KEY_TEXTS).map(([kind, text]) => entries.some((entry) => entry.kind === kind) && { kind, text }),
+      ...Object.entries(KEY_TEXTS).map(
+        ([kind, text]) => entries.some((entry) => entry.kind === kind) && { kind, text },
+      ),
       entries.some(({ conflicting }) => conflicting) && { kind: "empty", conflicting: true, text: "conflict" },
     ].filter(Boolean);
     const look = JSON.stringify([samples, layout.keyTop]);
@@ -182,7 +209,13 @@ export function createLogSlots({ doc, store, spec, settings }) {
   function describe(frame, id) {
     const slots = slotsOf(frame, id);
     const words = slots.map(({ index, kind, term, text, conflicting }) =>
-      [`entry ${index}`, text, term !== undefined && `${eraWord(frame)} ${term}`, KEY_TEXTS[kind], conflicting && "conflicting"]
+      [
+        `entry ${index}`,
+        text,
+        term !== undefined && `${eraWord(frame)} ${term}`,
+        KEY_TEXTS[kind],
+        conflicting && "conflicting",
+      ]
         .filter(Boolean)
         .join(", "),
     );
