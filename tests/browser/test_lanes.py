@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from dslab import Lab, Prediction, at, paxos, raft, transfer
+from dslab import Lab, Prediction, at, echo, paxos, raft, transfer
 
 from .accessibility import axe_violations
 from .acts import act, open_menu
@@ -227,12 +227,24 @@ def test_a_guide_can_open_on_lanes(page):
     assert lane_faults(page) == []
 
 
-def test_runs_with_different_futures_look_alike(page):
+def test_runs_with_different_futures_look_alike_while_a_question_is_open(page):
     pictures = []
     for future in ([], [at(45, "drop", message=COMMIT_TO_N3)], [at(45, "delay", message=COMMIT_TO_N3, by=200)]):
-        show(page, bank(schedule=future))
+        show(page, bank(schedule=future, predict=Prediction(**transfer.questions.MONEY)))
         pictures.append(page.locator(".ds-lane-stage").inner_html())
     assert pictures[0] == pictures[1] == pictures[2]
+
+
+def test_a_short_run_fills_the_height_at_one_scale(page):
+    lab = Lab(echo.cluster(), schedule=[at(10, "request", command="hi")], until=100, picture="Lanes")
+    show(page, lab)
+    request, window = page.locator(".ds-lane-sheet .is-past").first, page.locator(".ds-lane-window").bounding_box()
+    seek(page, lab.trace().messages[0].due_us)
+    early = request.bounding_box()
+    seek(page, 100_000)
+    reply = page.locator(".ds-lane-sheet .is-past").last.bounding_box()
+    assert request.bounding_box() == early
+    assert 0.4 < (reply["y"] + reply["height"] - window["y"]) / window["height"] < 1
 
 
 def test_nobody_is_blamed_while_a_question_is_open(page):

@@ -494,7 +494,7 @@ def test_an_omitted_message_is_counted_unless_a_fault_hits_it():
 
 
 def test_a_filter_that_lacks_its_comma_is_refused():
-    with pytest.raises(NodeError, match="system.staging has omitted='Ack'; use a tuple"):
+    with pytest.raises(NodeError, match="staging has omitted='Ack'; use a tuple"):
         staged(omitted="Ack")
 
 

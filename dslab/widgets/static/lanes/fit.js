@@ -8,6 +8,7 @@ export const LANE_LINE = 13; // px of a line of text
 const LANE_ZOOM = { least: 0.52, legible: 0.7, large: 1.1, usual: 1.19, most: 1.25 }; // usual: type of 13 px
 const LANES_GROW_FROM = 450; // px of height
 const MOST_LANE_SPREAD = 2.2;
+const SPARE_LANE_LENGTH = 60; // px below a run, for messages in flight and for the timeout that a drag brings about
 const LEAST_LANE_PITCH = 56;
 const NAME_PLATE_PADDING = 12;
 const LANE_SCROLLBAR = 10;
@@ -89,8 +90,8 @@ export function fitLanes(layout, size) {
  * @type {(layout: LaneLayout, last: number, height: number) => number}
  */
 export function spreadToFill({ marks }, last, height) {
-  const length = Math.max(1, ...marks.filter(({ e }) => e <= last).map((mark) => laneMarkExtent(mark).bottom));
-  return Math.max(1, Math.min(MOST_LANE_SPREAD, height / length));
+  const length = Math.max(0, ...marks.filter(({ e }) => e <= last).map((mark) => laneMarkExtent(mark).bottom));
+  return Math.max(1, Math.min(MOST_LANE_SPREAD, height / (length + SPARE_LANE_LENGTH)));
 }
 
 /**
