@@ -247,17 +247,6 @@ def enter(history: list[dict[str, Any]], record: tuple[str, str, int, Any], even
             return
 
 
-def is_unanswered(world: World, client: str, number: int) -> bool:
-    """Returns whether a client's operation is still open in the history.
-
-    A client's attributes cannot tell, because a restart clears its `command` just as a reply does.
-    """
-    if world.event < 0:  # the explorer crashes no client, and reading the history would multiply its states
-        return False
-    operations = (operation for operation in reversed(world.history) if operation["client"] == client)
-    return next((operation["completed_us"] is None for operation in operations if operation["number"] == number), False)
-
-
 def named_apart(*groups: Iterable[Callable[..., Any]]) -> list[tuple[Callable[..., Any], ...]]:
     """Returns groups of properties in which each has a `__name__` of its own, because verdicts are found by name.
 

@@ -123,3 +123,10 @@ def test_no_property_takes_an_abandoned_write_for_a_confirmed_one(make_system):
     trace = simulate(make_system(), seed=1, schedule=schedule, until=6_000)
     assert trace.history[0]["completed_us"] is None
     assert [verdict.title for verdict in check_trace(trace) if verdict.status == "violated"] == []
+
+
+def test_a_reply_without_a_commit_is_still_caught_after_a_restart():
+    schedule = [at(500, "crash", node="c1"), at(520, "restart", node="c1"), at(600, "request", command="x=1")]
+    replies_at_once = raft.steps.replicating(raft.steps.Elected, 3)
+    verdicts = check_trace(simulate(replies_at_once, seed=1, schedule=schedule, until=2_000))
+    assert "Answered is committed" in [verdict.title for verdict in verdicts if verdict.status == "violated"]

@@ -12,7 +12,7 @@ from itertools import pairwise
 
 from dslab.sim import Event, System, Trace, title, violation
 from dslab.sim.assumptions import CONNECTED, RELIABLE, TIMELY, Assumption, assumes
-from dslab.sim.properties import is_unanswered, needs_clock
+from dslab.sim.properties import needs_clock
 from dslab.sim.trace import status_in
 
 from ..identifiers import identifier, way
@@ -179,9 +179,9 @@ def mends_within(ms):
         client = world.changed
         if client is not None and hasattr(client, "command"):
             before, now = asked.get(client.id), [client.number, client.command]
-            if before and before != now and "=" in str(before[1]) and not is_unanswered(world, client.id, before[0]):
+            if before and before != now and "=" in str(before[1]):
                 kept[str(before[1]).partition("=")[0]] = True
-            asked[client.id] = now
+            asked[client.id] = None if client.status == "crashed" else now  # a crash abandons the open request
         calm = calm_ms(world)
         if calm is None or calm <= ms or not kept or disorder(world):
             return None

@@ -9,7 +9,6 @@ from __future__ import annotations
 from typing import Any
 
 from dslab.sim import Violation, title, violation
-from dslab.sim.properties import is_unanswered
 from dslab.sim.wording import listed
 
 
@@ -235,9 +234,10 @@ def answered_is_committed(world):
         world.memory[node.id] = node.last_applied
     elif hasattr(node, "contact"):
         number, command = world.memory.get(node.id, (0, None))
-        world.memory[node.id] = node.number, node.command
+        # A crash abandons the open request, so its absence after the restart is no sign of a reply.
+        world.memory[node.id] = node.number, None if node.status == "crashed" else node.command
         done = command is not None and (number, command) != (node.number, node.command)
-        if done and (node.id, number) not in world.memory and not is_unanswered(world, node.id, number):
+        if done and (node.id, number) not in world.memory:
             return violation(f"{node.id} was told by {node.contact} that `{command}` is done, but no server has "
                              "applied it", nodes=[node.id, node.contact])
     return None
