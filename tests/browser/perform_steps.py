@@ -327,7 +327,9 @@ class GuidedStudent(Student):
 
 
 class BriskStudent(Student):
-    """Goes on to the next step a second after a gesture. Only a control that is not there yet makes this student wait."""
+    """Goes on to the next step a second after a gesture, and waits only to edit the cell or the past."""
+
+    earlier_advice = ""  # about the cell as it was before an edit
 
     def perform(self, step: int, gestures: str) -> None:
         if gestures:
@@ -335,36 +337,30 @@ class BriskStudent(Student):
         for gesture, _ in self._gestures_of(step, gestures):
             if gesture.startswith("edit"):
                 self.watch(step=step - 1)  # typing takes its time
+                self.earlier_advice += self._advice()
+            elif re.match(r"drag |go back |click \S+ lane ", gesture):
+                self.watch()  # until its place is in the picture
             if gesture != "play" or not self.state().playing:
-                self._make_when_possible(gesture, step)
+                self._make(gesture, self._text_of(step))
                 answer(self.page, self.lab)
+            if not self.state().playing:
+                self._pass_second()
         self._pass_second()
 
-    def _make_when_possible(self, gesture: str, step: int) -> None:
-        while self.state().playing and not self._is_possible(gesture):
-            assert self.state().ms < 1000 * PATIENCE_SECONDS, f"{gesture!r} never becomes possible"
-            self._pass_second()
-        self._make(gesture, self._text_of(step))
-
-    def _is_possible(self, gesture: str) -> bool:
-        """Whether the arrow and the words that a gesture aims at are on the lanes yet."""
-        match gesture.partition(" as ")[0].split():
-            case ["drag", *_] | ["click", _, "lane", *_] | ["go", "back", *_]:
-                return False
-        return True
+    def _advice(self) -> str:
+        return "".join(self.page.locator(ADVICE).all_inner_texts())
 
     def finish(self) -> str:
         """Lets the lab play on. Returns its advice if a step is not ticked, and fails if there is none."""
         judged = [step for step, condition in enumerate(self.task.conditions) if condition]
         state = self.state()
         for _ in range(PATIENCE_SECONDS):
-            has_advice = self.page.locator(ADVICE).count()
-            if not state.playing or has_advice or set(judged) <= set(state.ticked):
+            if not state.playing or self._advice() or set(judged) <= set(state.ticked):
                 break
             self._pass_second()
             state = self.state()
         unticked = [step + 1 for step in judged if step not in state.ticked]
-        advice = "".join(self.page.locator(ADVICE).all_inner_texts())
+        advice = self.earlier_advice or self._advice()
         assert bool(advice) == bool(unticked), (
             f"at {state.ms:g} ms, {unticked} have no tick, and the advice is {advice!r}"
         )

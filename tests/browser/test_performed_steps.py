@@ -8,7 +8,7 @@ from tests.cases import landing_case
 
 from .beside_python import answer
 from .edits import lift_head, message_on_lanes
-from .perform_steps import Student, perform_steps
+from .perform_steps import BriskStudent, Student, perform_steps
 from .step_gestures import DROP_REPLY, GESTURES
 from .tabs import choose_item
 
@@ -42,6 +42,37 @@ def test_each_step_is_ticked_when_play_stops(page, name):
 @pytest.mark.parametrize("name", AFTER_PLAY)
 def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
     perform_steps(page, name, play_first=True)
+
+
+@pytest.mark.parametrize("name", [name for name, steps in GESTURES.items() if len(steps) > 1])
+def test_a_brisk_student_gets_every_tick_or_is_told_what_to_do(page, name):
+    perform_steps(page, name, brisk=True)
+
+
+def test_play_goes_on_when_the_next_request_is_sent_before_the_reply(page):
+    student = Student(page, "raft-play")
+    partition, first, second, *_ = GESTURES["raft-play"]
+    student.perform(0, partition)
+    for step, gestures in ((1, first), (2, second)):
+        student._turn_to(step)
+        for gesture in gestures.split("; "):
+            student._make(gesture, student.texts[step])
+        answer(page, student.lab)
+    assert student.state().ticked == [0]
+    state = student.watch()
+    assert (state.playing, state.ticked) == (False, [0, 1, 2])
+
+
+def test_a_student_who_follows_the_advice_gets_every_tick(page):
+    student = BriskStudent(page, "lease-play")
+    for step, gestures in enumerate(GESTURES["lease-play"]):
+        student.perform(step, gestures)
+    assert student.finish().startswith("Step 1 was not finished")
+    student._press("Start over")
+    answer(page, student.lab)
+    for step, gestures in enumerate(GESTURES["lease-play"]):
+        Student.perform(student, step, gestures)
+    assert student.finish() == ""
 
 
 def test_a_drag_stops_at_the_split_brain_that_a_second_election_ends(page):

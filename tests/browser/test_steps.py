@@ -10,6 +10,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 from playwright.sync_api import Page
 
 from dslab import Lab, at, raft
+from dslab.authoring.targets import read_targets
 
 from .assertions import expect
 from .tabs import choose_item
@@ -179,7 +180,8 @@ def test_a_note_and_four_printed_lines_stay_in_view(
 def test_a_step_ticks_by_the_condition_of_its_cell(
         laptop: Page, write_notebook: Callable, run_notebook: Callable) -> None:
     task = new_markdown_cell("1. Press play. Who leads?\n2. Press *Start over*, and crash n1.")
-    cell = new_code_cell(LAB, metadata={"dslab": {"done": ["any(role == 'leader')", "did('crash', 'n1')"]}})
+    steps = {"done": ["any(role == 'leader')", "did('crash', 'n1')"], "targets": [[], read_targets("*Start over*; n1")]}
+    cell = new_code_cell(LAB, metadata={"dslab": steps})
     write_notebook("ticks.ipynb", task, cell)
     run_notebook("ticks.ipynb")
     lab, row = laptop.locator(".dslab-lab"), laptop.get_by_role("group", name="Your task")
@@ -189,7 +191,7 @@ def test_a_step_ticks_by_the_condition_of_its_cell(
     lab.get_by_role("button", name="Start over").click()
     expect(row).to_contain_text("Step 2 of 2")
     expect(lab).to_have_attribute("data-time-us", "0")
-    lab.locator(".dslab-node[data-node=n1]").press("k")
+    lab.locator(".dslab-node[data-node=n1][data-target]").press("k")
     expect(row).to_contain_text("Step 2 done")
     run(laptop, 1, "Control+Enter")
     expect(row).to_contain_text("Step 1 of 2")

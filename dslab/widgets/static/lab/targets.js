@@ -22,7 +22,12 @@ function describeTarget({ button, node, lane, from, to, side, near, at }) {
  */
 function actsOn(action, { node, lane, from, to }, { messages }) {
   if (action.message !== undefined) return messages.from(action.message) === from && messages.to(action.message) === to;
-  return action.do !== "request" && Object.values(action).flat(2).includes(node ?? lane);
+  return (
+    action.do !== "request" &&
+    Object.values(action)
+      .flat(2)
+      .includes(node ?? lane)
+  );
 }
 
 /**
@@ -90,8 +95,11 @@ export function createTargets(ctx, root, stage) {
     redrawn.takeRecords();
   }
 
-  /** Buttons and the servers of a partition are used by a click, which is not yet an action. */
-  function hearPress(/** @type {MouseEvent & KeyboardEvent} */ { type, key, target }) {
+  /**
+   * Buttons and the servers of a partition are used by a click, which is not yet an action.
+   * @param {Event & {key?: string}} event
+   */
+  function hearPress({ type, key, target }) {
     const pressed = /** @type {Element} */ (target);
     const node = stage.drafting() && (type === "click" || key === "Enter") && pressed.closest(".dslab-node");
     if (!task || !(node || type === "click")) return;
