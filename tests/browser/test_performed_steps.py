@@ -10,7 +10,7 @@ from .beside_python import answer
 from .edits import lift_head, message_on_lanes
 from .perform_steps import BriskStudent, Student, perform_steps
 from .step_gestures import DROP_REPLY, GESTURES
-from .tabs import choose_item
+from .tabs import choose_item, open_details
 
 SAMPLE = ("lost-play", "chat-play", "time-wall")
 # These steps act on the past, so they need not catch a moment.
@@ -98,6 +98,7 @@ def test_a_second_drag_delays_the_last_message_further(page):
 
 def test_the_table_shows_every_number_that_a_server_has_heard(page):
     Student(page, "election-break")
+    open_details(page)
     cell = page.get_by_role("cell", name="n1=1, n2=2, n3=3")
     assert cell.evaluate("cell => cell.scrollWidth <= cell.clientWidth")
 

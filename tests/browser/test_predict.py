@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from .accessibility import axe_violations
 from .course_labs import course_questions
 from .predictions import answer
-from .tabs import choose_item, open_tab
+from .tabs import choose_item, open_details, open_tab
 from .test_strip import press, show
 
 
@@ -22,6 +22,7 @@ def test_answer_change_play_and_look_back(page: Page, axe):
     def violations():
         return axe_violations(page, ".ds-predict")
 
+    open_details(page)
     expect(page.locator(".ds-log")).to_be_visible()
     assert violations() == []
     press(page, "Certain")
