@@ -49,7 +49,7 @@ export function successorShapes(doc, { room, health, asking, at }) {
 export function keyDiamonds(doc, { room, model, keys }) {
   return keys.map(({ position }) => {
     const { x, y } = placeOf(room, position / model.size);
-    return s(doc, "path", { class: "ds-key-diamond", d: `M${fix(x)} ${fix(y - 5)}l5 5l-5 5l-5 -5z` });
+    return s(doc, "path", { class: "ds-key-diamond", d: `M${fix(x)} ${fix(y - 8)}l8 8l-8 8l-8 -8z` });
   });
 }
 

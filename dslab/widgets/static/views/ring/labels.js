@@ -14,7 +14,7 @@ import { leafLabels } from "./tree.js";
 const WORDY_FROM = 480; // px; in less room, a name beside a dot does not say what its server does
 const NUMBERED_BITS = 10; // longer positions stand only in the table
 const MOST_KEYED_RINGS = 4; // on more islands, only the wanted key has room for its name
-const PIP_HEIGHT = 13;
+const PIP_HEIGHT = 14;
 
 /**
  * What no label or number may cover.
@@ -93,14 +93,14 @@ function placeRingLabels(ring, labels, boxes) {
     part: key.position / model.size,
     text: shortKeyName(key.name),
     strong: key.position === ring.key,
-    clear: 8,
+    clear: 10,
     key,
     under: { wide: pipWidth(model, key.replicas) * key.replicas.length, high: PIP_HEIGHT + 1 },
   }));
   /** @param {boolean} numbered */
   const wishes = (numbered) => {
     const worded = labels.map((label) => {
-      if (label.text) return { ...label, clear: room.disc ? 17 : 13 };
+      if (label.text) return { ...label, clear: room.disc ? 23 : 19 };
       return room.disc ? discLabel(ring, label) : dotLabel(ring, label, numbered);
     });
     return [...worded.filter(({ strong }) => strong), ...keys, ...worded.filter(({ text, strong }) => text && !strong)];
@@ -206,7 +206,7 @@ function replicaPips(doc, model, replicas, { x, y }) {
     const left = x + width * (i - replicas.length / 2);
     const place = { x: fix(left + 1), y: fix(y), width: fix(width - 2), height: PIP_HEIGHT, rx: 2 };
     const pip = s(doc, "rect", { class: "ds-replica-pip", ...place });
-    const text = ringText(doc, { x: left + width / 2, y: y + 11 }, pipText(model, id), "ds-on-hue");
+    const text = ringText(doc, { x: left + width / 2, y: y + 11.8 }, pipText(model, id), "ds-on-hue");
     return s(doc, "g", { class: serverHue(model, id), "data-holder": id }, pip, text);
   });
 }

@@ -7,7 +7,7 @@ import { disputedMembers, hasUnservedKeys } from "./health.js";
 import { scenesOfRings } from "./apart.js";
 /** @import { RingScene } from "./types.js" */
 
-const LEGEND_TYPE = { letter: 6.8, sample: 24, gap: 13, line: 15.5, corner: 150 };
+const LEGEND_TYPE = { letter: 7.4, sample: 26, gap: 14, line: 16.5, corner: 162 };
 
 /** @param {RingScene} scene */
 export function ringLegendItems(doc, scene) {
@@ -60,7 +60,7 @@ function legendEntries(scene) {
     stored && scene.moved.size && room.shape !== "trie" && sample("ds-moved-keys", room.shape === "rows" ? "moved here" : "moved key", "M12 0V12"),
     several && !many && sample("ds-dn", "a server's point", "M9 6a3 3 0 1 0 0 -.01"),
     laned && sample("ds-token-arc", "owned by this circle's server"),
-    several && !laned && { words: "Select a server to see its arcs." },
+    several && many && { words: "Select a server to see its arcs." },
     (many || (stored && !several && !room.disc && room.shape === "ring")) && sample("ds-ring-bars", stored ? "number of keys held" : "share of all positions"),
     room.shape === "trie" && !many && { words: "The bits above a server spell its position." },
     room.shape === "trie" && !many && scene.key !== null && !asking && sample("ds-ring-trie is-key", "the key's bits"),

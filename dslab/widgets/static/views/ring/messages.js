@@ -7,7 +7,7 @@ import { messageName } from "../../stage/glyphs.js";
 import { knotFraction } from "../../shared/trace.js";
 import { shortKeyName } from "./bands.js";
 import { ringHistory } from "./data.js";
-import { between, curvePath, pointOn, serverPlace, strokeOf, trimmed, wayOf } from "./layout.js";
+import { between, curvePath, isClearOf, pointOn, serverPlace, strokeOf, trimmed, wayOf } from "./layout.js";
 import { crossAt, ringText } from "./shapes.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { StageHandlers } from "../../stage/types.js" */
@@ -22,8 +22,9 @@ const AT_THE_SHORE = 0.7;      // of its flight, a message to another side is on
  * @param {Pick<StageHandlers, "openMessage">} handlers
  * @param {() => void} focusNode takes the keyboard from a message that has arrived
  * @param {() => Map<string, {x: number, y: number}>} clientPlaces
+ * @param {() => object[]} obstacles what the words on a message must not cover
  */
-export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
+export function createRingMessages(ctx, handlers, focusNode, clientPlaces, obstacles) {
   const { doc, store } = ctx;
   const dots = s(doc, "path", { class: "ds-ring-dots" });
   const el = s(doc, "g", { class: "ds-ring-messages" }, dots);
@@ -90,7 +91,8 @@ export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
     if (!parcels.has(k)) {
       const cargo = cargoOf(store.trace, k);
       const upkeep = !cargo && !asking && isUpkeep(store.trace, k);
-      parcels.set(k, { upkeep, words: cargo || (upkeep || many || asking ? "" : messageLabel(store.trace, k)) });
+      const isLabelled = !upkeep && !many && !asking && Boolean(ctx.spec.labels?.[store.trace.messages.type(k)]);
+      parcels.set(k, { upkeep, words: cargo || (isLabelled ? messageLabel(store.trace, k) : "") });
     }
     return parcels.get(k);
   }
@@ -116,6 +118,7 @@ export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
       g.remove();
       marks.delete(k);
     }
+    const taken = [...obstacles()];
     for (const { k, x, y, t, way, dead } of wanted) {
       if (!marks.has(k)) marks.set(k, makeMark(k, parcelOf(scene, k)));
       const g = marks.get(k);
@@ -123,6 +126,7 @@ export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
       if (!many) g.firstChild.setAttribute("d", t > 0.02 ? curvePath(between(way, Math.max(0, t - 0.16), t)) : "");
       if (!store.playing) setAttrs(g, { "aria-label": messageName(store.trace, k, us, store.trace.motionAt(k, frame.event), false) });
       g.classList.toggle("is-dead", dead);
+      g.classList.toggle("is-worded", takeRoom(taken, { x, y }, parcelOf(scene, k).words));
       g.classList.toggle("is-selected", store.selection?.kind === "message" && store.selection.id === k);
     }
   }
@@ -132,7 +136,7 @@ export function createRingMessages(ctx, handlers, focusNode, clientPlaces) {
     const g = s(doc, "g", { class: `dslab-message ds-ring-message${upkeep ? " is-upkeep" : ""}`, role: "button", "aria-haspopup": "menu", tabindex: "-1", "data-message": k, "aria-label": words || messages.type(k), onclick: () => handlers.openMessage(k),
       onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), handlers.openMessage(k)) },
     s(doc, "path", { class: "ds-ring-tail" }), s(doc, "g", {}, s(doc, "circle", { r: 11, class: "ds-hit" }),
-      s(doc, "g", { class: "ds-ring-glyph" }, words ? cargoShapes(doc, words) : s(doc, "circle", { r: 5.5 })), crossAt(doc, { x: 0, y: 0 }, 5)));
+      s(doc, "g", { class: "ds-ring-glyph" }, s(doc, "circle", { r: 5.5 }), words && s(doc, "g", {}, cargoShapes(doc, words))), crossAt(doc, { x: 0, y: 0 }, 5)));
     el.append(g);
     return g;
   }
@@ -152,7 +156,16 @@ function cargoOf(trace, k) {
   return brought.length > 2 ? `${brought.length} keys` : brought.map((item) => shortKeyName(item.name)).join(", ");
 }
 
-const cargoWidth = (text) => 7.8 * text.length + 14;
+const cargoWidth = (text) => 8.4 * text.length + 14;
+
+/** Reserves room for a message's words, if there is any. A message without it travels on as a dot. */
+function takeRoom(taken, { x, y }, words) {
+  const half = cargoWidth(words) / 2 - 4;
+  const box = { left: x - half, right: x + half, top: y - 8, bottom: y + 8 };
+  if (!words || !isClearOf(taken, box)) return false;
+  taken.push(box);
+  return true;
+}
 
 function cargoShapes(doc, text) {
   const width = cargoWidth(text);

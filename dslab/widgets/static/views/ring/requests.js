@@ -44,11 +44,12 @@ export function createRequestsView(ctx) {
   const [find, add] = [button("Look up", lookUp), button("Add a server", addServer)];
   const row = (...items) => h(doc, "div", { class: "ds-dht-row" }, items);
   const label = (text, control) => h(doc, "label", {}, `${text} `, control);
+  const lookUpRow = h(doc, "div", { class: "ds-dht-row ds-dht-lookup" }, label("position", position), find, label("ask", entry));
   const status = h(doc, "b", { class: "ds-dht-status" });
   const replies = h(doc, "div", { class: "ds-dht-replies" });
   const table = h(doc, "table", { class: "ds-dht-keys", "aria-label": "Keys" });
   const el = h(doc, "div", { class: "ds-inset ds-dht" }, row(label("key", key), label("value", value), put, get),
-    row(label("position", position), find, label("ask", entry)), row(add, status), replies, h(doc, "div", { class: "ds-inset-scroll" }, table));
+    lookUpRow, row(add, status), replies, h(doc, "div", { class: "ds-inset-scroll" }, table));
   let [frame, model, health] = [null, null, null];
   let drawn = "";
   let listed = null;

@@ -245,7 +245,7 @@ export function chordShapes(doc, room, from, to, text, look, taken) {
   const line = s(doc, "path", { d: curvePath(curve), class: `ds-chord${look && ` is-${look}`}` });
   if (!text) return [line];
   const at = numberPlace(ringAt(room, from), curve, 0.74, text, taken);
-  const wide = Math.max(17, text.length * 6.6 + 8);
+  const wide = Math.max(17, text.length * 7.2 + 8);
   return [line,
     s(doc, "rect", { x: fix(at.x - wide / 2), y: fix(at.y - 8), width: fix(wide), height: 16, rx: 8, class: `ds-chordn${look && ` is-${look}`}` }),
     s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.2), "text-anchor": "middle", class: "ds-t12" }, text)];
@@ -259,5 +259,5 @@ export function ownArc(doc, d) {
 /** A wedge outside the ring that points at a key. */
 export function keyWedge(doc, room, part) {
   const at = placeOf(room, part, room.disc ? 7 : 3);
-  return s(doc, "path", { d: "M0 0l9 -5v10z", class: "ds-hop-head", transform: `translate(${fix(at.x)} ${fix(at.y)}) rotate(${fix((at.angle * 180) / Math.PI)})` });
+  return s(doc, "path", { d: "M0 0l15 -8v16z", class: "ds-hop-head", transform: `translate(${fix(at.x)} ${fix(at.y)}) rotate(${fix((at.angle * 180) / Math.PI)})` });
 }
