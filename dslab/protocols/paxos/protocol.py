@@ -135,7 +135,7 @@ class Proposer(Learner):
         "wants {wish}",
     )
     tint: ClassVar[Texts] = ("{chosen}", "{value}", "{wish}")
-    staging = Staging(role="proposer")
+    staging = Staging(role="proposer", hidden_notes=("ballot",))  # its Prepare shows that
     acceptors: Sequence[str] = ()  # names; of all acceptors, whether they run or not
     learners: Sequence[str] = ()   # names; of those who hear what is chosen
     wishes = True                  # whether it wants a value chosen from the start
