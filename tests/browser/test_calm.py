@@ -128,9 +128,8 @@ def test_a_goal_is_not_praised_beside_a_task(page):
     }
     lab.branches = [{**lab.branches[0], "story": {"turns": [turn], "situations": []}}]
     draw(page, lab, *ROOM)
-    page.evaluate(
-        "document.querySelector('.dslab-lab').dispatchEvent(new CustomEvent('dslab-follow', {detail: {us: 50001, telling: true}}))"
-    )
+    follow = "lab => lab.dispatchEvent(new CustomEvent('dslab-follow', { detail: { us: 50001, telling: true } }))"
+    page.locator(".dslab-lab").evaluate(follow)
     expect(page.locator(".ds-say")).to_contain_text("Goal reached")
     add_steps(page, {"Break the election.": ""})
     expect(page.locator(".ds-say")).to_have_text("n3 leads")

@@ -6,7 +6,11 @@ import { situationIndex } from "../time/story.js";
 /** @import { Turn } from "../time/story.js" */
 
 /** @param {...(string | undefined)} texts */
-const asLine = (...texts) => texts.filter(Boolean).map((text) => text.replace(/(?<![.!?]”?)$/, ".")).join(" ");
+const asLine = (...texts) =>
+  texts
+    .filter(Boolean)
+    .map((text) => text.replace(/(?<![.!?]”?)$/, "."))
+    .join(" ");
 
 /**
  * Whether a turn is bookkeeping: a minor one that explains nothing, or a client's request or result.
@@ -20,14 +24,15 @@ function isBookkeeping({ trace }, { event, major, reason }) {
 /**
  * The latest violation, unless the reader is stepping past it or has gone on to another fault or repair.
  * @param {Store} store
+ * @param {boolean} sumsUp
  */
-function standingFailure({ branch, cursor, telling, playing }) {
+function standingFailure({ branch, cursor, playing }, sumsUp) {
   const past = violationsOf(branch).filter(({ event, time_us }) => event <= cursor.event && time_us <= cursor.time_us);
   const failure = past.sort((a, b) => a.event - b.event).at(-1);
   if (!failure || failure.event === cursor.event) return failure;
   const isSince = ({ at }) => failure.time_us < 1000 * at && 1000 * at <= cursor.time_us;
   const hasMovedOn = branch.actions?.some((action) => action.do !== "request" && isSince(action));
-  return telling && !playing && !hasMovedOn ? failure : undefined;
+  return sumsUp && !playing && !hasMovedOn ? failure : undefined;
 }
 
 /**
@@ -50,20 +55,25 @@ function causeOf({ branch: { story }, trace }, event) {
  * because the red sentence of panels/chips.js takes its place.
  * @param {Store} store
  * @param {object} story
+ * @param {string[]} story.sentence that of the event or the turn at the cursor
  * @param {Turn[]} story.turns the latest, oldest first
  * @param {string} story.situation
  * @param {boolean} story.isDeadEnd whether the situation says that nothing more will happen
  * @param {boolean} story.isAtOpening whether the cursor stands where the lab opens
  * @returns {string[] | null}
  */
-export function leadAt(store, { turns, situation, isDeadEnd, isAtOpening }) {
-  const failure = standingFailure(store);
-  if (failure) return ["", causeOf(store, failure.event)];
+export function leadAt(store, { sentence, turns, situation, isDeadEnd, isAtOpening }) {
+  const { trace, cursor, telling } = store;
   const last = turns.at(-1);
-  // A lab may open just after a result of its set-up, which is no news.
-  const opensOnResult = last && isAtOpening && store.trace.kind(last.event) === "complete";
-  if (!last || store.telling?.turn || !(store.telling || opensOnResult)) return null;
-  if (store.presenting && !store.playing && store.trace.saidAt(store.cursor.event) > last.event) return null;
+  // A step stops at an event, and a jump between two. A lab may open after a result of its set-up, which is no news.
+  const isPastNews = isAtOpening
+    ? last && trace.kind(last.event) === "complete"
+    : cursor.time_us > trace.time(cursor.event);
+  const sumsUp = Boolean(telling ? !telling.turn : isPastNews);
+  const failure = standingFailure(store, sumsUp);
+  if (failure) return ["", causeOf(store, failure.event)];
+  if (!sumsUp || !last) return isDeadEnd ? [sentence[0], situation] : null;
+  if (store.presenting && !store.playing && trace.saidAt(cursor.event) > last.event) return null;
 
   const { story } = store.branch;
   const [since] = story.situations[situationIndex(story, store.cursor.event)] ?? [];

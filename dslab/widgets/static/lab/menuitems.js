@@ -130,7 +130,8 @@ function showItems({ spec, store, showTab }, { arrangement: { tabs, calm, questi
     title: "Show",
     items: [
       question?.el.hidden && { name: "show-question", label: "Question", run: () => showTab("question") },
-      store.presenting && !calm.button.hidden && { name: "all", label: "Details", checked: !store.calm, run: calm.toggle },
+      store.presenting &&
+        !calm.button.hidden && { name: "all", label: "Details", checked: !store.calm, run: calm.toggle },
       ...views,
       ...pictures,
       !spec.places && stage.pictures.shown() === "Cluster" && rows,

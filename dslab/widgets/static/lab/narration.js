@@ -55,7 +55,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
 
   const plainHeadline = () => plainText(words().sentence[0]);
   const plainSentence = () => [plainText(shown.sentence[0]), plainText(reasonOf(shown.sentence))].filter(Boolean).join(". ");
-  const reasonOf = ([, reason]) => over || (store.asking ? "" : reason ?? "");
+  const reasonOf = (sentence) => over || (store.asking ? "" : sentence[1] ?? "");
 
   /** Draws the words at the cursor, and returns them. */
   function update() {

@@ -50,9 +50,11 @@ export function wordsAt(store, spec) {
   const [headline, reason] = turn ? [turn.headline, reasonOfTurn(store, turn)] : eventSentence(store, spec, event);
   const others = turns.filter((other) => limit || other.event < event);
   const situation = deadEnd ? deadEnd.join(". ") : story.situation;
-  const told = { turns, situation, isDeadEnd: Boolean(deadEnd), isAtOpening: store.cursor.time_us === spec.start_us };
+  const sentence = limit ?? [headline, reason === situation ? "" : reason];
+  const isAtOpening = store.cursor.time_us === spec.start_us;
+  const told = { sentence, turns, situation, isDeadEnd: Boolean(deadEnd), isAtOpening };
   return {
-    sentence: limit ?? [headline, reason === situation ? "" : reason],
+    sentence,
     lead: store.calm && !store.asking && !limit ? leadAt(store, told) : null,
     situation: store.asking ? "" : situation,
     turn,
