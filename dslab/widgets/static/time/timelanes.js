@@ -62,7 +62,6 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
     return barsOf(lane).flatMap(({ fault, top, a, b }) => [
       s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, class: "ds-fault", style: `fill:url(#${ids.hatch})`, "data-fault": fault.label }),
       s(doc, "rect", { x: a, y: top, width: fix(b - a), height: bar.thick, rx: 1, class: "ds-fault-edge" }),
-      ...(store.guided && fault.kind === "down" ? [s(doc, "path", { d: `M${a - 5} ${lane.y - 5}l10 10m0 -10l-10 10`, class: "ds-guide-crash" })] : []),
     ]);
   }
 
