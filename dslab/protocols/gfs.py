@@ -14,6 +14,7 @@ from dslab.protocols.as_code import code_and_imports
 from dslab.sim import Client, Network, Node, System, message
 from dslab.sim.case import at
 from dslab.sim.commands import ANY_TEXT
+from dslab.sim.staging import Staging
 
 MASTER, PRIMARY, SECONDARIES = "master", "s1", ("s2", "s3")
 LATENCY = 50         # ms one way
@@ -27,6 +28,8 @@ COMMANDS = ANY_TEXT
 @message
 class Locate:
     """{source} asks the master which server is the primary."""
+
+    label = "primary?"
 
 
 @message
@@ -51,6 +54,7 @@ class Append:
     number: int
     record: object
     label = "Append {record}"
+    tint = "{record}"
 
 
 @message
@@ -60,6 +64,7 @@ class Put:
     position: int
     record: object
     label = "{record} at {position}"
+    tint = "{record}"
 
 
 @message
@@ -67,6 +72,7 @@ class PutReply:
     """{source} has written position {position}."""
 
     position: int
+    label = "written"
 
 
 @message
@@ -83,6 +89,7 @@ class Master(Node):
     """Knows where the chunk is, and grants or extends its lease. It never sees a record."""
 
     shown_as = ("chunks",)
+    staging = Staging(omitted=("PutReply",), hidden_notes=("timer", "empty"))
 
     def on_locate(self, sender: str, m: Locate) -> None:
         self.send(PRIMARY, Lease(LEASE))  # R15
@@ -94,6 +101,7 @@ class ChunkServer(Node):
 
     durable = {"chunk": []}
     shows = ("chunk",)
+    caption = ("{chunk}", "empty")
     chunk: list[object]
 
     def on_start(self) -> None:

@@ -28,6 +28,7 @@ class Run:
     task: str
     sources: dict[str, str] | None = None        # of a reduce task: {map task: the worker that has its pairs}
     label = "Run {task}"
+    tint = "{task}"
 
 
 @message
@@ -36,6 +37,7 @@ class Done:
 
     task: str
     label = "Done {task}"
+    tint = "{task}"
 
 
 @message
@@ -44,6 +46,7 @@ class Missing:
 
     task: str
     worker: str
+    tint = "{task}"
 
 
 @message
@@ -72,6 +75,8 @@ class Fetch:
     execution: str
     task: str
     maps: list[str]
+    label = "pairs for {task}?"
+    tint = "{task}"
 
 
 @message
@@ -80,6 +85,7 @@ class Pairs:
 
     execution: str
     pairs: dict[str, list[Pair]]
+    label = "pairs"
 
 
 @message
@@ -90,6 +96,7 @@ class Write:
     place: int
     line: str
     append: bool = False                         # at the end of the file, whatever it holds
+    label = "write {line}"
 
 
 @message
@@ -106,6 +113,8 @@ class Rename:
 
     file: str
     to: str
+    label = "rename to {to}"
+    tint = "{to}"
 
 
 @message

@@ -17,6 +17,7 @@ from dslab.protocols.as_code import code_and_imports, keywords
 from dslab.sim import Client, Network, Node, ScheduleError, System, title, violation
 from dslab.sim.commands import ANY_TEXT
 from dslab.sim.properties import Violation, World
+from dslab.sim.staging import Staging
 
 from . import job
 from .messages import Done, Finished, Idle, Job, Missing, Rename, Renamed, Run, Write, Written
@@ -34,6 +35,8 @@ class Scheduler(Node):
     """A coordinator with the paper's three states of a task. As there, the job does not survive its crash."""
 
     shows = ("waiting", "running", "complete")
+    caption = ("running: {running}; waiting: {waiting}", "running: {running}", "waiting: {waiting}",
+               "{complete?}all tasks complete", "no job")
 
     def on_start(self) -> None:
         self.waiting: list[str] = []
@@ -121,11 +124,20 @@ def _content(name: str, store: Store) -> list[str] | None:
     return store.files.get(name)
 
 
+def _store_captions(files: list[str]) -> tuple[str, ...]:
+    """Returns captions that list the output files that exist. If there are many, the store shows its values."""
+    if len(files) > 2:
+        return ()
+    contents = [f"{name}: {{{name}}}" for name in files]
+    return ("; ".join(contents), *contents, "{temporary?}temporary files only", "no files yet")
+
+
 @cache
 def _showing(store: type[Store], reduces: int) -> type[Store]:
     """The store, showing each output file under its own name."""
     files = {name: property(partial(_content, name)) for name in job.names("r", reduces)}
-    return type(store.__name__, (store,), {**files, "shows": (*files, "temporary")})
+    declared = {"shows": (*files, "temporary"), "caption": _store_captions(list(files))}
+    return type(store.__name__, (store,), {**files, **declared})
 
 
 class User(Client):
@@ -133,6 +145,8 @@ class User(Client):
 
     shows = ("finished", "job_lines", "job_reduces")
     shown_as = ("job",)
+    caption = ("{finished?}job finished", "waiting")
+    staging = Staging(captions={COORDINATOR: "assigns tasks"})
     job_lines: Sequence[str] = ()
     job_reduces = 1
 

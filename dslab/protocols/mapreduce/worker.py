@@ -20,6 +20,10 @@ class Worker(Node):
 
     durable = {"executions": 0}
     shows: tuple[str, ...] = ("task", "holds")
+    caption = ("{task=none?}idle, holds pairs of {holds}", "{task=none?}idle",
+               "runs {task}, holds pairs of {holds}", "runs {task}")
+    # A worker has the colour of its task, or else of its newest pairs. A task that runs twice thus shows twice.
+    tint = ("{task=none?}{holds.-1}", "{task=none?}", "{task}")
     job_lines: Sequence[str] = ()
     job_reduces = 1
     executions: int

@@ -56,6 +56,7 @@ class Tasks(Teller):
         self._workers: dict[str, str] = {}  # who got each task last
         self._open: list[str] = []  # handed out, and not reported since
         self._repeated: dict[str, None] = {}
+        self._outages: set[str | None] = set()  # at each reassignment, a server that was not running, if any
         self._early = ""
         self._is_finished = False
 
@@ -77,17 +78,29 @@ class Tasks(Teller):
             return turning(said, "lacks pairs", m.fields.get("worker"), why=True)
         if m.type == "Finished":
             self._is_finished = True
-            return turning(said, "job finished", major=True)
+            return turning(say(said[0], self._why_repeated() or said[1]), "job finished", major=True, why=True)
         if m.type == "Write" and m.fields.get("append"):
             headline = f"{m.source} appends directly to the file {m.fields['file']}"
-            return turning(say(headline, said[1]), "appends to output", m.source, m.fields["file"])
+            said = say(headline, "An append adds its line even if the file already contains it.")
+            return turning(said, "appends to output", m.source, m.fields["file"], why=True)
         if m.type != "Rename":
             return SILENT
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
-        reason = f"{file} already existed, and it {'stays the same' if old == new else 'changes'}." if old else said[1]
+        reason = said[1]
+        if old and old == new:
+            reason = f"{file} stays the same, because both executions produced the same lines."
+        elif old:
+            reason = f"{file} already existed, and it changes."
         said = say(f"{m.source} renames its temporary file to `{file}`", reason)
         return turning(said, "renames", m.source, file, major=bool(old), why=bool(old))
+
+    def _why_repeated(self) -> str | None:
+        """Names the outage during which all the reassignments happened, if there is one."""
+        outage = next(iter(self._outages)) if len(self._outages) == 1 else None
+        if outage is None or len(self._repeated) > 4:
+            return None
+        return f"{listed(list(self._repeated))} had to be reassigned while {outage.replace(' is ', ' was ')}."
 
     def _hand_out(self, task: str, worker: str) -> Said:
         previous, self._workers[task] = self._workers.get(task), worker
@@ -110,6 +123,7 @@ class Tasks(Teller):
                 why=is_next_phase,
             )
         self._repeated[task] = None
+        self._outages.add(next(filter(None, map(self.scene.condition, self.scene.servers)), None))
         reason = f"{previous} has not reported back." if was_open else f"Its pairs were stored only on {previous}."
         reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
         return turning(

@@ -11,7 +11,7 @@ from .teller import Facts, Teller
 
 
 class Jobs(Teller):
-    """Tells a run whose client has the word "chunks" or "job". Servers have none, so that their values are drawn."""
+    """Tells a run whose client has the word "chunks" or "job". Its servers need none."""
 
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)

@@ -62,7 +62,7 @@ Lab(gfs.one_chunk(), schedule=gfs.ONE_LOSS, until=1_200, predict=Prediction(**gf
 #    append directly to the output file.
 
 # %% name="job-play" tags=["play"] done=["did('pause', 'w3') and not store.r1 then store.r1 and store.r2 and w3.status == 'paused'", "did('pause', 'w3') and not store.r1 then did('resume', 'w3') and store.r1 and store.r2 then wait 1000", ""] targets=["w3", "w3", ""]
-Lab(mapreduce.word_count(), start=1_400, until=3_000, beside="holds", title="Count the words")
+Lab(mapreduce.word_count(), start=1_400, until=3_000, title="Count the words")
 
 # %% [markdown] name="job-play-answer" tags=["play"]
 # <details><summary>What happened?</summary>
@@ -345,7 +345,7 @@ dslab.judge_runs("finish-the-job", Coordinator, dslab.mapreduce.steps.UNSEEN, se
 
 # %% name="job-own" tags=["play"] done=["did('crash' where len(state.holds) > 0)", "did('crash' where len(state.holds) > 0) then c1.finished"] targets=["*Play*", ""]
 lines = ["one two two", "two six", "one six two"]
-Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, beside="holds", title="Your coordinator")
+Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, title="Your coordinator")
 
 # %% [markdown] name="job-summary" tags=["reflect"]
 # ### In short

@@ -1,0 +1,50 @@
+"""A MapReduce job is drawn and told in the lesson's words, whoever wrote its coordinator."""
+
+from dslab import Lab, Node, at
+from dslab.protocols import mapreduce
+from dslab.view.captions import node_wording
+
+PAUSE = [at(1_400, "pause", node="w3"), at(7_000, "resume", node="w3")]
+
+
+def captions(system, ms):
+    lab = Lab(system, until=ms, start=ms)
+    wording = node_wording(system)
+    return {node: ", ".join(wording.parts(node, lab.state()[node])) for node in ("coordinator", "store", "w3")}
+
+
+def story(schedule):
+    lab = Lab(mapreduce.word_count(), schedule=schedule, until=9_000)
+    description, _ = lab._runs.describe(lab._tree[lab.branch], {})
+    return str(description["story"]["turns"])
+
+
+def test_captions_follow_the_job():
+    assert captions(mapreduce.word_count(), 1_400) == {
+        "coordinator": "running: r1; waiting: r2",
+        "store": "no files yet",
+        "w3": "runs r1, holds pairs of m3",
+    }
+    assert captions(mapreduce.word_count(), 4_000) == {
+        "coordinator": "all tasks complete",
+        "store": "r1: bee 2, dog 3; r2: ant 1, cat 3",
+        "w3": "idle, holds pairs of m3",
+    }
+
+
+def test_a_students_coordinator_gets_a_caption_unless_it_has_its_own():
+    class Plain(Node):
+        pass
+
+    class Captioned(Node):
+        caption = "mine"
+
+    assert node_wording(mapreduce.word_count(Plain)).parts("coordinator", {}) == ["assigns tasks"]
+    assert node_wording(mapreduce.word_count(Captioned)).parts("coordinator", {}) == ["mine"]
+
+
+def test_the_story_names_an_outage_only_if_there_was_one():
+    assert "had to be reassigned while w3 was paused" in story(PAUSE)
+    assert "both executions produced the same lines" in story(PAUSE)
+    lost_task = story([at(0, "drop_next", source="coordinator", target="w1")])
+    assert "m1 is reassigned" in lost_task and "had to be reassigned while" not in lost_task
