@@ -20,7 +20,8 @@ _NOBODY = {"when": "down and no leader", "says": "{down} is down. There is no le
 _NOT_YET = {"when": "no down and no leader", "says": "There is no leader yet."}
 _REPLACED = {"when": "down and leader", "says": "{down} is down, and {leader} is leader."}
 _LEADS = {"when": "leader and no down", "says": "{leader} is leader, and no server is down."}
-_HEARTBEATS = {"loop": HEARTBEAT, "note": "The leader's heartbeats keep refilling the followers' timers, shown as arcs."}
+_HEARTBEATS = {"loop": HEARTBEAT,
+               "note": "The leader's heartbeats keep refilling the followers' timers, shown as arcs."}
 
 FIRST_MINUTE: list[dict[str, Any]] = [
     {

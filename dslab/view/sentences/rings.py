@@ -30,6 +30,8 @@ class Rings(Teller):
         self.reasons: dict[int, str] = {}   # by event: the rule behind a turning point, which its caption lacks
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if isinstance(said, TurningPoint) and said[1] == f"{WHOLE}.":
+            return said.retold(say(WHOLE, f"{said[0]}, so all neighbours agree."))
         if isinstance(said, TurningPoint) and (reason := self.reasons.pop(event.id, None)):
             return said.retold(say(said[0], (reason, said[1])))
         if said is None and event.kind == "deliver" and self.reading.messages[event.message or 0].type == "Notify":

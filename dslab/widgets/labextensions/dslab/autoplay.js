@@ -2,7 +2,7 @@
 import { about } from "./exercises.js";
 
 const SAYS_PLAY = /^(?:Press play|Play|Watch)\b/;
-const NEEDS_TIMING = /\b(?:when|while|before|once|as soon as|pause|stop|crash|drag|drop)\b/i;
+const NEEDS_TIMING = /\b(?:when|while|once|as soon as|pause|stop|crash|drag|drop)\b/i;
 const WAITS = ".is-asking, .is-reduced, [data-guide]";
 
 /** The cell whose picture was started last. */

@@ -5,8 +5,6 @@
 # the server for each key. In 2007, one of its engineers, Richard Jones,
 # [described](https://lists.danga.com/pipermail/memcached/2007-April/003834.html) what happened when they added a
 # server. The site could no longer find its cached results, and the requests went to the database instead.
-#
-# In this part you will write the rule that solved their problem.
 
 # %% name="placement-setup"
 from dslab import Lab, Prediction, at, show_without
@@ -14,16 +12,16 @@ from dslab.protocols import chord, consistent_hashing
 from dslab.protocols.consistent_hashing import placement_steps
 
 # %% [markdown] name="placement-look-task" tags=["play"]
-# That rule places servers and keys on a ring. Below, seven servers share five keys in this way. You will build such
-# a ring step by step, including the numbered shortcuts across it, which are called fingers.
-#
-# Press play and watch n2 take shortcuts to find the key `blues`.
+# Their solution places servers and keys on a ring. Press play and watch n2 take shortcuts to find the key `blues`.
 
 # %% name="placement-look" tags=["play"] fold=true
 Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to="n2")], start=2_000, until=2_200,
-    tab="Put and get", tabs=["Put and get", "Lookup"], title="Where is blues?")
+    title="Where is blues?")
 
 # %% [markdown] name="placement-pseudocode-task" tags=["explain"]
+# Here, seven servers share five keys. In this part you will write the rule that solved last.fm's problem. You will build
+# such a ring step by step, including the numbered shortcuts across it, which are called fingers.
+#
 # ### A table in one program
 #
 # A *distributed hash table* (DHT) stores keys and values on many servers. Its users need only `put` and `get`. We begin
@@ -57,14 +55,14 @@ print(dht.get("key1"))                           # PRINT dht.GET("key1")
 # be much busier than others. A hash function turns each key into a random-looking number, which spreads the keys almost
 # evenly. With n servers, last.fm's formula was the remainder `hash % n`.
 #
-# The coming and going of servers is called *churn*. Make your prediction, then press play. The *Churn* tab counts how
-# many of the 120 replicas move.
+# The coming and going of servers is called *churn*. Make your prediction, then press play. The picture marks those of
+# the 120 replicas that move.
 
 # %% name="placement-predict-modulo" tags=["predict"] fold=true
 case = consistent_hashing.cases.ONE_MORE
 Lab(consistent_hashing.cases.stage(6, server=consistent_hashing.variants.Modulo, clients=4), seed=case.seed,
     schedule=case.schedule, until=case.until, start=2_990, predict=Prediction(**consistent_hashing.questions.ONE_MORE),
-    tab="Churn", title="hash % n")
+    title="hash % n")
 
 # %% [markdown] name="placement-explain-ring" tags=["explain"]
 # ### Keys and servers on a ring
@@ -227,12 +225,12 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 # Below, n2 looks up key 54. At each hop, the ring shows the numbered fingers of the server that is choosing: ✓ marks
 # the one it takes, and × marks those that overshoot the key.
 #
-# Press play and watch each server choose. To see a choice again, click its hop in the *Lookup* tab.
+# Press play and watch each server choose. To see a choice again, click its number on the ring.
 
 # %% name="chord-play-lookup" tags=["play"] fold=true
 case = chord.steps.FAR
 Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, until=case.until, start=58,
-    tab="Lookup", tabs=["Lookup", "Put and get"], title="Where is 54?")
+    title="Where is 54?")
 
 # %% [markdown] name="chord-explain" tags=["explain"]
 # When n2 looks up key 54, all of its fingers fall short, so it takes the longest, which leads to n7. There, the two
@@ -265,8 +263,7 @@ Lab(chord.steps.routed(10, period=500), seed=case.seed, schedule=case.schedule, 
 # 6. Press *Heal* and watch the two rings.
 
 # %% name="chord-dht" tags=["play"] done=["answered(where key == 'song' and value != none)", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then wait 1600", "did('crash' where 'song' in state.stored and state.stored.song[0] in state.keys) then did('request', 'song') then answered('song')", "did('join') then wait 700", "did('partition') then len(side('n1')) < 10 and rings() >= 2", "did('partition') then did('heal') then rings() == 1"] fold=true targets=["*Put*", "", "*Get*", "*Add a server*", "*Partition*", "*Heal*"]
-Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", tabs=["Put and get", "Lookup"],
-    title="A ring to play with")
+Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", title="A ring to play with")
 
 # %% [markdown] name="chord-dht-answer" tags=["play"]
 # <details><summary>What happened?</summary>

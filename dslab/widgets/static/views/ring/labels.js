@@ -91,7 +91,9 @@ function placeRingLabels(ring, labels, boxes) {
   const { room, model } = ring;
   const keys = ring.keys.map((key) => ({
     part: key.position / model.size,
-    text: shortKeyName(key.name),
+    // A lookup's sentences speak of the key's position.
+    text: shortKeyName(key.name) + (key.position === ring.key && !room.ids ? ` at ${keyText(key.position, model.bits)}` : ""),
+    shorter: [shortKeyName(key.name)],
     strong: key.position === ring.key,
     clear: 10,
     key,
