@@ -12,6 +12,7 @@ from dslab import Lab
 from dslab.protocols import chord
 
 from .accessibility import axe_violations
+from .beside_python import show
 from .tabs import choose_item, open_tab, use_control
 
 KEY = 300
@@ -165,3 +166,13 @@ def test_without_motion_and_in_forced_colours(browser: Browser, address: str):
               for s in (".ds-hop", ".ds-chord.is-past")}
     assert len(dashes) == 2
     context.close()
+
+
+def test_only_keys_carry_words_during_a_repair(page: Page):
+    lab = Lab(chord.dht.ring(), seed=1, schedule=[{"at": 2000, "do": "crash", "node": "n3"}], until=4000)
+    sent = {m.type: lab.trace().events[m.sent_event].time_us for m in lab.trace().messages if m.source == "n2"}
+    for kind in ("GetPredecessor", "Notify", "Compare"):
+        lab.seek(sent[kind] / 1000 + 0.5)
+        show(page, lab)
+        expect(page.locator(".ds-ring-message").first).to_be_attached()
+        assert not re.search("[A-Z]", "".join(page.locator(".ds-ring-message").all_text_contents()))
