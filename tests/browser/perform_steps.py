@@ -29,11 +29,12 @@ from .beside_python import answer, show
 from .conftest import CHROMIUM, FLAGS
 from .course_labs import course_labs, edited_lab
 from .edits import Place, click_arrow, click_lane, drag_head, message_on_lanes
-from .step_gestures import fill_in_targets, require_gestures
+from .step_gestures import GESTURES, fill_in_targets, require_gestures
 
 LAB_ON_A_LAPTOP = {"width": 935, "height": 535}
 FRAMES_PER_SECOND = 10  # of fast_clock.js
 PATIENCE_SECONDS = 180  # on that clock
+BRISK_PATIENCE_SECONDS = 60
 MARKED = ".dslab-lab [data-target]"
 ADVICE = ".ds-task-advice:visible"
 
@@ -327,19 +328,21 @@ class GuidedStudent(Student):
 
 
 class BriskStudent(Student):
-    """Goes on to the next step a second after a gesture, and waits only to edit the cell or the past."""
+    """Goes on to the next step a second after a gesture, and waits only for what cannot be done sooner."""
 
     earlier_advice = ""  # about the cell as it was before an edit
 
     def perform(self, step: int, gestures: str) -> None:
         if gestures:
             self._turn_to(step)
-        for gesture, _ in self._gestures_of(step, gestures):
+        for gesture, is_marked in self._gestures_of(step, gestures):
             if gesture.startswith("edit"):
-                self.watch(step=step - 1)  # typing takes its time
+                self._play_out(step)  # typing takes its time
                 self.earlier_advice += self._advice()
-            elif re.match(r"drag |go back |click \S+ lane ", gesture):
+            elif re.match(r"drag |click \S+ lane ", gesture):
                 self.watch()  # until its place is in the picture
+            elif not is_marked and re.match(r"go back |click \w+ as ", gesture):
+                self._play_out(step)  # until there is a past, or a leader
             if gesture != "play" or not self.state().playing:
                 self._make(gesture, self._text_of(step))
                 answer(self.page, self.lab)
@@ -347,24 +350,30 @@ class BriskStudent(Student):
                 self._pass_second()
         self._pass_second()
 
-    def _advice(self) -> str:
-        return "".join(self.page.locator(ADVICE).all_inner_texts())
-
     def finish(self) -> str:
-        """Lets the lab play on. Returns its advice if a step is not ticked, and fails if there is none."""
-        judged = [step for step, condition in enumerate(self.task.conditions) if condition]
-        state = self.state()
-        for _ in range(PATIENCE_SECONDS):
-            if not state.playing or self._advice() or set(judged) <= set(state.ticked):
+        """Lets the lab play on, and returns what it tells the student to do about a step that has no tick."""
+        unticked = self._play_out(len(self.task.conditions))
+        advice = self.earlier_advice or self._advice()
+        if not advice and unticked == [self.state().shown]:
+            # Its gesture came too early. The step stays on show, which is enough if a second try ticks it.
+            [step] = unticked
+            Student.perform(self, step, GESTURES[self.name][step])
+            return f"Step {step + 1} stays on show."
+        assert bool(advice) == bool(unticked), f"steps {[k + 1 for k in unticked]} are open; the advice is {advice!r}"
+        return advice
+
+    def _play_out(self, steps: int) -> list[int]:
+        """Watches until the first steps are ticked, play stops or the lab advises. Returns those without a tick."""
+        for _ in range(BRISK_PATIENCE_SECONDS):
+            state = self.state()
+            unticked = [k for k in range(steps) if self.task.conditions[k] and k not in state.ticked]
+            if not unticked or not state.playing or self._advice():
                 break
             self._pass_second()
-            state = self.state()
-        unticked = [step + 1 for step in judged if step not in state.ticked]
-        advice = self.earlier_advice or self._advice()
-        assert bool(advice) == bool(unticked), (
-            f"at {state.ms:g} ms, {unticked} have no tick, and the advice is {advice!r}"
-        )
-        return advice
+        return unticked
+
+    def _advice(self) -> str:
+        return "".join(self.page.locator(ADVICE).all_inner_texts())
 
 
 def _read_place(words: list[str]) -> Place:

@@ -79,12 +79,16 @@ function followBeginning(conditions, step, spec) {
   return before && gesture ? followStep(`${before} then ${gesture}`, spec) : () => null;
 }
 
-/** Follows whether the reader has made a gesture that only a later step asks for. */
-function followOvertaking(conditions, step, spec) {
+/** Follows whether the reader has made a gesture that only a later step asks for. The `scripted` actions are the lesson's. */
+function followOvertaking(conditions, step, spec, scripted) {
   const calls = conditions.slice(step + 1).join(" ").match(GESTURE_CALLS) ?? [];
   const isNew = (call) => !conditions.slice(0, step + 1).some((earlier) => earlier.includes(call.slice(3, -1)));
   const gestures = calls.filter(isNew).map((call) => followStep(call, spec));
-  return (store) => gestures.some((follow) => follow(store));
+  let [seen, own] = [null, null];
+  return ({ trace, branch, cursor }) => {
+    if (branch.actions !== seen) [seen, own] = [branch.actions, { actions: branch.actions.filter((action) => !scripted.has(JSON.stringify(action))) }];
+    return own.actions.length > 0 && gestures.some((follow) => follow({ trace, branch: own, cursor }));
+  };
 }
 
 /** @param {HTMLElement} root */
@@ -97,6 +101,7 @@ export function createProgress(root, { store, spec }) {
 
   root.addEventListener("dslab-steps", (event) => {
     task = /** @type {CustomEvent} */ (event).detail;
+    const scripted = new Set(store.branch?.actions.map((action) => JSON.stringify(action)));
     latestDone = -1;
     open.clear();
     beginnings.clear();
@@ -104,7 +109,7 @@ export function createProgress(root, { store, spec }) {
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
-        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec), isOvertaken: followOvertaking(task.conditions, step, spec) });
+        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec), isOvertaken: followOvertaking(task.conditions, step, spec, scripted) });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
         readable.add(condition);
       } catch {

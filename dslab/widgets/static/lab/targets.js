@@ -45,6 +45,7 @@ export function createTargets(ctx, root, stage) {
   /** @type {(string | null)[][]} for each step and each target that has been used, the action that it led to, if any */
   let used = [];
   let actions = [];
+  let wasAsking = false;
   /** @type {Target | undefined} */
   let shown;
 
@@ -75,7 +76,10 @@ export function createTargets(ctx, root, stage) {
 
   function update() {
     if (!task || !store.branch) return;
-    if (actions !== store.branch.actions) followActions();
+    // A prediction hides the lesson's later actions, which are not the reader's when they appear.
+    if (store.asking || wasAsking) actions = store.branch.actions;
+    else if (actions !== store.branch.actions) followActions();
+    wasAsking = store.asking;
     const step = task.shown();
     const isOpen = !store.asking && task.isShown();
     // Play also starts by key and after an action. Its button then has another name.
