@@ -12,7 +12,7 @@ from dslab import Lab
 from .acts import act
 from .beside_python import answer, show
 from .course_labs import course_labs
-from .tabs import use_control
+from .tabs import open_details, use_control
 from .test_following import add_steps
 
 pytestmark = pytest.mark.notebook("03-storage")
@@ -75,6 +75,8 @@ def test_put_crash_get_join_cut_and_heal(page: Page, lab: Lab):
     assert holders(page, "song") == ["n6", "n7"]
 
     assert holders(page, "blues") == ["n7", "n1"]
+    expect(page.locator(".ds-dht-keys")).to_be_hidden()
+    open_details(page)
     press(page, lab, "Add a server")
     skip_ahead(page, lab, 2_500)
     assert holders(page, "blues") == ["n8", "n7"]

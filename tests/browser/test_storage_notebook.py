@@ -76,8 +76,8 @@ def test_a_chord_lookup_is_walked_by_keyboard_and_heard(notebook):
     live = lab.locator("[role=status][aria-live=polite]")
     lab.focus()
     notebook.keyboard.press("End")
-    expect(lab.locator(".ds-hop-row").first).to_contain_text("n2 asks for key 54")
     notebook.keyboard.press("f")
+    expect(lab.locator(".ds-hop-row").first).to_contain_text("n2 asks for key 54")
     notebook.keyboard.press("Home")
     expect(live).to_contain_text("n2 asks for key 54")
     for number, hop in enumerate([*found["path"][1:], found["owner"]], start=1):
