@@ -80,7 +80,7 @@ GESTURES: dict[str, list[str | None]] = {
     "sessions-play": ["play"],
     "quorum-sizes": ["edit = 2, 2 => = 1, 2; play", "drag TARGET as x=5"],
     "quorum-own": ["click TARGET; Crash", "click TARGET; Crash together with n1"],
-    "siblings-cut": ["play", BY_HAND],
+    "siblings-cut": ["play", "edit = 400 => = 50; play"],
     "siblings-own": ["play"],
     "chord-dht": ["Put", "click n5 as the owner; Crash", "Get", "Add a server", "Partition; draw a line", "Heal"],
     "transfer-break": ["play; watch; drag TARGET as Commit"],

@@ -208,7 +208,7 @@ CASES: dict[str, list[Step | None]] = {
     "mutex-break": [CRASHES_N3, CRASHES_N3],
     "mutex-two-locks": [Step(PLAY, misses=['"BA" => "AB"'])],
     "histories-lag": [Step(PLAY, misses=["start crash c2, 300 request x c1 n1"]), BY_HAND],
-    "sessions-play": [Step(PLAY, misses=[LEAVES_EARLY])],
+    "sessions-play": [Step(PLAY, misses=["300 crash c2"])],
     "quorum-sizes": [
         Step(STALE, misses=["W = 2 => W = 3"]),
         Step(f"{STALE}, 285 deliver n1 n3", misses=[STALE, f"{STALE}, 300 deliver n1 n3"]),
@@ -225,7 +225,7 @@ CASES: dict[str, list[Step | None]] = {
             misses=["start crash n1, start crash n3", "start crash n1, 600 crash n2", "370 crash n1, 370 crash n2"],
         ),
     ],
-    "siblings-cut": [READS_CART, BY_HAND],
+    "siblings-cut": [READS_CART, Step("= 400 => = 50", misses=[PLAY, "= 400 => = 200"])],
     "siblings-own": [READS_CART],
     "chord-dht": [
         Step(

@@ -50,10 +50,11 @@ class Replica(quorum.Coordinator):
     shows: tuple[str, ...] = ("siblings", "reads", "writes")
     caption = (
         "{#siblings=1?}{siblings.-1.1?}{#siblings.-1} siblings: {siblings.-1.*.1}",
+        "{#siblings=1?}holds {siblings.-1.*.1}",
         "holds {siblings.*.*.1}",
         "holds nothing",
     )
-    tint = "{#siblings=1?}{#siblings.-1=1?}{siblings.-1.0.1}"
+    tint = ("{#siblings=1?}{#siblings.-1=1?}{siblings.-1.0.1}", "{#siblings=1?}{siblings.-1.1?}siblings")
     staging = Staging(labels={"Held": ("has {value.*.1}", "has nothing")}, tints={"Held": "{#value=1?}{value.0.1}"})
 
     def on_start(self):

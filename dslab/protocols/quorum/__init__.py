@@ -17,6 +17,7 @@ from . import (
     workshop_cases,
     workshop_questions,
 )
+from .lanes import with_plain_lanes
 from .protocol import *
 
 forward_assignments(__name__)

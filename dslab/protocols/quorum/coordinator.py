@@ -23,7 +23,7 @@ class Read:
 
     operation: str
     key: str
-    label = "{key}?"
+    label = "query {key}"
 
 
 @message

@@ -60,10 +60,9 @@ TWO_CARTS = {                                            # TWO_CARTS on dynamo w
                 "writes succeed, and the last writer wins. What is in the cart?",
     "options": [
         ("both", "Both items.",
-         "The store does not merge the carts. It keeps the one with the later timestamp, which contains only the "
-         "bread.", "S9"),
+         "The store does not merge the carts, but keeps only one of them.", "S9"),
         ("one", "One item.",
-         "Each client wrote a cart containing only its own item. The store keeps the later cart, so the milk is lost."),
+         "Each client wrote a cart with only its own item. The later cart wins, so the milk is lost."),
         ("none", "No item.",
          "The store does not notice a conflict. It keeps the later cart and discards the other without warning.", "S9"),
     ],

@@ -23,7 +23,7 @@ class SessionRequest:
     number: int
     command: object
     seen: dict
-    label = REQUEST_LABEL
+    label = ("{command=x?}read x (seen v{seen.x.0})", *REQUEST_LABEL)
     tint = "{command/=}"
 
 
@@ -51,7 +51,8 @@ class Server(quorum.Replica):
 
     R = W = 1
     tries = None
-    caption = HOLDS                                      # a read may wait for more than R answers
+    # It counts no quorum, because a read may wait for more than R answers.
+    caption = (*("{reads.~.state=going?}delays a read, " + holds for holds in HOLDS), *HOLDS)
 
     def forget(self):
         super().forget()
@@ -101,9 +102,8 @@ def no_client_goes_back(world):
     memory[client.id, key] = max(before, list(version))
     if list(version) >= before:
         return None
-    now = list(version)
-    return violation(f"{client.id}'s {kind} of {key} has version {now}, but it had already seen version {before}",
-                     nodes=[client.id], expected=f"version {before} or newer", found=f"version {now}")
+    return violation(f"{client.id}'s {kind} of {key} has an older version than {client.id} has already seen",
+                     nodes=[client.id], expected=f"version {before} or newer", found=f"version {list(version)}")
 
 
 @checks_arguments

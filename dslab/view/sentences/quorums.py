@@ -34,6 +34,9 @@ class Quorums(Teller):
         self.returned: dict[str, dict[str, Any]] = {}   # by key: the finished operation with the highest version
         self.sent: dict[tuple[str, str], MessageRecord] = {}    # the last write to a replica, by replica and version
         self.retold: dict[int, Said] = {}               # turning points in other words than their captions
+        self.quorums: dict[tuple[str, str], list[str]] = {}     # of each finished write, by key and version
+        self.overwritten: dict[tuple[str, str], str] = {}       # what a write has wiped out, by its key and version
+        self.results: dict[tuple[Any, Any], str] = {}   # why a read has its result, by client and request number
         self.situation: str | None = None
         self.is_outdated = True                         # the situation, which takes long to work out
         self.last_tally = -1                            # the last event that only counted an answer to an operation
@@ -65,7 +68,16 @@ class Quorums(Teller):
             said = say(f"{event.node} learns that request `{_short(command)}` failed",
                        "Too few replicas replied, but any that stored the value will keep it.")
             return turning(said, "hears of failure", command, why="=" in command, times=2)
+        if event.kind == "complete" and (reason := self._why_result(event)):
+            said = say((f"{event.node} gets `{_short(event.detail['result'])}`", f"{event.node} gets a result"), reason)
+            return turning(said, "gets result", event.id, major=True, why=True)
         return self.retold.pop(event.id, None)
+
+    def _why_result(self, event: Event) -> str:
+        """Returns what was noted about the request whose reply has completed a client's operation."""
+        cause = event if event.cause is None else self.reading.events[event.cause]
+        reply = {} if cause.message is None else self.reading.messages[cause.message].fields
+        return self.results.pop((event.node, reply.get("number")), "")
 
     # ---- how things stand
 
@@ -158,6 +170,7 @@ class Quorums(Teller):
                 self.retold[event.id] = (self._read_turn(event, told, call, was) if name == "reads"
                                          else self._write_turn(told, call))
                 key = str(call.get("key"))
+                self._note_end(name, key, call)
                 if key not in self.returned or _is_newer(call.get("version"), self.returned[key].get("version")):
                     self.returned[key] = call
             return told
@@ -172,6 +185,17 @@ class Quorums(Teller):
                        f"Some replicas have not replied yet{f', and {why}' if why else ''}.")
         return None
 
+    def _note_end(self, name: str, key: str, call: dict[str, Any]) -> None:
+        """Remembers a finished write's quorum, or the conflict behind a finished read's result."""
+        write, request = (key, repr(call.get("version"))), (call.get("client"), call.get("number"))
+        value = _held(call.get("value"))
+        if name == "writes":
+            self.quorums[write] = _names(call.get("acks"))
+        elif value.endswith("siblings"):
+            self.results[request] = f"The store kept concurrent writes as {value}, which the client merges."
+        elif write in self.overwritten:
+            self.results[request] = f"This write replaced {self.overwritten[write]} without having seen it."
+
     def _note_session(self, event: Event, call: dict[str, Any]) -> None:
         """Explains a read that waits because its client has `seen` more than any answer has."""
         client, answers = self.scene.nodes.get(str(call.get("client"))), _answers(call).values()
@@ -181,6 +205,8 @@ class Quorums(Teller):
                        f"{call['client']}'s request shows that it has seen a newer version than {event.node} has "
                        "found.")
             self.retold[event.id] = turning(said, "holds back", major=True, why=True)
+            self.results[call["client"], call.get("number")] = (
+                f"{event.node} held back its reply, because {call['client']} had already seen a newer version.")
 
     def _note_write(self, event: Event, name: str, call: dict[str, Any], was: dict[str, Any]) -> None:
         if not was:
@@ -206,6 +232,11 @@ class Quorums(Teller):
         if value == "nothing":
             headlines = (f"{event.node} finds no value at {sources.removesuffix(' only')}", said[0])
         older = [name for name in answers if _is_newer(version, answers[name][0])]
+        # A client that brings along what it has seen does not rely on quorums.
+        client = self.scene.nodes.get(str(call.get("client")))
+        has_session = client is not None and "seen" in client.state
+        quorum = [] if has_session else self.quorums.get((str(call.get("key")), repr(version)), [])
+        shared = [name for name in answers if name in quorum and name not in older]
         if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
             reason = self._why_missed(event, call, *newer)
         elif was.get("repairs"):
@@ -215,7 +246,10 @@ class Quorums(Teller):
             return turning(said, "reads siblings", value, why=True, times=2)
         elif older:
             who = "Its own replica" if older[0] == event.node else f"Replica {older[0]}"
-            reason = f"{who} had {_held(answers[older[0]][1])}, but another had a newer version."
+            other = f"{shared[0]} is in both the read and the write quorum" if shared else "another had a newer version"
+            reason = f"{who} had {_held(answers[older[0]][1])}, but {other}."
+        elif quorum and {*quorum}.isdisjoint(answers):
+            reason = f"The write quorum was {listed(quorum)}, but the write also reached {listed([*answers])} in time."
         else:
             return turning(say(headlines, ""), "reads", event.node, value, times=2)
         return turning(say(headlines, (reason, said[1])), "chooses", value, major=True, why=True, times=2)
@@ -387,6 +421,7 @@ class Quorums(Teller):
             drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
                         f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
+            self.overwritten[str(key), repr(_pair(held[0])[0])] = f"`{_short(_pair(had[0])[1])}`"
         stores = f"{node.id} stores"
         return say((f"{stores} {values[-1]} for `{_short(key)}`", f"{stores} `{_short(key)}`"),
                    _its(_pair(held[-1])[0]))
@@ -498,4 +533,6 @@ def _held(value: Any) -> str:
 
 
 def _short(value: Any) -> str:
+    if value and isinstance(value, list) and all(isinstance(item, str) for item in value):
+        value = " ".join(value)     # a cart, as its client shows it
     return shorten(plain_value(without_none(value)), 14)

@@ -25,8 +25,9 @@ from dslab.protocols import dynamo, quorum
 
 # %% name="siblings-predict" tags=["predict"] fold=true
 case = quorum.cases.TWO_CARTS
-Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=case.seed, schedule=case.schedule,
-    until=case.until, start=5, predict=Prediction(**quorum.questions.TWO_CARTS), title="The later one wins")
+store = dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins)
+Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=5,
+    predict=Prediction(**quorum.questions.TWO_CARTS), title="The later one wins")
 
 # %% [markdown] name="siblings-cut-task" tags=["play"]
 # ### Write on both sides
@@ -35,10 +36,10 @@ Lab(dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins), seed=ca
 # own (R = W = 1), so both sides keep working when n3 is cut off.
 #
 # Once the partition has healed, c3 reads the cart three times, and during each read the replicas also update each
-# other. Press play and watch for c3's last reply, which appears beside c3. Then change `cut_at` and run the cell again,
-# until an item is missing from that reply.
+# other. Press play and watch for c3's last reply, which appears beside c3. Then change `cut_at`, run the cell and
+# play again, until an item is missing from that reply.
 
-# %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", ""] targets=["*Play*", ""]
+# %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", "c3.number == 3 then answered('cart' where result == 'bread')"] targets=["*Play*", ""]
 cut_at = 400  # ms; the partition ends at 500
 
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
@@ -212,8 +213,10 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 # %% [markdown] name="siblings-own-task" tags=["play"]
 # ### Test your store
 #
-# These replicas use your function, and n3 is cut off early. The counters in this lab skip some numbers because a client
-# counts all its requests. Press play. The last reply to c3 should now contain both items.
+# These replicas use your function, and n3 is cut off early. If you open *Details*, you will see that the counters
+# skip some numbers, because a client counts all its requests.
+#
+# Press play. The last reply to c3 should now contain both items.
 
 # %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true targets=["*Play*"]
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),

@@ -20,28 +20,29 @@ Writing = quorum.steps.Written  # a replica that can already write
 #
 # ![](system.svg)
 #
-# Make your prediction, then press play. The *Operations* tab shows what c2 gets.
+# Make your prediction, then press play.
 
 # %% name="sessions-predict" tags=["predict"] fold=true
 case = quorum.cases.BOUNCING
-Lab(quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful), seed=case.seed, schedule=case.schedule,
-    until=case.until, start=225, properties=[linearizable(consistency="monotonic reads")],
+store = quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful)
+Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
     predict=Prediction(**quorum.questions.GOES_BACK), title="A client changes replicas")
 
 # %% [markdown] name="sessions-explain" tags=["explain"]
 # ### Let the client remember
 #
 # Each write gets a version, such as `[2, 'n1']`, which consists of a counter and the name of the replica that the
-# client contacted. The version with the higher counter is newer, and the name breaks ties.
+# client contacted. The version with the higher counter is newer, and the name breaks ties. The lab
+# shortens this version to v2.
 #
 # Now c2 includes the newest version it has seen in every request, so n3 can tell that it is behind. Press play. What
 # happens to the second read?
 
-# %% name="sessions-play" tags=["play"] done=["end"] fold=true targets=["*Play*"]
+# %% name="sessions-play" tags=["play"] done=["answered('x') then answered('x')"] fold=true targets=["*Play*"]
 case = quorum.cases.BOUNCING
-Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
-    properties=[linearizable(consistency="monotonic reads")], picture="Cluster",
-    title="The client remembers its version")
+store = quorum.sessions.cluster(3, clients=2)
+Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
+    properties=[linearizable(consistency="monotonic reads")], title="The client remembers its version")
 
 # %% [markdown] name="quorum-explain" tags=["explain"]
 # <details><summary>Answer</summary>
@@ -60,6 +61,7 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 # To help all clients, the replica that receives a request can wait for other replicas. A write is finished once W of
 # the N replicas have stored it, and a read waits for R answers and takes the newest. In both cases, the count includes
 # the replica that received the request. The lab shows this count as `acks` for a write and `heard` for a read.
+# It leaves out the queries between replicas, and the answers that come too late to count.
 #
 # Below, N is 3, and c1 writes `x=5` at n1. As soon as c1 has its reply, c2 reads at n3.
 #
@@ -76,7 +78,7 @@ Lab(quorum.sessions.cluster(3, clients=2), seed=case.seed, schedule=case.schedul
 R, W = 2, 2
 
 store = quorum.cluster(3, clients=2, R=R, W=W, always=())
-Lab(store, schedule=quorum.cases.write_then_read(store), start=195, until=700,
+Lab(quorum.with_plain_lanes(store), schedule=quorum.cases.write_then_read(store), start=200, until=700,
     properties=[linearizable()], title=f"R = {R} and W = {W}")
 
 # %% [markdown] name="quorum-sizes-answer" tags=["explain"]
@@ -250,7 +252,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # </details>
 
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
-Lab(quorum.steps.reading(Reading, 3, clients=2),
+Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2)),
     schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=346, until=700, title="Your store")
 

@@ -1,0 +1,22 @@
+"""Simplifies the lanes of the lessons' labs, in which the full traffic between replicas would hide the result."""
+
+from __future__ import annotations
+
+from dslab.sim import System
+from dslab.sim.staging import Staging
+
+PLAIN_LANES = Staging(
+    labels={
+        "Held": ("has {value.*.1}", "has {value}", "has nothing"),  # the first is for a list of siblings
+        "Write": ("{key}={value}", "{key}=nothing"),
+    },
+    # A coordinator's own ack is no news, unless it completes the quorum.
+    hidden_notes=("acks 1 of 2", "acks 1 of 3", "timer: resend"),
+    omitted=("Read", "Held", "Stored"),
+)
+
+
+def with_plain_lanes(store: System) -> System:
+    """Returns the store, whose labs now leave out versions, queries, and the answers that change nothing."""
+    store.staging = PLAIN_LANES
+    return store
