@@ -305,6 +305,16 @@ def commits_too_low(truth, commit, prepare):
     )
 
 
+def is_confirmed_early(truth, timestamp, when):
+    return any(
+        event.kind == "complete"
+        and "wrote" in event.detail["result"]
+        and event.detail["result"]["timestamp"] == float(timestamp) > event.time_us / 1000
+        and event.time_us // 1000 == int(when)
+        for event in truth.trace.events[: truth.event.id + 1]
+    )
+
+
 def is_in_commit_wait(truth, leader, timestamp):
     return (
         truth.nodes[leader].status != "crashed"
@@ -408,5 +418,6 @@ CLAIMS = {
     r"(\w+) is in the commit wait for timestamp (\S+) and still holds its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),
     r"The last two commit timestamps are (?:in|(out of)) order: (\S+), then (\S+)\.": commits_rise,
+    r"Timestamp (\S+) was confirmed too early, at true time (\d+)\.": is_confirmed_early,
     r"The commit timestamp (\S+) is below the prepare timestamp (\S+)\.": commits_too_low,
 }

@@ -3,7 +3,7 @@
 import pytest
 
 from dslab import Lab, at
-from dslab.protocols import chord, local_reads, pbft, spanner
+from dslab.protocols import chord, local_reads, pbft, quorum, spanner
 from dslab.protocols.local_reads.variants import Session, Traveller
 from dslab.protocols.pbft.theory import TwoRounds
 
@@ -15,10 +15,10 @@ from .truth import Truth
 
 LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
     ("sessions-predict", "still in transit to n3", "x is 5 at n1, but 3 at n2 and n3.", ("3 at", "4 at")),
-    ("sessions-play", "has seen a newer version", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
+    ("sessions-play", "n3 held back its reply", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
     (
         "quorum-sizes",
-        "had a newer version",
+        "n2 is in both the read and the write quorum",
         "A read quorum of 2 overlaps every write quorum of 2.",
         ("overlaps every", "can miss a"),
     ),
@@ -56,6 +56,19 @@ LESSONS = [  # the lab, a part of a turning point, a situation, and a change tha
         "The last two commit timestamps are out of order: 210, then 70.",
         ("out of", "in"),
     ),
+    ("spanner-predict", "c2 sees", "Timestamp 210 was confirmed too early, at true time 40.", ("40", "60")),
+    (
+        "siblings-own",
+        "two siblings, which the client merges",
+        "cart is milk at n1 and n2, but bread at n3.",
+        ("bread", "tea"),
+    ),
+    (
+        "siblings-predict",
+        "replaced milk without having seen it",
+        "cart is bread at all running replicas.",
+        ("bread", "milk"),
+    ),
 ]
 
 
@@ -78,6 +91,14 @@ def test_a_story_tells_its_lesson_and_a_changed_situation_is_caught(name, turn, 
     assert verdicts
     assert all(verdict == [f"untrue: {planted}"] for verdict in verdicts)
     lab.close()
+
+
+def test_a_read_that_is_fresh_by_luck_is_not_credited_to_the_quorums():
+    schedule = [at(5, "request", command="x=5", to="n1"), at(200, "request", command="x", to="n3")]
+    lab = Lab(quorum.cluster(3, R=1, W=1, always=()), schedule=schedule, until=300)
+    story = "\n".join(story_lines(lab, lab._tree[lab.branch]))
+    lab.close()
+    assert "The write quorum was n1, but the write also reached n3 in time." in story
 
 
 def test_a_ring_that_adopts_a_dead_server_again_and_again_has_a_steady_situation():

@@ -35,6 +35,7 @@ class Shards(Teller):
         self.choices: dict[tuple[str, float], str] = {}     # how a transaction has come by a proposed timestamp
         self.stopped: list[str] = []
         self.order = self.anomaly = ""
+        self.early: tuple[float, int] | None = None     # the highest timestamp confirmed too soon, and when
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if event.kind in STATUS or event.kind in WORLD:
@@ -49,7 +50,9 @@ class Shards(Teller):
             return None
         if event.kind == "complete":
             took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
-            return turning(say(f"{node.id}'s commit is confirmed after {took_ms:.0f} ms", ""), "commits", event.id)
+            self._note_confirmation(event)
+            said = say(f"{node.id}'s commit is confirmed after {took_ms:.0f} ms", "")
+            return turning(said, "commits", event.id, major=True)
         changed = changed_state(event)
         if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
             _, name, timestamp = proposal
@@ -102,6 +105,14 @@ class Shards(Teller):
             yield f"It assumes timestamp {at} has passed, but the true time is only {now:.0f}."
         elif clock is not None and clock > at:
             yield f"Its clock reads {clock}, so {at} has passed if the error is under {clock - at:.0f} ms."
+
+    def _note_confirmation(self, event: Event) -> None:
+        """Explains a commit whose timestamp does not exceed one that was confirmed while it lay in the future."""
+        at, now = event.detail["result"]["timestamp"], event.time_us // 1000
+        if self.early and at <= self.early[0]:
+            self.order = f"Timestamp {self.early[0]} was confirmed too early, at true time {self.early[1]}."
+        elif 1000 * at > event.time_us:
+            self.early = at, now
 
     def _why_seen(self, event: Event) -> Iterator[str]:
         """Compares a read's timestamp with those of the writes of its keys."""

@@ -33,7 +33,7 @@ function trueTimeLane(trace, frame, group, now) {
 /** What a group is doing, from long to short. */
 function laneTitles({ group, trouble, leader, interval: [earliest], open }) {
   if (trouble) return [`Group ${group}: ${trouble}${open ? ", locks still held" : ""}`, `Group ${group}: ${trouble}`];
-  if (!open) return [`${leader} holds no locks`];
+  if (!open) return [`${leader}'s interval`];
   if (open.step === "locked") return [`${leader} holds locks, with no decision yet`];
   if (open.step === "prepared") return [`${leader} has voted yes and holds its locks`];
   if (open.waited) return [`${leader} is applying the writes`];

@@ -20,15 +20,14 @@ from dslab.protocols import spanner
 # ![](system.svg)
 #
 # Ada's client c1 writes both keys in a single transaction, using strict two-phase locking and two-phase commit. In our
-# model, every lock, vote and decision is first recorded in a log. The lab shows each replica's newest value and its
-# timestamp. You won't need the timestamps or the diagram of true time until the next lab.
+# model, every lock, vote and decision is first recorded in a log.
 #
 # 1. When the lab opens, or after *Start over*, group us has voted yes, but the coordinator eu has not yet decided.
 #    Click its leader eu1 and choose *Crash*. Does the transaction end?
 # 2. Click eu2 and choose *Crash together with eu1*. Can eu3 become the leader?
 
 # %% name="spanner-play" tags=["play"] done=["did('crash', 'eu1') then answered('album=private photo=party')", "eu1.status == 'crashed' and eu2.status == 'crashed' then wait 700"] fold=true targets=["eu1", "eu2"]
-Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900, beside="has",
+Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEYS, start=95, until=900,
     title="Two Paxos groups")
 
 # %% [markdown] name="spanner-predict-task" tags=["predict"]
@@ -64,7 +63,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 # This is called *commit wait*. The next lab uses it. All clocks are now exact, but the error bound is still 100 ms. The
 # boss reads at 500 ms.
 #
-# In the lab's diagram of true time, each band is a leader's interval. Each diamond is a timestamp, and stays hollow
+# In the lab's *TrueTime* view, each band is a leader's interval. Each diamond is a timestamp, and stays hollow
 # until its write is applied.
 #
 # 1. Press play. How long does Ada wait for each reply, and what does her boss see?
@@ -75,7 +74,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 
 # %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true targets=["*Play*", "*Start over*; eu1", "*Start over*; eu1"]
 Lab(spanner.database(), schedule=spanner.questions.party(), start=10, until=600, beside="has", request="album photo",
-    title="Commit wait")
+    tab="TrueTime", title="Commit wait")
 
 # %% [markdown] name="spanner-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
@@ -235,7 +234,7 @@ dslab.judge_runs("commit-wait", Coordinator, dslab.spanner.steps.ALL_RULES, seed
 epsilon = 100  # ms
 
 Lab(spanner.database(Coordinator, epsilon=epsilon), schedule=spanner.questions.TWO_CLOCKS, until=600, beside="has",
-    title="Your coordinator")
+    tab="TrueTime", title="Your coordinator")
 
 # %% [markdown] name="spanner-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
