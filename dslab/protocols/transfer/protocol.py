@@ -36,7 +36,7 @@ class Vote:
     """{source} tells {target} whether it can make its change."""
 
     yes: bool
-    label = ("{yes?}vote: yes", "vote: no")
+    label = ("{yes?}Vote yes", "Vote no")
 
 
 @message

@@ -38,14 +38,15 @@ Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower
 # ### Can the clients tell?
 #
 # Clients can't look inside the servers. They know only what they asked, when they asked it, and what replies they
-# received. This record is called a *history*. Make your prediction, then press play. Open the *Operations* tab to see
-# the history.
+# received. This record is called a *history*. The *Operations* tab draws it. Make your prediction, then press
+# play.
 
 # %% name="histories-predict-other-client" tags=["predict"] fold=true
 case = local_reads.cases.OTHER_CLIENT
 slow_reply = at(150, "link", source="n1", target="c1", latency=90)
 Lab(local_reads.cluster(3), seed=case.seed, schedule=[*case.schedule, slow_reply], until=case.until, start=238,
-    properties=[linearizable()], predict=Prediction(**local_reads.questions.SLOW_REPLY), title="Another client reads")
+    properties=[linearizable()], predict=Prediction(**local_reads.questions.SLOW_REPLY),
+    picture="Cluster", tab="Operations", title="Another client reads")
 
 # %% [markdown] name="histories-explain-register" tags=["explain"]
 # ### Three guarantees
