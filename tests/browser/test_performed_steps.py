@@ -53,10 +53,10 @@ def test_play_goes_on_when_the_next_request_is_sent_before_the_reply(page):
     student = Student(page, "raft-play")
     partition, first, second, *_ = GESTURES["raft-play"]
     student.perform(0, partition)
+    student._turn_to(1)  # and no further, so that the lab still waits for the first reply
     for step, gestures in ((1, first), (2, second)):
-        student._turn_to(step)
         for gesture in gestures.split("; "):
-            student._make(gesture, student.texts[step])
+            student._make(gesture, student._text_of(step))
         answer(page, student.lab)
     assert student.state().ticked == [0]
     state = student.watch()
