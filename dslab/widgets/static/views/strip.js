@@ -1,5 +1,6 @@
 // The lab of a system of threads. It has steps in place of time and orders in place of faults, so it replaces the lab of servers.
 
+import { createCalm } from "../lab/calm.js";
 import { keepHeadFitted } from "../lab/fitting.js";
 import { createMenu } from "../lab/menu.js";
 import { createNarration } from "../lab/narration.js";
@@ -87,7 +88,8 @@ function createThreadLab(model, root, uid, presenting) {
     go.end();
   });
   const menu = createMenu(root, () => threadMenu(root, { go, save, fill }, store.layout === "small" ? null : tableWanted), notice);
-  const foot = createThreadFoot(doc, go, menu, fill);
+  const calm = createCalm({ doc, store, spec }, root, refresh);
+  const foot = createThreadFoot(doc, go, menu, fill, calm.button);
   const chips = h(doc, "div", { class: "ds-chips" });
   const violations = h(doc, "div", { class: "ds-th-violations" });
   const save = createSaver(doc, session, { pause, notice });
@@ -177,7 +179,7 @@ function createThreadLab(model, root, uid, presenting) {
     },
     destroy() {
       win.clearTimeout(timer);
-      for (const stop of [...stops, only.destroy, fill.destroy, narration.destroy, session.destroy]) stop();
+      for (const stop of [...stops, only.destroy, calm.destroy, fill.destroy, narration.destroy, session.destroy]) stop();
       root.remove();
     },
   };

@@ -27,7 +27,7 @@ export function threadMenu(root, { go, save, fill }, asTable) {
 }
 
 /** `go` has one function for each control. */
-export function createThreadFoot(doc, go, menu, fill) {
+export function createThreadFoot(doc, go, menu, fill, details) {
   const time = scrubberButtons(doc, go);
   const scrubber = createScrubber(doc, go.seek);
   const moves = [["earlier", "Left", "stepback"], ["later", "Right", "step"]].map(([name, key, look]) => {
@@ -39,7 +39,7 @@ export function createThreadFoot(doc, go, menu, fill) {
   const over = startOverButton(doc, go.over);
   const el = h(doc, "div", { class: "ds-transport", role: "group", "aria-label": "Time controls" },
     h(doc, "div", { class: "ds-bar" }, Object.values(time)), scrubber.el, h(doc, "div", { class: "ds-th-moves" }, moves),
-    h(doc, "div", { class: "ds-bar ds-bar-end" }, over, menu.button, fill.button), menu.el);
+    h(doc, "div", { class: "ds-bar ds-bar-end" }, over, details, menu.button, fill.button), menu.el);
   let furthest = 0;
 
   /** While a question is open, the timeline ends at the furthest step that has been seen. @param {Shown} shown */

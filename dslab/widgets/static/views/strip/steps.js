@@ -23,7 +23,7 @@ function stepLanes(doc, strip, count) {
   }, text && h(doc, "span", {}, text));
   const bars = strip.bars.filter(({ end }) => whole || end <= count).flatMap(({ kind, thread, start, end, text, overlaps }) => [
     stretch(`ds-th-bar is-${kind}`, thread, [start, end], text), ...overlaps.map((both) => stretch("ds-th-bar is-overlap", thread, both))]);
-  const columns = moments.slice(1, count + 1).map(({ thread, box, memory }, i) => h(doc, "div", { class: "ds-th-column", style: `--lane:${lane(thread)}` },
+  const columns = moments.slice(1, count + 1).map(({ thread, box, memory }, i) => h(doc, "div", { class: `ds-th-column ds-ink-${(lane(thread) % 6) + 1}`, style: `--lane:${lane(thread)}` },
     h(doc, "span", { class: "ds-th-number", "aria-hidden": "true" }, String(i + 1)),
     stepButton(doc, strip, i + 1, `${thread}, ${box.join(" ")}`, [`${box[0]} `, h(doc, "b", { class: "ds-mono" }, box[1])]),
     memory.map((value, row) => h(doc, "span", { class: `ds-th-value${value === moments[i].memory[row] ? "" : " is-changed"}`, title: value, "aria-hidden": "true" }, value))));
