@@ -33,6 +33,7 @@ class Query:
 
     t1: float
     label = "Query t1={t1}"
+    tint = "{t1?}query"
 
 
 @message
@@ -43,6 +44,7 @@ class Reply:
     t2: float
     t3: float
     label = "t2={t2} t3={t3}"
+    tint = "{t1?}reply"
 
 
 class TimeServer(Node):
@@ -50,7 +52,7 @@ class TimeServer(Node):
 
     shows = ("clock",)
     shown_as = ("time_server",)
-    staging = Staging(picture="Lanes", to_scale=True)
+    staging = Staging(picture="Lanes", to_scale=True, hidden_notes=("clock:", "timer: work"))
     work_ms: float = 10                          # the longest that a query waits
 
     def on_start(self) -> None:
@@ -74,7 +76,9 @@ class Estimator(Node):
     """Estimates its clock offset from each sample, and keeps the average. It shows whole ms."""
 
     shows = ("round_trip", "estimate", "average")
-    caption = "round trip {round_trip}, estimate {estimate}, average {average}"
+    caption = ("round trip {round_trip}, estimate {estimate}, average {average}", "no sample yet")
+    tint = "{estimate?}reply"
+    staging = Staging(hidden_notes=("average", "timer: query"))
     queries = 1
 
     def on_start(self) -> None:
@@ -103,6 +107,7 @@ class IntervalClient(Node):
     """Calls `interval` five times a second, and shows the result in `display`. A subclass does the rest."""
 
     shows: tuple[str, ...] = ("drift", "display")
+    caption = ("interval {display.0} to {display.1}", "no interval")
     staging = Staging(picture="Cluster")
     drift: float = DRIFT                         # its clock runs at 1 - drift to 1 + drift times the true speed
     clock_at_start: float = 0

@@ -15,10 +15,7 @@ class Waiter(Node):
     """Waits for a reply until its wall clock says that a second has passed. It shows what both clocks say."""
 
     shows = ("waiting", "wall", "monotonic")
-    caption = (
-        "{waiting?}waits, wall {wall}, monotonic {monotonic}",
-        "stops waiting, wall {wall}, monotonic {monotonic}",
-    )
+    caption = ("{waiting?}is waiting", "stops waiting")
 
     def on_start(self) -> None:
         self.waiting, self.began = True, self.now

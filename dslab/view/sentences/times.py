@@ -21,6 +21,7 @@ class Times(Teller):
         self._mistake: str | None = None
         self._replies = 0
         self._has_news = False                  # a reply has come since the last interval
+        self._server_error_ms = 0               # of its clock, when it last replied
         self._excesses_us: list[int] = []       # by which each query took longer than its reply
 
     def tell_event(self, event: Event) -> Said | None:
@@ -33,6 +34,8 @@ class Times(Teller):
             does, name = ("receives a query", "t2") if event.kind == "deliver" else ("replies", "t3")
             clock, time = state.get("clock"), event.time_us / 1000
             wrong = isinstance(clock, int | float) and abs(clock - time) >= 1
+            if event.kind == "timer" and isinstance(clock, int | float):
+                self._server_error_ms = round(clock - time)
             truth = f", but the true time is {time:.0f}" if wrong else ""
             said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.")
             return turning(said, "wrong server", why=True) if wrong else said
@@ -67,6 +70,12 @@ class Times(Teller):
             ahead, waits = state["wall"] - state["monotonic"], state.get("waiting")
             counted = "as much as" if abs(ahead) <= 1 else "more than" if ahead > 0 else "less than"
             self._situation = f"At the last check, the wall clock had advanced {counted} the monotonic clock."
+            if not waits:
+                said = say(f"The client gives up after {state['monotonic']} ms",
+                           f"Its wall clock has counted {state['wall']} ms.")
+            elif abs(ahead) > 1:
+                said = say(f"The wall clock has {'gained' if ahead > 0 else 'lost'} {abs(ahead)} ms",
+                           "The client measures its timeout with this clock.")
             return turning(said, "checks clock", counted, waits, major=not waits, why=True)
         return turning(said, "query")
 
@@ -96,8 +105,9 @@ class Times(Teller):
         self._situation = f"{took}, which {'adds no error' if back == there else effect}."
         self._excesses_us.append((query.end_us or 0) - query.sent_us - (m.end_us or 0) + m.sent_us)
         if self._replies == 1:
-            said = say(f"Sample 1 puts the clock offset at {state['estimate']} ms",
-                       "NTP assumes that the query and the reply took the same time.")
+            reason = ("NTP assumes that the query and the reply took the same time." if back == there
+                      else f"The slower {'reply' if back > there else 'query'} {effect}.")
+            said = say(f"Sample 1 puts the clock offset at {state['estimate']} ms", reason)
             return turning(said, "first sample", major=True, why=True)
         if len(self._excesses_us) == self._replies and (excess := sum(self._excesses_us)):
             slower, way = ("queries", "high") if excess > 0 else ("replies", "low")
@@ -114,6 +124,9 @@ class Times(Teller):
                   else "No new reply has arrived, and the clock may have drifted.")
         self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
+        if not holds and (error := self._server_error_ms):
+            said = say(f"The server's clock was {abs(error)} ms {'ahead' if error > 0 else 'behind'}",
+                       "The client trusted its reply.")
         if before is None or not holds:
             return turning(said, "interval", holds, major=True, why=True)
         does = "widens to" if width > before else "narrows to" if width < before else "keeps its width of"

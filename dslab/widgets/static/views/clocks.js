@@ -1,11 +1,13 @@
 // A client of a time server. Above: where it puts the time at this moment. Below: how that has changed during the run.
 
 import { parts } from "../shared/parts.js";
+import { labelWidth } from "../stage/labelboxes.js";
 import { intervalModel, localClock, readingsUntil, skewsUntil, wallCounts } from "./clocks/data.js";
 import { clockPicture, roundStep, scaleOver, wholeMs } from "./clocks/drawing.js";
 
 const RULER = { title: 15, above: 32, line: 45, below: 67, caption: 86 };       // from the top
 const CHARTED_MS = 6000;
+const WIDE_CHART = 480;
 const WAITER_TIMEOUT = 1000;       // as in ntp/timeouts.py
 
 const timeServerOf = (spec) => spec.servers.find((id) => spec.shown_as?.[id]?.includes("time_server"));
@@ -20,7 +22,7 @@ function createClocksView(ctx) {
   const { store, spec } = ctx;
   return clockPicture(ctx, (pen, frame, now) => {
     const [client, server] = [timeClientOf(spec), timeServerOf(spec)].map((id) => frame.nodes.get(id));
-    const moment = { trace: store.trace, frame, now, client, server, asking: store.asking, until: store.branch.until_us / 1000 };
+    const moment = { trace: store.trace, frame, now, client, server, asking: store.asking, calm: store.calm, until: store.branch.until_us / 1000 };
     const shows = spec.shows[client.id] ?? [];
     if (shows.includes("display")) paintIntervals(pen, moment);
     else if (shows.includes("monotonic")) paintTimeout(pen, moment);
@@ -49,27 +51,33 @@ function paintRuler(pen, { trace, frame, now }, nodes, distances) {
   return x;
 }
 
+// In a calm lab, the chart of samples or of a timeout takes the ruler's place.
+const keyLineOf = ({ calm }) => (calm ? RULER.line - 8 : RULER.caption);
+
 const charted = (items, now) => items.filter(({ time }) => time >= now - CHARTED_MS);
 
 /** Draws the axes of a chart over the true time that has room for these values; `keys` are [words, class of a line]. */
-function paintTimeChart(pen, { now, until }, values, keys) {
-  const [top, bottom, left] = [RULER.caption + 13, pen.height - 22, pen.left + 44];
+function paintTimeChart(pen, { now, until, calm }, values, keys, keyLine = RULER.caption) {
+  const [top, bottom, left] = [keyLine + 13, pen.height - 22, pen.left + 44];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   const step = roundStep(((high - low) * 16) / (bottom - top));
-  const [start, end] = [Math.max(0, now - CHARTED_MS), Math.max(now, Math.min(until, CHARTED_MS))];
+  const horizon = calm ? 1000 * Math.ceil(now / 1000 || 1) : until;      // a calm chart grows a second at a time
+  const [start, end] = [Math.max(0, now - CHARTED_MS), Math.max(now, Math.min(horizon, CHARTED_MS))];
   const [x, y] = [scaleOver([start, end], left, pen.right), scaleOver([low, high], bottom, top)];
   for (let k = Math.ceil(low / step); k * step <= high; k++) {
     pen.line(`M${left} ${y(k * step)}H${pen.right}`, "ds-time-grid");
     pen.text(left - 5, y(k * step) + 4, wholeMs(k * step), "ds-s", "end");
   }
-  pen.text(left - 5, RULER.caption, "ms", "ds-s", "end");
+  pen.text(left - 5, keyLine, "ms", "ds-s", "end");
   pen.text(left, pen.height - 4, `${(start / 1000).toFixed(1)} s`, "ds-s");
   pen.text(pen.right, pen.height - 4, `${(end / 1000).toFixed(1)} s`, "ds-s", "end");
-  keys.forEach(([words, klass], i) => {
-    const at = left + (i * (pen.right - left)) / keys.length;
-    pen.line(`M${at} ${RULER.caption - 4}h12`, klass);
-    pen.text(at + 15, RULER.caption, words, "ds-s");
-  });
+  const gap = Math.min(20, (pen.right - left - keys.reduce((sum, [words]) => sum + 15 + labelWidth(words), 0)) / keys.length);
+  let at = left;
+  for (const [words, klass] of keys) {
+    pen.line(`M${at} ${keyLine - 4}h12`, klass);
+    pen.text(at + 15, keyLine, words, "ds-s");
+    at += 15 + labelWidth(words) + gap;
+  }
   // A line breaks where a fault lies between two readings.
   const through = (points) => points.map(([time, value, since], i) => `${i && since === points[i - 1][2] ? "L" : "M"}${x(Math.max(start, time))} ${y(value)}`).join("");
   return { x, y, through };
@@ -91,11 +99,11 @@ function paintIntervals(pen, moment) {
     const fact = missed && low <= high ? "The interval misses the true time" : width;
     pen.title(RULER.title, trouble ? [`${fact}. ${trouble}.`, fact] : [fact], missed ? "ds-b ds-danger" : "ds-b");
     if (low <= high) pen.band(ruler(low), ruler(high), RULER.line, { class: look(present) });
-    pen.row(RULER.below, [[ruler(low) - 50, `now: earliest ${wholeMs(now + low)}`], [ruler(high) + 32, `latest ${wholeMs(now + high)}`]]);
-    pen.text((pen.left + 44 + pen.right) / 2, pen.isLow ? RULER.caption : pen.height - 4, `last computed at ${wholeMs(time)}`, "ds-s", "middle");
+    if (!moment.calm) pen.row(RULER.below, [[ruler(low) - 50, `now: earliest ${wholeMs(now + low)}`], [ruler(high) + 32, `latest ${wholeMs(now + high)}`]]);
+    if (!moment.calm) pen.text((pen.left + 44 + pen.right) / 2, pen.isLow ? RULER.caption : pen.height - 4, `last computed at ${wholeMs(time)}`, "ds-s", "middle");
   } else pen.title(RULER.title, [trouble ?? "The client has no interval yet"], "ds-b");
   if (pen.isLow) return;
-  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval", "ds-time-bar"]]);
+  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval", "ds-time-bar"]], moment.calm ? RULER.below + 5 : RULER.caption);
   intervals.forEach((from, i) => {
     const next = intervals[i + 1];
     const end = next?.since === from.since ? next.time : from === present ? now : from.time;
@@ -106,28 +114,31 @@ function paintIntervals(pen, moment) {
 
 // A sample allows every offset within half its round-trip delay of its estimate.
 function paintEstimates(pen, moment) {
-  const { trace, frame, now, client, server } = moment;
+  const { trace, frame, now, client, server, calm } = moment;
   const offsetAt = (event, time) => localClock(trace, event, server.id, time) - localClock(trace, event, client.id, time);
   const isSample = (state) => [state.estimate, state.round_trip, state.average].every(Number.isFinite);
   const allowed = ({ estimate, round_trip: delay }) => [estimate - Math.max(0, delay) / 2, estimate + Math.max(0, delay) / 2];
   const samples = charted(readingsUntil(trace, frame.event, client.id, "deliver"), now).filter(({ state }) => isSample(state));
   const [offset, ahead] = [offsetAt(frame.event, now), localClock(trace, frame.event, client.id, now) - now];
   const ends = client.status !== "crashed" && isSample(client.state) ? allowed(client.state).map((end) => ahead + end) : [];
-  const ruler = paintRuler(pen, moment, [server, client], ends);
-  if (ends.length) {
-    const { estimate } = client.state;
-    const fact = `Estimate ${wholeMs(estimate)} ms, true offset ${wholeMs(offset)} ms`;
+  const { estimate } = client.state;
+  const fact = ends.length ? `Estimate ${wholeMs(estimate)} ms, true offset ${wholeMs(offset)} ms` : whyNoSample(moment);
+  pen.title(RULER.title, [fact ?? "The client has no sample yet"], "ds-b");
+  const ruler = !calm && paintRuler(pen, moment, [server, client], ends);
+  if (ruler && ends.length) {
     const corrected = ruler(ahead + estimate);
-    pen.title(RULER.title, [fact], "ds-b");
     pen.band(ruler(ends[0]), ruler(ends[1]), RULER.line);
     pen.line(`M${ruler(ahead)} ${RULER.line}H${corrected}m0 -5v10`, "ds-time-line");
     pen.row(RULER.below, [[corrected, "clock + estimate, ± half the round trip"]]);
-  } else pen.title(RULER.title, [whyNoSample(moment) ?? "The client has no sample yet"], "ds-b");
-  if (pen.isLow) return;
+  }
+  if (pen.isLow && !calm) return;
   const jumps = skewsUntil(trace, frame.event).filter(({ time }) => time > 0).flatMap(({ event, time }) => [[time, offsetAt(event - 1, time)], [time, offsetAt(event, time)]]);
   const truth = [[0, offsetAt(Math.min(frame.event, trace.eventAt(0)), 0)], ...jumps, [now, offset]];
   const values = [offset - 50, offset + 50, ...truth.map(([, value]) => value), ...samples.flatMap(({ state }) => [state.average, ...allowed(state)])];
-  const { x, y, through } = paintTimeChart(pen, moment, values, [["true offset", "ds-true-time"], ["sample", "ds-time-bar"], ["average", "ds-time-line"]]);
+  // While a question is open, the longer key might answer it.
+  const sample = pen.right > WIDE_CHART && !moment.asking ? "estimate ± half the round trip" : "sample";
+  const keys = [["true offset", "ds-true-time"], [sample, "ds-time-bar"], ["average", "ds-time-line"]];
+  const { x, y, through } = paintTimeChart(pen, moment, values, keys, keyLineOf(moment));
   for (const { time, state } of samples) {
     pen.line(through(allowed(state).map((end) => [time, end])), "ds-time-bar");
     pen.shape("circle", { cx: x(time), cy: y(state.estimate), r: 2.5, class: "ds-time-pin" });
@@ -138,20 +149,20 @@ function paintEstimates(pen, moment) {
 
 // What the two clocks had counted each time that the client looked.
 function paintTimeout(pen, moment) {
-  const { trace, frame, now, client } = moment;
+  const { trace, frame, now, client, calm } = moment;
   const looks = charted(readingsUntil(trace, frame.event, client.id, "look"), now);
-  const doing = client.state.waiting === false ? "The client has stopped waiting" : "The client is waiting for a reply";
+  const doing = client.state.waiting === false ? `The client stopped waiting after ${wholeMs(client.state.monotonic)} ms` : "The client is waiting for a reply";
   pen.title(RULER.title, [client.status === "up" ? doing : whyNoSample(moment)], "ds-b");
-  paintRuler(pen, moment, [client], []);
-  if (client.status !== "crashed" && looks.length) pen.row(RULER.below, [[0, `elapsed: wall ${wholeMs(client.state.wall)}, monotonic ${wholeMs(client.state.monotonic)}`]]);
-  if (pen.isLow) return;
+  if (!calm) paintRuler(pen, moment, [client], []);
+  if (!calm && client.status !== "crashed" && looks.length) pen.row(RULER.below, [[0, `elapsed: wall ${wholeMs(client.state.wall)}, monotonic ${wholeMs(client.state.monotonic)}`]]);
+  if (pen.isLow && !calm) return;
   const origin = now > CHARTED_MS ? [] : [[0, 0, -1]];
   const monotonic = [...origin, ...looks.map(({ time, state, since }) => [time, state.monotonic, since])];
   const wall = [...origin, ...looks.flatMap((look, i) => wallCounts(trace, look, looks[i - 1]?.event ?? trace.eventAt(Math.max(0, now - CHARTED_MS) * 1000)).map((point) => [...point, look.since]))];
   const values = [0, WAITER_TIMEOUT, ...[...wall, ...monotonic].map(([, value]) => value)];
-  const { x, y, through } = paintTimeChart(pen, moment, values, [["wall clock", "ds-time-line"], ["monotonic clock", "ds-time-bar"]]);
+  const { x, y, through } = paintTimeChart(pen, moment, values, [["wall clock", "ds-time-line"], ["monotonic clock", "ds-time-bar"]], keyLineOf(moment));
   pen.line(`${through([[0, WAITER_TIMEOUT]])}H${pen.right}`, "ds-time-limit");
-  pen.text(pen.right, y(WAITER_TIMEOUT) + 13, "timeout", "ds-s", "end");
+  pen.text(x(Math.max(0, now - CHARTED_MS)) + 4, y(WAITER_TIMEOUT) - 5, "timeout", "ds-s");
   pen.line(through(monotonic), "ds-time-bar");
   pen.line(through(wall), "ds-time-line");
   for (const { time, state } of looks) pen.shape("circle", { cx: x(time), cy: y(state.wall), r: 2.5, class: "ds-time-pin" });

@@ -39,7 +39,7 @@ from dslab.protocols.ntp import Query
 
 # %% name="time-predict" tags=["predict"] fold=true
 Lab(ntp.estimating(queries=12), schedule=ntp.cases.SLOW_QUERIES, start=400, until=2_400,
-    predict=Prediction(**ntp.questions.SURE_LIMIT), title="Twelve samples")
+    picture="Cluster", tab="Clocks", predict=Prediction(**ntp.questions.SURE_LIMIT), title="Twelve samples")
 
 # %% [markdown] name="time-play-task" tags=["play"]
 # ### Make the estimate wrong
@@ -79,7 +79,7 @@ Lab(ntp.estimating(), schedule=ntp.cases.BEHIND, start=480, until=1_000, title="
 
 # %% name="time-wall" tags=["play"] done=["did('skew', 'client', -2000)", "did('skew', 'client', -2000) then end"] fold=true targets=["client", ""]
 Lab(ntp.timeouts.waiting(), schedule=ntp.cases.NO_REPLY, start=300, until=3_500, verbs=["skew"],
-    title="A timeout of one second")
+    picture="Cluster", tab="Clocks", title="A timeout of one second")
 
 # %% [markdown] name="time-python-task" tags=["explain"]
 # The client waited three seconds. If its wall clock had jumped forward instead, it would have given up too early.
@@ -372,16 +372,16 @@ dslab.judge_runs("bound-the-clock", BoundedClock, dslab.ntp.steps.NARROW, seeds=
 # %% [markdown] name="time-own-task" tags=["play"]
 # ### Try to break your client
 #
-# Run the next cell once your answer is correct. The drift bound is 0.05. The *Clocks* tab draws your interval as a band
-# and marks the true time.
+# Run the next cell once your answer is correct. The drift bound is 0.05. The lab draws your interval as a band and
+# marks the true time.
 #
 # 1. Press play. After a few replies, click the server and choose *Crash*. How does the width of your interval change?
 # 2. Press *Start over*. Click the server, choose *Inspect*, and press *Skew clock…*. Set *Ahead by, ms* to -1000 and
 #    press *Apply*.
 # 3. Watch the band. Does your interval still contain the true time?
 
-# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated()"] fold=true targets=["*Play*; server", "*Start over*; server", ""]
-Lab(ntp.bounding(BoundedClock), until=5_000, title="Your client",
+# %% name="time-own" tags=["play"] done=["delivered('Reply') then did('crash', 'server') then wait 2000", "did('skew', 'server', -1000)", "did('skew', 'server', -1000) then violated() then wait 1500"] fold=true targets=["*Play*; server", "*Start over*; server", ""]
+Lab(ntp.bounding(BoundedClock), until=5_000, tab="Clocks", title="Your client",
     verbs=["crash", "restart", "skew", "drop", "delay", "duplicate"])
 
 # %% [markdown] name="time-own-answer" tags=["play"]

@@ -7,6 +7,7 @@ import { labelWidth } from "../../stage/labelboxes.js";
 import { heightBesideStage } from "../room.js";
 
 const CLOCK_PICTURE = { width: 428, lowest: 120, whole: 156, highest: 290, edge: 12 };
+const CALM_ZOOM = 1.1;      // which makes the text at least 13 px
 
 export const wholeMs = (ms) => String(Math.round(ms) || 0).replace("-", "−");
 
@@ -70,8 +71,9 @@ export function clockPicture({ doc, store }, paint) {
   }
 
   function measure() {
-    width = Math.floor(el.clientWidth / designPixel(el)) || width;
-    height = Math.max(CLOCK_PICTURE.lowest, Math.min(CLOCK_PICTURE.highest, heightBesideStage(el, store) - 2));
+    const zoom = store.calm ? CALM_ZOOM : 1;
+    width = Math.floor(el.clientWidth / designPixel(el) / zoom) || width;
+    height = Math.max(CLOCK_PICTURE.lowest, Math.min(CLOCK_PICTURE.highest, heightBesideStage(el, store) / zoom - 2));
     tick(shownUs);
   }
 
