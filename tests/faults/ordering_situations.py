@@ -98,7 +98,18 @@ def orders_differ(t, peer, other, first, second):
     )
 
 
-def windows_agree(t, key):
+def needs_crashed_server(t):
+    return is_so(t, "Server is down") and all("Server" in (m.source, m.target) for m in sent(t, "Line"))
+
+
+def can_chat(t, few):
+    pairs = list(combinations(t.running(), 2))
+    return are(few, t.running()) and all(
+        not t.cut(a, b) and not t.cut(b, a) and set(texts(t, a)) == set(texts(t, b)) for a, b in pairs
+    )
+
+
+def windows_agree(t, key=None):
     peers = [name for name in t.servers if t.get(name, "window") is not None]
     if key and any(a["stamp"] > b["stamp"] for a, b in combinations(lines(t, peers[0]), 2)):
         return False
@@ -244,10 +255,8 @@ def without(t, attribute):
     return {name for name in t.running() if t.get(name, attribute) is None}
 
 
-def only_some(t, unsent, lost):
+def only_some(t, lost):
     lacking = without(t, "news")
-    if unsent and not are(unsent, lacking - {m.target for m in sent(t)}):
-        return False
     if lost and not are(lost, lacking & {m.target for m in ended(t, fate="dropped")}):
         return False
     return 0 < len(lacking) < len(t.running())
@@ -266,8 +275,13 @@ CLAIMS = {
         for m in ended(t, "Line", "dropped")
     ),
     rf"(\w+) and (\w+) see {TEXT} and {TEXT} in different orders, but no answer is above its question\.": orders_differ,
-    r"All windows show the (?:same order|messages sorted by (timestamp|position)), and no "
-    r"answer is above its question\.": windows_agree,
+    r"All windows show the same order\.": windows_agree,
+    r"The messages are sorted by (timestamp|position)\.": windows_agree,
+    r"No answer is above its question\.": windows_agree,
+    r"Nobody can chat\.": needs_crashed_server,
+    r"Every message needs the server, which is down\.": needs_crashed_server,
+    rf"{FEW} can still chat\.": can_chat,
+    r"They send directly to each other\.": lambda t: all(m.source == m.fields["author"] for m in sent(t, "Line")),
     rf"(\w+) did not hold back {TEXT}, whose timestamp covers a message that \1 lacked\.": showed_early,
     rf"(\w+) holds back {TEXT}(?: while waiting for {TEXT}, which (\w+) had seen|, despite "
     rf"having everything that (\w+) had seen)?\.": holds_back,
@@ -329,8 +343,9 @@ CLAIMS = {
     r"The running servers have delivered different messages\.": lambda t: (
         len({t.get(name, "news") for name in t.running()} - {None}) > 1
     ),
-    rf"Only some servers have the message(?:: it has not been sent to {FEW}"
-    rf"|: a copy sent to {FEW} was lost)?\.": only_some,
+    rf"Only some servers have the message(?:: a copy sent to {FEW} was lost)?\.": only_some,
+    rf"Only {FEW} ha(?:s|ve) the message\.": lambda t, few: are(few, set(t.running()) - without(t, "news")),
+    rf"It has not been sent to {FEW}\.": lambda t, few: are(few, without(t, "news") - {m.target for m in sent(t)}),
     r"Waves have been forwarded by servers that were already in the tree\.": lambda t: any(
         m.sent_event > changes(t, "parent", m.source)[0].id and state_at(t, m.sent_event - 1)[m.source].get("parent")
         for m in sent(t, "Wave")

@@ -59,7 +59,7 @@ class Peer(Node):
     shows: tuple[str, ...] = ("window",)
     caption: ClassVar[Texts] = "sees {window.*.text}"
     tint = "{window.-1.text}"
-    staging = Staging(picture="Lanes")
+    staging = Staging(picture="Lanes", hidden_notes=("timer: write",))
     script: tuple[Cue, ...] = LUNCH
 
     def on_start(self) -> None:

@@ -62,6 +62,7 @@ class Page:
 
     text: str
     label = "page {text}"
+    tint = "{text}"
 
 
 def page_of(command: object) -> str | None:
@@ -86,6 +87,7 @@ class Caller(Client):
         picture="Lanes",
         order=(CALLER, STUB, SERVER, PRINTER),
         tints={"Request": "{number}"},
+        hidden_notes=("gets", "idle", "waits for", "timer: save"),
     )
 
     def invoke(self, command: object, to: str | None) -> None:
@@ -155,6 +157,7 @@ class SavesFirst(Node):
         "{#table=0?}no id saved",
         "saved {table}",
     )
+    tint = "{table.-1}"
     staging = Staging(role="server")
     table: dict[str, str]
     job: tuple[str, Request] | None = None       # who has asked for what it is working on
@@ -207,6 +210,7 @@ class Printer(Node):
     durable = {"pages": []}
     pages: list[str]
     caption = ("printed {pages}", "no page")
+    tint = "{pages}"
 
     def on_page(self, sender: str, m: Page) -> None:
         self.pages.append(m.text)

@@ -21,7 +21,7 @@ LATE_COPY = {
     "question": "The request “print A” is slow, but its retry gets OK. Then the server crashes and restarts, and the "
                 "slow request arrives. How many pages are printed in total?",
     "options": [("known", "One. The server still knows the id.",
-                 "Both copies have the same id, which is stored on disk."),
+                 "One page is printed, because the late copy's id is still on disk."),
                 ("forgotten", "Two. The crash has erased the id.", "The id was on disk before the reply was sent."),
                 ("new", "Two. The retry had an id of its own.",
                  "A retry keeps its id. Only a new call gets a new one.")],

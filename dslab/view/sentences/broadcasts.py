@@ -65,7 +65,9 @@ class Broadcasts(SoleTeller):
         if len({repr(text) for text in news.values() if text is not None}) > 1:
             return "The running servers have delivered different messages."
         if unsent := [me for me in lacking if me not in self._addressed]:
-            return f"Only some servers have the message: it has not been sent to {few(unsent)}."
+            having = [me for me in news if me not in lacking]
+            verb = "have" if len(having) > 1 else "has"
+            return f"Only {few(having)} {verb} the message. It has not been sent to {few(unsent)}."
         if lost := [me for me in lacking if me in self._lost_to]:
             return f"Only some servers have the message: a copy sent to {few(lost)} was lost."
         return "Only some servers have the message." if lacking else "Every running server has delivered the message."

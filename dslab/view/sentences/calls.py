@@ -100,6 +100,10 @@ class Calls(Teller):
         sent = next(iter(self.facts.sent_in.get(event.id, ())), None)
         if heard and heard.type == "Page":
             self._prints[str(heard.fields["text"])] += 1
+            if self._status == "`DEADLINE_EXCEEDED`" and heard.fields["text"] == self._page:
+                said = say(f"Page {_code(self._page)} is printed after the call has failed",
+                           "The deadline ended the caller's wait, but it did not cancel the request.")
+                return turning(said, "prints", event.id, major=True, why=True)
             return turning(said, "prints", event.id, major=True)
         if heard and heard.type == "Request":
             status, table = sent and sent.fields.get("status"), self.scene.nodes[heard.target].state.get("table")
@@ -109,7 +113,7 @@ class Calls(Teller):
         if heard is None and sent and sent.type in ("Request", "Reply"):
             if sent.type == "Request" and self.open_call and not self.scene.obstacle(sent.source, sent.target):
                 said = say(said[0], "Its timer has expired, and the call is still open.")
-            return turning(said, f"sends {sent.type}", _number(sent), why=True)
+            return turning(said, f"sends {sent.type}", _number(sent), why=sent.type == "Request")
         if heard and heard.type == "Reply" and self.open_call and _number(heard) not in self.open_call.requests:
             return turning(said, "old reply", major=True, why=True)
         return SILENT

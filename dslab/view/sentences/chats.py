@@ -77,7 +77,7 @@ class Chats(Teller):
             self._fates[me, str(line["text"])] = LOST
         elif line and event.kind == "deliver":
             self._fates.pop((me, str(line["text"])), None)
-            turn = self._arrival(me, line, said) if said else None
+            turn = self._arrival(me, got, said) if got and said else None
         if flaw := self._flaw(me, window):
             if line and event.kind == "drop" and said is None and flaw != self._flaws.get(me):
                 turn = turning(say(f"{quoted(line['text'])} is lost on its way to {me}", ""),
@@ -87,14 +87,20 @@ class Chats(Teller):
             self._flaws.pop(me, None)
         return self._sending(sent, line, said) if said and sent and event.kind in ("deliver", "timer") else turn
 
-    def _arrival(self, me: str, line: dict[str, Any], said: Said) -> Said | None:
+    def _arrival(self, me: str, got: MessageRecord, said: Said) -> Said | None:
+        line = got.fields
         old, clock, stamp = self.facts.before.get(me, {}), self.scene.nodes[me].fields.get("clock"), line.get("stamp")
         had = lines_of(old)
         if isinstance(said, TurningPoint) or any(other["text"] == line["text"] for other in had):
             return None
         held = lines_of(old, "held")
         if any(other.get("answers") == line["text"] for other in had + held):
-            return turning(said, "late question", major=True, why=True)
+            if stamp is None and got.source == line.get("author") and got.copy_of is None:
+                took = ((got.end_us or 0) - got.sent_us) / 1000
+                said = say(said[0], f"It was written first, but took {took:.0f} ms to arrive.")
+            # If the window is in order again, how things stand is the greater news.
+            is_mended = not held and not self._flaw(me, lines_of(self.scene.nodes[me].fields))
+            return turning(said, "late question", major=not is_mended, why=True)
         if isinstance(clock, int) and isinstance(stamp, int):
             past = f", above the message's timestamp of {stamp}" if clock > stamp else ""
             reason = f"{me}'s clock goes from {old.get('clock')} to {clock}{past}."
@@ -159,6 +165,8 @@ class Chats(Teller):
             return flaw
         peers = [node for node in self.scene.nodes.values() if "window" in node.fields]
         windows = {peer.id: [str(line["text"]) for line in lines_of(peer.fields)] for peer in peers}
+        if outage := self._outage(peers, windows):
+            return outage
         for (me, text), fate in self._fates.items():
             if fate == LOST and me in windows and text not in windows[me]:
                 return f"{me} does not see {quoted(text)}, which {LOST}."
@@ -174,8 +182,23 @@ class Chats(Teller):
         stamps = [line.get("stamp", "") for line in lines_of(peers[0].fields)]
         is_sorted = set(map(type, stamps)) in ({int}, {str}) and all(stamps) and stamps == sorted(stamps)
         key = "position" if len(peers) < len(self.nodes) else "timestamp"
-        order = f"the messages sorted by {key}" if is_sorted else "the same order"
-        return f"All windows show {order}, and no answer is above its question."
+        reason = f"The messages are sorted by {key}." if is_sorted else "No answer is above its question."
+        return f"All windows show the same order. {reason}"
+
+    def _outage(self, peers: list[NodeScene], windows: dict[str, list[str]]) -> str | None:
+        """Tells who can chat despite a crash, once the running peers have nothing left to write or receive."""
+        crashed = [name for name in self.nodes if self.scene.nodes[name].status == "crashed"]
+        running = [peer.id for peer in peers if peer.status == "up"]
+        is_awaited = any(fate != LOST and self.scene.is_up(me) for (me, _), fate in self._fates.items())
+        if not crashed or is_awaited or any(self.scene.nodes[me].timers for me in running):
+            return None
+        if "Server" in crashed:
+            return "Nobody can chat. Every message needs the server, which is down."
+        if "Server" in self.nodes or len(running) < 2 or self.scene.cuts or self.scene.groups:
+            return None
+        if all(windows[me] and set(windows[me]) == set(windows[running[0]]) for me in running):
+            return f"{listed(running)} can still chat. They send directly to each other."
+        return None
 
 
 def lines_of(fields: dict[str, Any], name: str = "window") -> list[dict[str, Any]]:

@@ -19,6 +19,7 @@ class Counters(Teller):
         self._arrivals: Counter[tuple[str, str, str]] = Counter()       # by client, server and number
         self._effects: Counter[tuple[str, str, str]] = Counter()
         self._latest: tuple[str, str, str] | None = None
+        self._before_restart: set[tuple[str, str, str]] = set()         # arrived before their server last restarted
 
     def tell_event(self, event: Event) -> Said | None:
         me = event.node or ""
@@ -51,6 +52,8 @@ class Counters(Teller):
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         sent = self.facts.sent_in.get(event.id, [])
+        if event.kind == "restart":
+            self._before_restart.update(request for request in self._arrivals if request[1] == event.node)
         if event.node in self.nodes and event.kind in ("invoke", "timer") and sent:
             self._latest = sent[0].source, sent[0].target, as_written(sent[0].fields.get("number"))
             if said and event.kind == "timer":
@@ -60,7 +63,9 @@ class Counters(Teller):
             return None
         command = as_code(self.reading.messages[event.message or 0].fields.get("command"))
         is_known, reason = self._arrivals[self._latest] > 1, said[1]
-        if "counter" in changed_state(event):
+        if "counter" in changed_state(event) and self._latest in self._before_restart:
+            reason = f"After its restart, it runs {command} as a new request. {reason}"
+        elif "counter" in changed_state(event):
             reason = f"It runs {command}{' as a new request' if is_known else ''}. {reason}"
         elif is_known and sent:
             reason = f"It has seen this id before, so it replies without running {command}."

@@ -27,7 +27,7 @@ from dslab.protocols import chat
 # transit to its receiver.
 #
 # 1. Ada's question "Lunch?" is in transit. Click the message from Ada to Cem, choose *Delay…*, and press *Apply*.
-# 2. Watch the messages arrive and compare the three windows.
+# 2. Watch the messages arrive. In which order does each peer see them?
 
 # %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true targets=["Ada>Cem", ""]
 Lab(chat.cluster(), start=118, title="In the order of arrival")
@@ -44,7 +44,7 @@ Lab(chat.cluster(), start=118, title="In the order of arrival")
 # 2. Watch the run to the end and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"] fold=true
-Lab(chat.cluster(chat.ByServer), start=118, picture="Lanes", title="With a server")
+Lab(chat.cluster(chat.ByServer), start=118, picture="Cluster", tab="Chat", title="With a server")
 
 # %% [markdown] name="chat-predict-task" tags=["predict"]
 # With a server, all windows show the same order once every message has arrived. However, each message has to travel via
@@ -57,7 +57,7 @@ Lab(chat.cluster(chat.ByServer), start=118, picture="Lanes", title="With a serve
 
 # %% name="chat-predict" tags=["predict"] fold=true
 Lab(chat.cluster(chat.ByTime), schedule=chat.cases.SLOW_CLOCK, predict=Prediction(**chat.questions.SLOW_CLOCK),
-    hide_properties=True, title="Ben's clock is behind")
+    hide_properties=True, picture="Cluster", tab="Chat", title="Ben's clock is behind")
 
 # %% [markdown] name="chat-before" tags=["explain"]
 # ### Which event came first?
@@ -197,12 +197,11 @@ dslab.judge_numbers("number-messages", number_for_writing, number_for_receiving,
 # are slow.
 #
 # 1. Press play and watch Cem's window.
-# 2. Open the *Space-time* tab, which shows the timestamp of each event. If the *Menu* offers *Fill the window*, choose
-#    it for more room.
+# 2. Open *Space-time* to see the timestamp of each event.
 
 # %% name="chat-own" tags=["play"] done=["end", ""] fold=true targets=["*Play*", ""]
 Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat.cases.SLOW_LINK,
-    tabs=["Chat", "Space-time"], title="Your chat")
+    picture="Cluster", tabs=["Chat", "Space-time"], title="Your chat")
 
 # %% [markdown] name="chat-result" tags=["reflect"]
 # By the end of the run, all three windows show the same order without the help of a server. For a moment, however, Cem

@@ -39,7 +39,7 @@ crash_after = 2  # messages
 lie_to = []
 
 faults = broadcast.sender_faults(crash_after=crash_after, lie_to=lie_to)
-Lab(broadcast.cluster(), schedule=faults, until=40, title="The sender fails")
+Lab(broadcast.cluster(), schedule=faults, until=40, hide_properties=True, title="The sender fails")
 
 # %% [markdown] name="rely-faults" tags=["explain"]
 # <details><summary>What happened?</summary>
