@@ -43,7 +43,7 @@ def test_every_sentence_fits_and_names_no_term_that_is_not_there(name: str) -> N
 @pytest.mark.parametrize(
     ("name", "sentences"),
     [
-        ("paxos", ["n1 starts ballot {term:1}.n1", "n3 promises ballot {term:1}.n1", "n2 marks `y=2` as chosen"]),
+        ("paxos", ["n1 starts ballot 1.n1", "n3 promises ballot 1.n1", "n2 marks `y=2` as chosen"]),
         ("multi-paxos", ["n3 marks slot 1 as chosen", "proposes `x=1` for slot 1", "leader with ballot"]),
         ("ben-or", ["starts out preferring", "proposes ", "decides on "]),
         ("bully", ["starts an election", "n4 becomes leader", "gives up: n4 is leader"]),
@@ -68,6 +68,6 @@ def test_a_proposer_says_whose_value_it_takes_over() -> None:
     ]
     trace = simulate(paxos.cluster(3, clients=2, latency=10, disk=0), seed=1, schedule=schedule, until=300)
     told = dict(narrate(read(trace)).values())
-    assert told["n2 proposes `v` under ballot {term:2}.n2"] == (
+    assert told["n2 proposes `v` under ballot 2.n2"] == (
         "An acceptor reported `v`, which may already have been chosen."
     )

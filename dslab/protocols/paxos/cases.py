@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
+from dslab.sim.staging import Staging
 
 from . import protocol as paxos
 
@@ -24,8 +25,11 @@ def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):
         retry: ms between the ballots of one proposer, (lowest, highest).
         options: as for paxos.cluster with roles apart, such as proposer=...; not values, latency and disk.
     """
-    return paxos.cluster(proposers=proposers, acceptors=acceptors, values=("v", "w", "x")[:proposers], latency=10,
-                         disk=0, retry=retry, **options)
+    system = paxos.cluster(proposers=proposers, acceptors=acceptors, values=("v", "w", "x")[:proposers], latency=10,
+                           disk=0, retry=retry, **options)
+    if proposers > 1:            # two ballots fit on the lanes only without the words that repeat their neighbours
+        system.staging = Staging(hidden_notes=("ballot",), unlabelled=("Accepted",))
+    return system
 
 
 def _proposes(proposer, at):

@@ -117,6 +117,7 @@ def proposing(answer, nodes=5, **options):
         """A proposer whose value is decided outside."""
 
         named_in_task = ("value",)
+        caption = ("learned {chosen}", "proposes {value}", "wants {wish}")
 
         def pick(self, promises):
             return answer([tuple(promise) for promise in promises.values()], self.wish)

@@ -42,8 +42,10 @@ class Replica(Checkpoints):
     shown_as = ("agreement",)
     caption = (
         "{role=changing view?}changing to view {view}",
-        "{view=0?}{role}, {slots.$.state} {$}: {slots.$.request.2}",
-        "{role} in view {view}, {slots.$.state} {$}: {slots.$.request.2}",
+        "{view=0?}{role=backup?}{slots.$.state} #{$}: {slots.$.request.2}",
+        "{view=0?}{role}, {slots.$.state} #{$}: {slots.$.request.2}",
+        "{role=backup?}view {view}, {slots.$.state} #{$}: {slots.$.request.2}",
+        "{role} in view {view}, {slots.$.state} #{$}: {slots.$.request.2}",
         "{view=0?}{role}",
         "{role} in view {view}",
     )

@@ -15,7 +15,7 @@ THREE_OF_FIVE = {
          "Each pair forms a quorum with n1, so n2 and n3 run x=1 as number 1, while n4 and n5 run y=2."),
     ],
     "right": "no",
-    "reveal": 60, "shuffle": True,
+    "reveal": 80, "shuffle": True,
 }
 
 # ---- pbft.cases: ONE_MORE_NODE with quorums of a majority, HALF_AND_HALF with PBFT's own

@@ -74,10 +74,32 @@ class Agreement(Teller):
             return None
         if said.kind == "executes" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
             return SILENT     # a new view has only confirmed what was executed before
+        if said.kind == "executes" and (agreed := self._all_executed(self.scene.nodes[event.node])):
+            return turning(agreed, "all execute", agreed, major=True, why=True)
         headline, reason = said.told
         if reason:
             reason = self._cause(event, self.scene.nodes[event.node], said.kind) or reason
         return said.retold(say(*(REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))))
+
+    def _all_executed(self, last: NodeScene) -> Said | None:
+        """Sums up a run's first requests, once every correct replica has executed them and knows of no other."""
+        slots = last.fields["slots"]
+        order = [slots[number]["digest"] for number in sorted(slots, key=int)]
+        requests = [REQUEST_ID.sub("", f"`{digest}`") for digest in order if digest != "null"]
+        if len(requests) not in (1, 2) or last.state["last_executed"] != len(order):
+            return None
+        correct = [self.scene.nodes[name] for name in self.nodes if not self.scene.nodes[name].traitor]
+        done = {number: (slot["digest"], "executed") for number, slot in slots.items()}
+        for node in correct:
+            if {number: (slot["digest"], slot["state"]) for number, slot in node.fields["slots"].items()} != done:
+                return None
+        who = "All replicas" if len(correct) == len(self.nodes) else "All correct replicas"
+        headline = (f"{who} execute {', then '.join(requests)}", f"{who} execute the same requests")
+        first, primary = self.scene.nodes[self.nodes[0]], last.state["primary"]
+        if first.traitor and primary != first.id:
+            return say(headline, f"They gave up on the Byzantine {first.id} and made {primary} their primary.")
+        least = min(len(_backers(slot, "commits")) for node in correct for slot in node.fields["slots"].values())
+        return say(headline, f"Each has matching `Commit` messages from at least {_of(self.scene, least)}.")
 
     def _cause(self, event: Event, node: NodeScene, kind: str) -> str | None:
         """Says which messages, or the lack of which, have led to a turning point of this kind."""
@@ -94,8 +116,12 @@ class Agreement(Teller):
             backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)
             return f"It has `{digest}` from {backers} and does not wait for more."
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
-            if rival := self._rival(str(got.fields["sequence"]), slot):
-                return f"Its quorum of {listed(names)} shares no correct replica with {rival}'s."
+            number = str(got.fields["sequence"])
+            if rival := self._rival(number, slot):
+                theirs = _backers(self.scene.nodes[rival].fields["slots"][number], "commits")
+                if shared := [name for name in names if name in theirs]:
+                    return f"Its quorum and {rival}'s share only the Byzantine {listed(shared)}."
+                return f"Its quorum of {listed(names)} shares no replica with {rival}'s."
             return f"It has `Commit` from {listed(names)}. Its quorum size is {len(names)} of {len(self.nodes)}."
         return None
 
@@ -140,7 +166,7 @@ class Agreement(Teller):
         why = self.facts.unreached(me, self.scene.servers)
         in_vain = why and f"It tells the others, but {with_pronoun(me, why)}."
         if node.role in LEADING:
-            headline = (f"{me} assigns sequence number {number} to `{digest}`",
+            headline = (REQUEST_ID.sub("", f"{me} assigns sequence number {number} to `{digest}`"),
                         f"{me} assigns sequence number {number}")
             said = say(headline, in_vain or "It tells the other replicas, which then compare what they received.")
             return turning(said, "gives number", node.term, why=True)

@@ -21,6 +21,11 @@ class Ballots(Teller):
     [counter, proposer] or a number.
     """
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.reports: dict[str, tuple[str, Any]] = {}       # by ballot: who made the highest report, and its value
+        self.rejected: dict[str, MessageRecord] = {}        # by ballot: an Accept that a promise for it has kept out
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields = node.fields
         if "slots" in changed and (told := self._slot(node, old)):
@@ -37,7 +42,13 @@ class Ballots(Teller):
             headline = (f"{accepts} under {named(ballot)}", accepts)
             if is_below(ballot, old.get("promised")):
                 return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
-            said = say(headline, "It has no record of promising a higher ballot.")
+            witness, reported = self.reports.get(named(ballot), (None, fields.get("accepted_value")))
+            if reported != fields.get("accepted_value"):
+                proposer = self.facts.sender(event) or node.id
+                said = say(headline, f"{proposer} proposed `{value}` even though {witness}'s promise reported "
+                                     f"`{brief(reported)}`.")
+            else:
+                said = say(headline, "It has no record of promising a higher ballot.")
             return turning(said, "accepts", value, why=True)
         if "promised" in changed:
             return self._promises(event, node)
@@ -159,41 +170,66 @@ class Ballots(Teller):
             return None
         me, fields, got = node.id, node.fields, self.reading.messages[event.message or 0]
         if fields.get("phase") == "accept" != old.get("phase"):
-            said = _why_this_value(node, old.get("promises"), got, said[0])
+            said = self._why_this_value(node, old.get("promises"), got, said[0])
             return turning(said, "proposes", me, fields.get("value"), major=True, why=True)
         if fields.get("phase") == "chosen" != old.get("phase") and got.type == "Accepted":
-            acceptors = listed(sorted({*old.get("accepts", ()), got.source}))
-            said = say(said[0], f"It was accepted by {acceptors}, which {me} counts as a quorum.")
+            said = self._why_chosen(node, sorted({*old.get("accepts", ()), got.source}), said[0])
             return turning(said, "chosen", me, major=True, why=True)
         if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), old.get("promised")):
             what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
             accepts = "accepted_ballot" in changed_state(event) or "promised" in changed_state(event)
             does = f"accepts {what} despite its promise" if accepts else f"rejects {what}"
+            if not accepts and "value" in got.fields:
+                self.rejected[named(old["promised"])] = got
             said = say(f"{me} {does}",
                        f"It promised {named(old['promised'])}, which is higher than {named(got.fields['ballot'])}.")
             return turning(said, "too late", does, major=True, why=True)
         return None
 
+    def _why_this_value(self, proposer: NodeScene, earlier: Any, last: MessageRecord, headline: str) -> Said:
+        """Compares a proposal with what the `earlier` promises and the `last` one have reported."""
+        if not isinstance(earlier, dict):
+            return headline, ""
+        if not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
+            return headline, ""
+        promises = earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
+        reports = {name: promise for name, promise in promises.items() if promise[0] is not None}
+        ballot = named(proposer.fields.get("ballot"))
+        if not reports:
+            self.reports.pop(ballot, None)      # a faulty proposer may use a ballot twice
+            return say(headline, f"It has {'promises' if len(promises) > 1 else 'a promise'} from "
+                                 f"{listed(sorted(promises))}, and no value was reported.")
+        witness = max(reports, key=lambda name: reports[name][0])
+        highest, value, wish = reports[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
+        self.reports[ballot] = witness, highest
+        values = [reported for _, reported in reports.values()]
+        commonest = max(values, key=values.count)
+        rule = f"{witness} reported `{brief(highest)}` with the highest ballot."
+        if value != highest:
+            headline = f"{proposer.id} proposes `{brief(value)}`, ignoring `{brief(highest)}`"
+            wish = None
+        if values.count(commonest) > values.count(highest):
+            return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
+        return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
 
-def _why_this_value(proposer: NodeScene, earlier: Any, last: MessageRecord, headline: str) -> Said:
-    """Compares a proposal with what the `earlier` promises and the `last` one have reported."""
-    if not isinstance(earlier, dict) or not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
-        return headline, ""
-    promises = earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
-    reports = {name: promise for name, promise in promises.items() if promise[0] is not None}
-    if not reports:
-        return say(headline, f"It has {'promises' if len(promises) > 1 else 'a promise'} from "
-                             f"{listed(sorted(promises))}, and no value was reported.")
-    witness = max(reports, key=lambda name: reports[name][0])
-    highest, value, wish = reports[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
-    values = [reported for _, reported in reports.values()]
-    commonest, rule = max(values, key=values.count), f"{witness} reported `{brief(highest)}` with the highest ballot."
-    if value != highest:
-        headline = f"{proposer.id} proposes `{brief(value)}`, ignoring `{brief(highest)}`"
-        wish = None
-    if values.count(commonest) > values.count(highest):
-        return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
-    return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
+    def _why_chosen(self, proposer: NodeScene, voters: list[str], headline: str) -> Said:
+        """Says who has accepted a proposer's value, and why a rival value has lost, if there was one."""
+        me, fields, who = proposer.id, proposer.fields, listed(voters)
+        acceptors = [name for name in self.nodes if "accepted_ballot" in self.scene.nodes[name].fields]
+        if 2 * len(voters) <= len(acceptors):
+            return say(headline, f"It was accepted by {who}, which {me} counts as a quorum.")
+        ballot, chosen = named(fields.get("ballot")), fields.get("chosen")
+        value, headline = f"`{brief(chosen)}`", f"{me} learns that `{brief(chosen)}` is chosen"
+        majority = f"It was accepted by {who}, which form a majority."
+        witness, reported = self.reports.get(ballot, (None, None))
+        if witness and reported == chosen != fields.get("wish"):
+            return say((f"{me} wanted `{brief(fields.get('wish'))}`, but {value} is chosen", headline),
+                       (f"{witness}'s promise reported {value}, so {me} proposed {value} instead.", majority))
+        if (late := self.rejected.get(ballot)) and late.fields["value"] != chosen:
+            rival = f"{late.source}'s `{brief(late.fields['value'])}`"
+            return say(headline, (f"{late.target} rejected {rival} because it had already promised {ballot}.",
+                                  majority))
+        return say(headline, (majority, "A majority has accepted it."))
 
 
 class Choices(Teller):
@@ -271,7 +307,7 @@ class Choices(Teller):
 def named(ballot: Any) -> str:
     """ "ballot 2.p1" for [2, "p1"], as the course's texts write it."""
     if isinstance(ballot, list) and len(ballot) == 2 and isinstance(ballot[0], int):
-        return f"ballot {{term:{ballot[0]}}}.{ballot[1]}"
+        return f"ballot {ballot[0]}.{ballot[1]}"
     if isinstance(ballot, int) and not isinstance(ballot, bool):
         return f"ballot {{term:{ballot}}}"
     return f"ballot `{brief(ballot)}`"

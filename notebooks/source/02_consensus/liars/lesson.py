@@ -34,8 +34,8 @@ def majority(n):
 # ![](rounds.svg)
 #
 # Below, a quorum is three of the four servers, and nobody lies yet. Following the paper, the lab calls each server a
-# `replica`, and each one except the primary a `backup`. Press play. Whereas Raft's followers respond only to the
-# leader, here every server sends to every other.
+# `replica`, and each one except the primary a `backup`. Raft's followers respond only to the leader. Press play and
+# watch how, in PBFT, every server sends to every other.
 
 # %% name="liars-calm" tags=["play"] fold=true
 Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody lies")
@@ -72,8 +72,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 #
 # 1. Play the run with one Byzantine server.
 # 2. Add `"n2"` to `byzantine` and run the cell. Press play and watch until n3 and n4 execute different requests.
-# 3. The lab now shows what n3 and n4 have received for number 1. Which two quorums have decided, and which servers do
-#    they share?
+# 3. Follow the arrows to n3 and n4. Which servers form each one's quorum?
 
 # %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""] targets=["*Play*", "", ""]
 byzantine = ["n1"]

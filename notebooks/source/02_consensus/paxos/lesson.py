@@ -68,8 +68,8 @@ Lab(paxos.cases.stage(), schedule=case.schedule, until=case.until, start=118,
 #
 # ### Break it
 #
-# Answer the question above first. In the next lab, p2 ignores what the promises report. Press *Step* until a3 accepts
-# its proposal. At that point, does any server know that w is chosen?
+# The next lab gives away the answer above, so your prediction should come first. This time, p2 ignores what the
+# promises report. Press *Step* until a3 accepts w. Does any server know yet that w is chosen?
 
 # %% name="paxos-own-mind-broken" tags=["predict"] done=["violated()"] fold=true targets=["*Step*"]
 case = paxos.cases.OWN_MIND
@@ -188,7 +188,7 @@ dslab.verify("paxos-value", value_to_propose, dslab.paxos.steps.proposing, like=
 # %% name="paxos-own" tags=["play"] fold=true
 case = paxos.steps_cases.SECOND_ASKS
 Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, until=case.until,
-    title="Your proposers")
+    picture="Cluster", title="Your proposers")
 
 # %% [markdown] name="paxos-explain-end" tags=["explain"]
 # ### Does it always terminate?
