@@ -125,7 +125,7 @@ def sentence_faults(markdown: str) -> Iterator[str]:
 
 def step_faults(markdown: str) -> Iterator[str]:
     """Say which numbered steps are too long for the lab that shows them."""
-    text = re.sub(r"(?s)<details>.*?</details>", "", markdown)
+    text = re.sub(r"(?s)<details>(?!<summary>The steps of this lab<).*?</details>", "", markdown)
     for item in re.findall(r"^\d+\. (.*(?:\n   .*)*)", text, re.MULTILINE):
         step = " ".join(re.sub(r"\]\(.*?\)|[*`[]", "", item).split())
         if len(step) > LONGEST_STEP and re.search(r"\b(press|click|choose)\b", step, re.IGNORECASE):

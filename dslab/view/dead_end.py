@@ -32,7 +32,8 @@ def dead_end(reading: Reading, unreached: bool = False, disk_us: int = 0, scene:
         return None
     if trace.until_us - reading.events[-1].time_us < disk_us:
         return None
-    reason = _suspended(scene, undelivered) or _abandoned(scene) or _unfinished(reading, scene, undelivered, unreached)
+    reason = (_suspended(scene, undelivered) or _abandoned(scene) or _broken_ring(scene)
+              or _unfinished(reading, scene, undelivered, unreached))
     return say(NOTHING_MORE, reason) if reason else None
 
 
@@ -50,6 +51,16 @@ def _abandoned(scene: Scene) -> str | None:
         leader = scene.nodes[name].fields.get("leader")
         if isinstance(leader, str) and (why := scene.obstacle(name, leader)):
             return f"{name} still follows {leader}, but {why}. No timer will detect this."
+    return None
+
+
+def _broken_ring(scene: Scene) -> str | None:
+    if scene.leaders():
+        return None
+    for node in (scene.nodes[name] for name in scene.running()):
+        successor = node.fields.get("successor")
+        if node.role == "candidate" and isinstance(successor, str) and (why := scene.obstacle(node.id, successor)):
+            return f"{why}, so no number gets round the ring, and nobody wins."
     return None
 
 

@@ -123,7 +123,7 @@ def test_a_restarted_coordinator_has_lost_its_job():
 
 
 @pytest.mark.parametrize(("fault", "why"), [
-    (at(1, "crash", node="n3"), "to n3 was lost: n3 is down"),
+    (at(1, "crash", node="n3"), "n3 is down, so no number gets round the ring"),
     (at(1, "pause", node="n3"), "n3 is paused"),
     (at(500, "crash", node="n6"), "still follows n6, but n6 is down"),
 ])

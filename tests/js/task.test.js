@@ -44,6 +44,7 @@ test("a new run starts at step 1, unless a step has asked for it", () => {
 
 test("answers and earlier sections give no step", () => {
   assert.deepEqual(steps("<p>Click n1.</p><h3>Next</h3><details><ol><li>Click n2.</li></ol></details><p>Press play.</p>"), []);
+  assert.deepEqual(steps("<details><summary>The steps of this lab</summary><ol><li>Click n2.</li></ol></details>"), ["Click n2."]);
   assert.deepEqual(steps("<ol><li>Click n1.<details>It leads.</details></li></ol>"), ["Click n1."]);
 });
 

@@ -34,6 +34,7 @@ class Server(Node):
 
     shows = ("role", "heard", "leader")
     shown_as = ("election", "rounds")
+    caption = ("{role=follower?}follows {leader}", "{role}")
     starters = ()        # names of those who call an election at the start
     timeout = TIMEOUT
 

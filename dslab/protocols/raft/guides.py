@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from dslab.sim import ClientReply
+from dslab.sim.staging import Staging
+
 from .protocol import HEARTBEAT, Server
 
 
@@ -11,6 +14,7 @@ class Narrated(Server):
     """An ordinary Raft server, whose lab also tells each vote, append, acknowledgement and apply."""
 
     shown_as = (*Server.shown_as, "walkthrough")  # type: ignore[assignment]  # mypy infers a pair for Server
+    staging = Staging(labels={"ClientReply": ("{ok?}done: {result}", *ClientReply.label)})
 
 
 _GO_BACK = "Go back: click the timeline before the crash."

@@ -65,7 +65,7 @@ class Appended:
     term: int
     success: bool
     match_index: int
-    label = ("{success?}has {match_index}", "no")
+    label = ("{success?}stored #{match_index}", "no")
 
 
 class Server(Node):

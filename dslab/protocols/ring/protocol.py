@@ -46,6 +46,9 @@ class Server(Node):
 
     shows: tuple[str, ...] = ("number", "successor", "marked", "role", "leader")
     shown_as = ("election",)
+    caption = ("{role=follower?}number {number}, follows {leader}", "{role=leader?}leader, number {number}",
+               "number {number}")
+    tint = "{number}"
     starters = None      # names of those who start; None for all
     numbers = None       # of the servers in ring order, all different; None for 1, 2, ...
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
@@ -67,6 +68,10 @@ class Elections(Teller):
                    f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest seen so far is "
                    f"{term_words(store)}.")
         stale = term_of(write.fields) < store.term
+        written = store.fields.get("written")
+        if stale and does == "accepts" and isinstance(written, list) and written[1:]:
+            said = say(f"{store.id} accepts a write from the old leader {write.source}",
+                       f"`{payload(written[-1][1])}` overwrites `{payload(written[-2][1])}`.")
         return turning(said, "stale write" if stale else "write", said, major=stale, why=True, times=2)
 
     def _why_down(self, event: Event, node: NodeScene) -> str:
@@ -277,8 +282,11 @@ class Elections(Teller):
         return turning(said, "stands again", why=True)
 
     def _why_it_wins(self, event: Event, node: NodeScene, headline: str) -> Said | None:
-        """Explains a victory that needs no votes: by the highest number heard, by Bully, or round a ring."""
+        """Explains a victory after a split vote, by the highest number heard, by Bully, or round a ring."""
         me = node.id
+        if self._was_split(node.term - 1, self.scene.voters_of(me)):
+            before = f"term {{term:{node.term - 1}}}"
+            return say(headline, f"The votes in {before} were split, so {me} started a new election.")
         if isinstance(heard := node.fields.get("heard"), dict):
             if silent := [name for name in self.nodes if name not in heard]:
                 return say((f"{me} wins without hearing from {listed(silent)}", headline),
@@ -297,6 +305,11 @@ class Elections(Teller):
                 return say(f"{me} wins, but {name} has the same number",
                            f"{me} treats any {number} that it receives as its own number.")
         return say(headline, f"{me}'s own number {number} has travelled all the way round the ring.")
+
+    def _was_split(self, term: int, voters: list[str]) -> bool:
+        """Whether everybody has voted in a term, and nobody got a majority."""
+        votes = Counter(self.votes_given[name, term][1] for name in voters if (name, term) in self.votes_given)
+        return votes.total() == len(voters) > 1 and 2 * max(votes.values()) <= len(voters)
 
     def _ring_number(self, event: Event) -> int | None:
         got = None if event.message is None else self.reading.messages[event.message]

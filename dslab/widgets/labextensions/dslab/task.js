@@ -10,6 +10,7 @@ const ANSWERING = /\banswer (?:the|its) question/i;
 const DONE = /^Run (?:the|this)(?: next)? cell(?: when [^,.]*)?\.$/;      // or there would be no lab
 const RUNS_CELL = /\b(?:re)?run\s(?:it|them|again|(?:\w+\s){1,2}cells?)\b|\b(?:in\sthe\scell|change\syour|own\sedits)\b/i;
 const EDITS = /\b(?:add|change|decrease|delete|do\sthe\ssame|edit|find\sa\svalue|increase|lower|make|put|raise|remove|repeat|replace|set|try|use)\b/i;
+const FOLDED_STEPS = "The steps of this lab";      // the summary of the only fold that is read
 const STEP_LETTERS = 190;        // two lines of the row
 
 /** The sentences of a paragraph, each with its `text` and a `range`. A full stop inside code ends none. */
@@ -78,7 +79,8 @@ function stepsInProse(block, isLast, predicts) {
  * @returns {HTMLElement[]} a new element for each step
  */
 export function stepsOf(text, predicts, conditions = 0) {
-  const blocks = [...text.children];
+  const holdsSteps = (block) => block.matches("details") && block.children[0]?.textContent === FOLDED_STEPS;
+  const blocks = [...text.children].flatMap((block) => (holdsSteps(block) ? [...block.children] : [block]));
   const section = blocks.slice(blocks.findLastIndex((block) => block.matches("h1, h2, h3, h4, h5, h6")) + 1)
     .filter((block) => block.matches("p, ol")).map((block) => /** @type {Element} */ (block.cloneNode(true)));
   for (const block of section) for (const folded of block.querySelectorAll("details")) folded.remove();

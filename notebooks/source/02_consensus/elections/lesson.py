@@ -3,10 +3,6 @@
 #
 # Three servers hold the same data. To keep their copies identical, one of them, the *leader*, decides the order of all
 # changes. If the leader crashes, the others have to choose a new one.
-#
-# In October 2018, this went wrong at GitHub. When its main data centre was cut off for 43 seconds, a program chose new
-# leaders on the opposite coast of the USA. More than half of that program's servers agreed on the choice, but the old
-# leaders had acknowledged writes that had not yet reached the other coast. Recovery took more than 24 hours.
 
 # %% name="election-setup"
 import random
@@ -15,21 +11,24 @@ from dslab import Lab, Prediction, show_without
 from dslab.protocols import highest_id, ring
 
 # %% [markdown] name="election-play-task" tags=["play"]
-# ### The highest number wins
-#
-# Suppose every server has a different number, and the one with the highest number should become leader.
-#
-# Below, n1 has the number 1, n2 has 2 and n3 has 3. When n1 starts an election, each server sends its number to the
-# other two, waits 40 ms, and chooses the highest number it knows. Press play.
+# Suppose every server has a different number, and the one with the highest number should become leader. Below, n1 has
+# the number 1, n2 has 2 and n3 has 3. When n1 starts an election, each server sends its number to the other two, waits
+# 40 ms, and chooses the highest number it knows. Press play and see whom each server chooses.
 
 # %% name="election-play" tags=["play"] fold=true
-Lab(highest_id.cluster(3, latency=10, clients=0), title="The highest number wins")
+Lab(highest_id.cluster(3, latency=10, clients=0), picture="Lanes", title="The highest number wins")
+
+# %% [markdown] name="election-incident" tags=["why"]
+# In October 2018, a change of leader went wrong at GitHub. When its main data centre was cut off for 43 seconds, a
+# program chose new leaders on the opposite coast of the USA. More than half of that program's servers agreed on the
+# choice, but the old leaders had acknowledged writes that had not yet reached the other coast. Recovery took more than
+# 24 hours.
 
 # %% [markdown] name="election-break-task" tags=["play"]
 # ### Break it
 #
-# All three servers chose n3, because every number arrived in time. The next lab opens at the end of that election.
-# Can a single slow message change the result?
+# In the lab above, all three servers chose n3, because every number arrived in time. The next lab opens at the end of
+# that election. Can a single slow message change the result?
 #
 # 1. The last arrow that reaches n2 comes from n3. Drag its head below n2's timer. Who is leader now?
 #

@@ -3,8 +3,6 @@
 #
 # You pay your rent online, and the bank says "done". A second later, one of its servers crashes and another takes over.
 # You expect your payment to still be there, so the bank may say "done" only once no later leader can remove it.
-#
-# In this part you will write the rule that identifies this moment. Then you will kill a real leader that uses it.
 
 # %% name="commit-setup"
 import dslab
@@ -12,26 +10,18 @@ from dslab import Lab, Prediction, show_note
 from dslab.lessons.raft import own_raft
 from dslab.protocols import raft
 
-def majority(n):
-    """The smallest number that is more than half of n."""
-    return n // 2 + 1
-
 # %% [markdown] name="commit-write-task" tags=["play"]
-# ### Follow one write
-#
 # The leader **appends** a write to its log and sends it to the followers, which store and **acknowledge** it. Once a
 # majority has confirmed the write in the same term, the leader **commits** it. Only then may a server **apply** it to
 # its data.
+#
+# <details><summary>The steps of this lab</summary>
 #
 # 1. Press play and follow `x=1` until n1 commits it. How many acknowledgements does n1 need?
 # 2. Press play again. When do the followers apply `x=1`?
 # 3. Click n3 and choose *Crash*. Press *Request* and *Send* `y=2`. Does c1 get a reply?
 # 4. Click n3 and choose *Restart*. How does it catch up?
 # 5. Compare the three logs. Is anything missing from n3's?
-#
-# <details><summary>With the keyboard</summary>
-#
-# Tab to the servers, select one with the arrow keys, and press Enter.
 #
 # </details>
 
@@ -41,6 +31,12 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[writ
     request="y=2", title="One write")
 
 # %% [markdown] name="commit-write-answer" tags=["play"]
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the servers, select one with the arrow keys, and press Enter.
+#
+# </details>
+#
 # <details><summary>What happened?</summary>
 #
 # One acknowledgement is enough, because n1's own copy counts too. That is also why `y=2` succeeds without n3.
@@ -50,6 +46,9 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[writ
 # rebuilds its data by applying both entries. All three logs are now the same.
 #
 # </details>
+#
+# In this part you will write the rule that decides when a write is committed. Then you will kill a real leader that
+# uses it.
 
 # %% [markdown] name="raft-explain-append" tags=["explain"]
 # ### How the leader counts copies
@@ -127,6 +126,11 @@ Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=ow
 # This is why a leader counts copies only for entries from its own term. Once a quorum has such an entry, that entry is
 # [committed](#lab-committed), and so are all entries before it. The followers learn this from the next `AppendEntries`,
 # but they commit only as far as that message shows their logs to match the leader's.
+
+# %% name="commit-majority"
+def majority(n):
+    """The smallest number that is more than half of n."""
+    return n // 2 + 1
 
 # %% [markdown] name="raft-commit-statement" tags=["exercise"]
 # ### Exercise: find what is committed (20 minutes)

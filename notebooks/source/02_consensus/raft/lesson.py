@@ -1,31 +1,24 @@
 # %% [markdown] name="raft-why" tags=["why"]
 # ## Raft's elections: who may lead?
 #
-# Paxos decides a single value, but a service has to agree on one command after another. Raft, which Ongaro and
-# Ousterhout published in 2014, solves this problem and was designed to be easy to understand. When they taught both
-# protocols to 43 students, 33 scored higher on the Raft test.
-#
-# In this part you will write the rule that decides how a Raft server votes.
+# Paxos decides a single value, but a service has to agree on one command after another. Raft solves this problem.
 
 # %% name="raft-setup"
 from dslab import Lab, Prediction, show_source, show_without
 from dslab.protocols import raft
 
 # %% [markdown] name="raft-elect-task" tags=["play"]
-# ### One election
-#
 # A leader sends *heartbeat* messages at regular intervals to the other servers, its *followers*. If a follower hears
 # none before its timer expires, it becomes a [candidate](#lab-candidate): it starts a new [term](#lab-term), votes for
 # itself, and sends `RequestVote` to ask the others for their votes. Each server has one vote per term, and a candidate
 # that wins a majority becomes leader. The lab labels each `RequestVote` "vote?".
 #
+# <details><summary>The steps of this lab</summary>
+#
 # 1. Press play and watch the election. How many votes does n1 need?
-# 2. Delay the "vote?" that reaches n2: drag its arrowhead down past 200 ms. Why does n1 still win?
+# 2. Delay the "vote?" that reaches n2: drag its head below the point where n2 becomes a candidate. Why does n1 still
+#    win?
 # 3. In the same way, delay the "vote?" from n1 to n3. Who wins now, and in which term?
-#
-# <details><summary>With the keyboard</summary>
-#
-# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
 #
 # </details>
 
@@ -34,6 +27,12 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
     title="One election")
 
 # %% [markdown] name="raft-elect-answer" tags=["play"]
+# <details><summary>With the keyboard</summary>
+#
+# Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
+#
+# </details>
+#
 # <details><summary>What happened?</summary>
 #
 # n1 needs two votes. When n2 times out and votes for itself, n1 still has its own vote and n3's. With both requests
@@ -45,6 +44,11 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0),
 # rare, each timeout is chosen at random.
 #
 # ![](roles.svg)
+
+# %% [markdown] name="raft-incident" tags=["why"]
+# Ongaro and Ousterhout, who published Raft in 2014, designed it to be easy to understand. When they taught both Paxos
+# and Raft to 43 students, 33 scored higher on the Raft test. In this part you will write the rule that decides how a
+# Raft server votes.
 
 # %% [markdown] name="raft-explain-log" tags=["explain"]
 # ### The same commands in the same order
