@@ -8,6 +8,7 @@
 import dslab
 from dslab import Lab, Prediction, show_note
 from dslab.lessons.raft import own_raft
+from dslab.lessons.raft.own_raft import majority
 from dslab.protocols import raft
 
 # %% [markdown] name="commit-write-task" tags=["play"]
@@ -126,11 +127,6 @@ Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=ow
 # This is why a leader counts copies only for entries from its own term. Once a quorum has such an entry, that entry is
 # [committed](#lab-committed), and so are all entries before it. The followers learn this from the next `AppendEntries`,
 # but they commit only as far as that message shows their logs to match the leader's.
-
-# %% name="commit-majority"
-def majority(n):
-    """The smallest number that is more than half of n."""
-    return n // 2 + 1
 
 # %% [markdown] name="raft-commit-statement" tags=["exercise"]
 # ### Exercise: find what is committed (20 minutes)
