@@ -162,7 +162,7 @@ def test_saved_islands_show_the_contested_number_and_not_the_newest():
     trace, words, _ = run(system, seed=case.seed, schedule=case.schedule, until=200)
     assert "2" in trace.state_at(len(trace) - 1)["n3"]["slots"]
     saved = saved_words(trace, words, len(trace) - 1)
-    assert "executed 1: x=1" in saved and "executed 1: y=2" in saved
+    assert "executed #1: x=1" in saved and "executed #1: y=2" in saved
 
 
 def test_a_saved_ring_counts_the_keys_that_have_moved():

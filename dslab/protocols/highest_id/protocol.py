@@ -10,6 +10,7 @@ from __future__ import annotations
 from dslab.protocols.as_code import copyable
 from dslab.sim import ClientReply, Network, Node, System, message
 from dslab.sim.commands import ANY_TEXT
+from dslab.sim.staging import Staging
 
 from ..election_properties import all_agree, nobody_follows_lower, number, one_leader
 
@@ -34,7 +35,8 @@ class Server(Node):
 
     shows = ("role", "heard", "leader")
     shown_as = ("election", "rounds")
-    caption = ("{role=follower?}follows {leader}", "{role}")
+    caption = ("{role=follower?}follows {leader}", "{role=candidate?}heard {heard}, candidate", "{role}")
+    staging = Staging(hidden_notes=("heard",))
     starters = ()        # names of those who call an election at the start
     timeout = TIMEOUT
 
