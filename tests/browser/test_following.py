@@ -105,6 +105,17 @@ def test_a_client_that_was_told_of_a_failure_waits_no_longer(page: Page) -> None
     expect(page.locator(".ds-client-list text")).to_have_text(["x=1 failed", "x=2 done"])
 
 
+def test_a_calm_lab_of_threads_keeps_its_sentence_and_leaves_the_rest_to_details(page: Page) -> None:
+    (_, lab), = course_labs("many-predict")
+    lab.answer(lab.spec["predict"]["options"][0]["id"])
+    lab.seek(lab.spec["predict"]["reveal_us"] / 1000)
+    show(page, lab)
+    expect(page.locator(".ds-headline")).to_be_visible()
+    expect(page.locator(".ds-th-results")).to_be_hidden()
+    page.get_by_role("button", name="Details").click()
+    expect(page.locator(".ds-th-results")).to_be_visible()
+
+
 def test_a_lab_of_threads_starts_over(page: Page) -> None:
     (_, lab), = course_labs("many-play")
     show(page, lab)

@@ -35,7 +35,7 @@ function chooseDetails(doc, wanted) {
 
 /**
  * Keeps `store.calm` and `store.hasTask` up to date, and makes the button Details.
- * @param {Context} ctx
+ * @param {Pick<Context, "doc" | "store" | "spec">} ctx
  * @param {HTMLElement} root
  * @param {() => void} changed is called when the choice is made, the task arrives, or another step is on show
  */
