@@ -26,11 +26,6 @@ N5_RETURNS = [
 ]
 
 
-def majority(n: int) -> int:
-    """Returns the smallest number that is more than half of n. Students' answers may use it."""
-    return n // 2 + 1
-
-
 def ready_vote(server: Any, candidate: str, request: Any) -> bool:
     """Stands in for `grant_vote`."""
     server.adopt(request.term)

@@ -8,7 +8,7 @@
 import dslab
 from dslab import Lab, Prediction, show_note
 from dslab.lessons.raft import own_raft
-from dslab.lessons.raft.own_raft import majority
+from dslab.lessons.raft.raft_methods import majority  # noqa: F401 (your answer may use it)
 from dslab.protocols import raft
 
 # %% [markdown] name="commit-write-task" tags=["play"]
