@@ -89,6 +89,7 @@ class Wording(_Words):
             "first_values": list(self.values),
             "subjects": self.subjects,
             "node_roles": self.roles,
+            "omitted_types": list(self.omitted),
         }
         return self._asdict() | {name: table for name, table in optional.items() if table}
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { operationsAt } from "../../dslab/widgets/static/shared/operations.js";
-import { clientListRow } from "../../dslab/widgets/static/stage/clients.js";
+import { clientListRow, requestRows } from "../../dslab/widgets/static/stage/clients.js";
 import { buildTrace } from "./panels-fixture.js";
 
 test("a request that has failed stays failed when its client crashes", () => {
@@ -19,4 +19,11 @@ test("in little room an error still shows, and no number is cut in two", () => {
   assert.equal(outcome("DEADLINE_EXCEEDED", 303), "→ DEADLINE_EXCEEDED");
   assert.match(outcome("DEADLINE_EXCEEDED", 170), /^→ DEAD\w*…$/);
   for (let width = 0; width < 280; width += 7) assert.match(outcome(123456789, width), /^→ (123456789|…)$/);
+});
+
+test("an earlier request is left out rather than shown with a cut result", () => {
+  const done = (command, result) => ({ client: "c1", command, status: "done", result });
+  const operations = [done("album=private", "committed at 1130"), done("photo=party", "committed at 351")];
+  const rows = requestRows(operations, 190, 3).map(({ text, outcome }) => text + outcome.text);
+  assert.deepEqual(rows, ["photo=party", "→ committed at 351"]);
 });

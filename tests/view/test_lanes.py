@@ -493,6 +493,17 @@ def test_an_omitted_message_is_counted_unless_a_fault_hits_it():
     assert [arrow["style"] for arrow in marks_of(lanes, "arrow")] == ["lost"] and lanes["omitted"][-1] == 3
 
 
+def test_the_edges_of_the_window_recall_neither_a_reached_quorum_nor_a_slow_link():
+    store = quorum.with_plain_lanes(quorum.cluster(3))
+    schedule = [*quorum.cases.SLOW_WRITE, at(400, "link", source="n2", target="n3", latency=90, loss=0.5)]
+    trace = simulate(store, seed=1, schedule=schedule, until=500)
+    lanes = pack_lanes(trace, wording(trace, store))
+    drawn, recalled = " ".join(texts_of(lanes)), [" ".join(recall["lines"]) for recall in lanes["recalls"]]
+    assert "acks 2 of 2" in drawn and "slow: x=5" in drawn and "'n1'" not in drawn
+    assert "holds x=5" in recalled and not any("acks" in line or "n1 →" in line for line in recalled)
+    assert any("n2 → n3" in line for line in recalled)
+
+
 def test_a_filter_that_lacks_its_comma_is_refused():
     with pytest.raises(NodeError, match="staging has omitted='Ack'; use a tuple"):
         staged(omitted="Ack")

@@ -165,7 +165,9 @@ class StepReader:
     def _change_network(self, event: Event, step: Step) -> None:
         if event.kind == "link" and not self._latencies.change_link(event):
             return
-        step.fault = step.reminder = one_line(network_fault(event, self._scene))
+        step.fault = one_line(network_fault(event, self._scene))
+        if not self._only_slows(event):  # the arrows on such a link say "slow" themselves
+            step.reminder = step.fault
         if event.kind in ("partition", "heal"):
             largest, *smaller = sorted(partition_sides(self._scene), key=len, reverse=True)
             sides = {node: number % (len(ISLANDS) - 1) + 1 for number, side in enumerate(smaller) for node in side}
@@ -175,6 +177,12 @@ class StepReader:
         elif event.detail["source"] in self._lanes and event.detail["target"] in self._lanes:
             step.link = event.detail["source"], event.detail["target"]
         self._hold_at_partition(event, step)
+
+    def _only_slows(self, event: Event) -> bool:
+        if event.kind != "link" or self._wording.to_scale:
+            return False
+        changes = [name for name in ("latency", "loss", "duplicate", "fifo") if event.detail.get(name) is not None]
+        return changes == ["latency"] and self._latencies.is_slow(event.detail["source"], event.detail["target"])
 
     def _hold_at_partition(self, event: Event, step: Step) -> None:
         """A partition may hold the messages that it cuts off, until their links open again."""

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 
 from .marks import Recall
 from .steps import Step
 from .text import text_width, truncate, wrap, wrap_parts
+
+REACHED_QUORUM = re.compile(r"\b(\d+) of \1:")  # as in "acks 2 of 2: n1, n3"
 
 
 class Recalls:
@@ -29,7 +32,9 @@ class Recalls:
             return
         node, fault = step.node, step.condition
         lines = list(wrap(fault, self._head_width, 1 if step.caption else 2))
-        lines += _last_parts(step.caption, self._head_width, 2 - len(lines))
+        # A quorum that has been reached belongs to the past, unless the caption says nothing else.
+        parts = tuple(part for part in step.caption if not REACHED_QUORUM.search(part)) or step.caption
+        lines += _last_parts(parts, self._head_width, 2 - len(lines))
         self.items.append(Recall(e=step.event, node=node, y=y, lines=lines, tint=step.tint, fault=bool(fault)))
 
     def _fault_line(self) -> str:

@@ -15,9 +15,10 @@ import { LANE_CHIP, placeTips } from "./tips.js";
  * @param {LaneFit} fit
  * @param {Frame} frame
  * @param {any} trace
+ * @param {string[]} [quiet] types of routine messages that are not drawn while one with words is in flight
  * @returns {LaneFlight[]}
  */
-export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { messages }) {
+export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { messages }, quiet = []) {
   const routine = new Set(flying);
   const flights = [];
   for (const flight of layout.flights) {
@@ -28,7 +29,9 @@ export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { mes
   }
   // Of a broadcast, the longest way gets the top row, so that the arrows fan out without crossing.
   flights.sort((a, b) => a.y1 - b.y1 || Math.abs(b.x2 - b.x1) - Math.abs(a.x2 - a.x1));
+  const hidden = flights.length ? quiet : []; // their rows would push the past out of sight
   for (const m of layout.about ? [] : routine) {
+    if (hidden.includes(messages.type(m))) continue;
     const [x1, x2] = [xOf.get(messages.from(m)), xOf.get(messages.to(m))];
     if (x1 && x2 && flights.length < SVG_MESSAGES)
       flights.push({ m, e: event, x1, x2, tint: 0, style: "routine", text: "", w: 0 });

@@ -52,6 +52,8 @@ export function requestRows(operations, width, most) {
       return [row(cutToWidth(whole.command, width), "", present.status), row("", cutToWidth(outcome, width, boldCaptionWidth), present.status)];
     }
     const { command, outcome, status } = clientListRow(operation, width);
+    // An earlier request is not worth a row in which its result is cut.
+    if (wraps && outcome !== operationOutcome(operation)) return [];
     return [row(`${command} `, outcome, status)];
   }).filter((made) => made.width <= width + 4);
 }

@@ -29,7 +29,7 @@ export function createLabelLayer({ doc, store, spec }) {
    * @param {Operation[]} operations
    */
   function draw({ frame, layout, views }, operations) {
-    const beside = store.beside || (standsInGroups(spec) && "has");
+    const beside = store.beside || (standsInGroups(spec) && !store.calm && "has");
     const worded = (value) => (store.calm ? inPlainWords(value) : value);
     for (const [id, place] of layout.places) {
       const view = views.get(id);
