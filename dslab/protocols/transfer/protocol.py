@@ -52,6 +52,8 @@ class Decision:
 class Ask:
     """{source} asks {target} for the decision."""
 
+    label = "Decision?"
+
 
 class Coordinator(Node):
     """Commits if both accounts vote yes in time. The decision is on its disk before any account hears of it."""

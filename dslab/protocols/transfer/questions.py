@@ -29,7 +29,7 @@ MONEY = {
         ("commit", "Some is missing, because only n2 has paid.",
          "A yes vote moves no money, and n2 must not commit on its own. A lost vote may have made n1 abort.", "T17"),
         ("wait", "It is all there, because neither acts.",
-         "Both wait and ask again. n1 may have decided either way, and the silence would be the same."),
+         "Both accounts keep their money and ask again, since n1 may have decided either way."),
     ],
     "right": "wait",
     "reveal": 250, "shuffle": True,

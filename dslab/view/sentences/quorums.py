@@ -194,7 +194,7 @@ class Quorums(Teller):
         elif value.endswith("siblings"):
             self.results[request] = f"The store kept concurrent writes as {value}, which the client merges."
         elif write in self.overwritten:
-            self.results[request] = f"This write replaced {self.overwritten[write]} without having seen it."
+            self.results[request] = self.overwritten[write]
 
     def _note_session(self, event: Event, call: dict[str, Any]) -> None:
         """Explains a read that waits because its client has `seen` more than any answer has."""
@@ -421,7 +421,9 @@ class Quorums(Teller):
             drops = say(f"{node.id} overwrites `{_short(_pair(had[0])[1])}` with {values[0]}",
                         f"The new write had not seen the old one, but {rule}.")
             self.retold[event.id] = turning(drops, "overwrites", major=True, why=True)
-            self.overwritten[str(key), repr(_pair(held[0])[0])] = f"`{_short(_pair(had[0])[1])}`"
+            self.overwritten[str(key), repr(_pair(held[0])[0])] = (
+                f"{'A later' if 'later' in rule else 'Another'} write replaced `{_short(_pair(had[0])[1])}` "
+                "without having seen it.")
         stores = f"{node.id} stores"
         return say((f"{stores} {values[-1]} for `{_short(key)}`", f"{stores} `{_short(key)}`"),
                    _its(_pair(held[-1])[0]))

@@ -41,7 +41,7 @@ Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, unti
 # %% name="sessions-play" tags=["play"] done=["answered('x') then answered('x')"] fold=true targets=["*Play*"]
 case = quorum.cases.BOUNCING
 store = quorum.sessions.cluster(3, clients=2)
-Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
+Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=220,
     properties=[linearizable(consistency="monotonic reads")], title="The client remembers its version")
 
 # %% [markdown] name="quorum-explain" tags=["explain"]
@@ -239,7 +239,8 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # %% [markdown] name="quorum-own-task" tags=["play"]
 # ### Test your store
 #
-# These replicas use your method, with R = W = 2. The write has finished, but n3 does not have it yet.
+# These replicas use your method, with R = W = 2. The write has finished, but n3 does not have it yet. c2 is
+# about to read at n3.
 #
 # 1. Click n1's lane beside c1's "gets 5" and choose *Crash*. Does c2 still get 5?
 # 2. Click n2 and choose *Crash together with n1*. What does c2 get now?
@@ -254,7 +255,7 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
 Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2)),
     schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
-    start=346, until=700, title="Your store")
+    start=344, until=700, title="Your store")
 
 # %% [markdown] name="quorum-running-task" tags=["explain"]
 # <details><summary>Answer</summary>

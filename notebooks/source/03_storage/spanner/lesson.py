@@ -69,7 +69,7 @@ Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_
 # 1. Press play. How long does Ada wait for each reply, and what does her boss see?
 # 2. Press *Start over*. Click eu1 and choose *Inspect*. Press *More* and then *Skew clock…*. Set *Ahead by, ms* to 90
 #    and press *Apply*.
-# 3. Press *Start over* and *Inspect* eu1 again. Press *Skew clock…*, enter 1000, and press *Apply*. What does the boss
+# 3. Press *Start over* and *Inspect* eu1. Press *Skew clock…*, enter 1000, and press *Apply*. What does the boss
 #    see?
 
 # %% name="spanner-break" tags=["play"] done=["answered('album photo' where client == 'c2') and not had('skew')", "did('skew', 'eu1' where offset == 90) then answered('album photo')", "did('skew', 'eu1' where offset == 1000) then answered('album photo')"] fold=true targets=["*Play*", "*Start over*; eu1", "*Start over*; eu1"]
