@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from dslab import CheckFailed, LogNormal, Network, check_trace, simulate
+from dslab import CheckFailed, Lab, LogNormal, Network, check_trace, simulate
 from dslab.lessons.detectors.timeouts import judge_timeouts
 from dslab.protocols import failover
 from dslab.protocols.failover import cases, recordings, steps
@@ -13,6 +13,7 @@ from dslab.protocols.failover.heartbeats import FIXED, Rule, heartbeats_of, repl
 from dslab.sim import DeterminismError
 from dslab.sim.case import at
 from dslab.view import narrate, read
+from tests.faults.stories import story_lines
 
 
 def mean(gaps):
@@ -169,3 +170,16 @@ def test_an_unanswered_function_that_the_answer_calls_is_named():
         raise NotImplementedError
 
     assert "longest_gap" in judge_timeouts("x", lambda gaps: 2 * longest_gap(gaps), steps)
+
+
+def test_a_replaced_primary_is_told_to_be_unaware():
+    lab = Lab(failover.cluster(), schedule=failover.cases.SPLIT_BRAIN, until=3_000)
+    assert any("n1 resumes, unaware that n2 took over" in line for line in story_lines(lab, lab._tree[lab.branch]))
+
+
+@pytest.mark.parametrize("faults", [[], [at(1_110, "crash", node="n2"), at(1_600, "restart", node="n2")]])
+def test_a_slow_confirmation_is_blamed_on_the_backup_only_if_it_was_down(faults):
+    schedule = sorted([*failover.cases.ORDERS[:2], *faults], key=lambda action: action["at"])
+    lab = Lab(failover.synchronous.cluster(), schedule=schedule, until=2_000)
+    (told,) = (line for line in story_lines(lab, lab._tree[lab.branch]) if "c1's order is confirmed" in line)
+    assert ("n2 was down" in told) == bool(faults)

@@ -61,7 +61,8 @@ class WebServer(Server):
 
     shown_as = ("health_checks",)
     shows = ("load", "requests")
-    caption = "holds {load}"
+    caption = ("{load=0?}idle", "{load} queued")
+    tint = "{requests.0}"  # the request that it is working on
 
     @property
     def requests(self) -> list[int]:
@@ -78,7 +79,11 @@ class CheckingBalancer(InTurn):
     shown_as = ("health_checks",)
     shows = ("used", "streaks")
     caption = "balancer"
-    staging = Staging(picture="Cluster", labels={"Request": "#{number}", "Reply": ("{ok?}reply", "error")})
+    staging = Staging(
+        picture="Cluster",
+        labels={"Request": "#{number}", "Reply": ("{ok?}reply", "error")},
+        tints={"Request": "{number}", "Reply": "{number}"},
+    )
 
     def on_start(self) -> None:
         super().on_start()

@@ -45,7 +45,13 @@ class Server(Node):
     shown_as = ("failover",)
     caption = ("{role}, has {has}", "{role}")
     tint = "{orders.-1}"
-    staging = Staging(picture="Lanes", tints={"ClientRequest": "{command}"})
+    staging = Staging(
+        picture="Lanes",
+        labels={"ClientRequest": "order {command}", "ClientReply": ("{result}", "rejected")},
+        tints={"ClientRequest": "{command}"},
+        hidden_notes=("gets", "timer: heartbeat"),
+        omitted=("Heartbeat",),  # one that brings a new order is still drawn
+    )
     role: str
     orders: list[object]
 

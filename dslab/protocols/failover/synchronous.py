@@ -20,6 +20,7 @@ class Copy:
     """{source} asks {target} to store the orders {orders}."""
 
     orders: tuple[object, ...]
+    label = "copy {orders.-1}"
     tint = "{orders.-1}"
 
 
@@ -28,6 +29,7 @@ class Stored:
     """{source} tells {target} that it has stored the orders {orders}."""
 
     orders: tuple[object, ...]
+    label = "stored {orders.-1}"
     tint = "{orders.-1}"
 
 

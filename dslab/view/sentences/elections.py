@@ -68,10 +68,10 @@ class Elections(Teller):
                    f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest seen so far is "
                    f"{term_words(store)}.")
         stale = term_of(write.fields) < store.term
-        written = store.fields.get("written")
-        if stale and does == "accepts" and isinstance(written, list) and written[1:]:
-            said = say(f"{store.id} accepts a write from the old leader {write.source}",
-                       f"`{payload(written[-1][1])}` overwrites `{payload(written[-2][1])}`.")
+        match store.state.get("written"):
+            case [*_, [int(epoch), value, _], _] if does == "accepts" and epoch > term_of(write.fields):
+                said = say(f"{store.id} accepts a write from the old leader {write.source}",
+                           f"The newer value `{payload(value)}` is overwritten.")
         return turning(said, "stale write" if stale else "write", said, major=stale, why=True, times=2)
 
     def _why_down(self, event: Event, node: NodeScene) -> str:

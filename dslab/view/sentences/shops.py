@@ -35,14 +35,28 @@ class Shops(Teller):
         return None
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "complete" and event.detail["result"] == "refuse" and event.cause is not None:
+            return self._refusal(event, self.facts.sender(self.reading.events[event.cause]))
         if not isinstance(said, TurningPoint) or said.kind != "replies" or not said.major:
             return None
-        sold = self.scene.nodes[str(event.node)].fields["store"]
+        return said.retold(say(said[0], (f"{said[1]} Its replica {self._replica(str(event.node))}.", said[1])))
+
+    def _refusal(self, event: Event, server: str | None) -> Said | None:
+        """Ends the story of a request that a server without a majority has refused."""
+        if server is None or not self.scene.is_up(server) or self.scene.reaches_majority(server):
+            return None
+        said = say(f"{event.node} receives a refusal from {server}",
+                   f"{server} cannot reach a majority, and its replica {self._replica(server)}.")
+        return turning(said, "refused", event.id, major=True, why=True)
+
+    def _replica(self, server: str) -> str:
+        """Says which sales a server knows of, and which it has missed."""
+        sold = self.scene.nodes[server].fields["store"]
         missed = sorted({seat for name in self.nodes for seat in self.scene.nodes[name].fields["store"]} - {*sold})
         replica = f"shows {listed(list(sold)) or 'no seat'} as sold"
         if missed:
             replica = f"{replica}, but not {listed(missed)}" if sold else f"lacks the sale of {listed(missed)}"
-        return said.retold(say(said[0], (f"{said[1]} Its replica {replica}.", said[1])))
+        return replica
 
 
 def _new(node: NodeScene, old: dict[str, Any], field: str) -> list[tuple[str, Any]]:

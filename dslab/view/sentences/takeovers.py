@@ -9,11 +9,15 @@ from dslab.sim import Event
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
 from .pings import no_suspicion, suspicion
-from .teller import SoleTeller, turning
+from .teller import Facts, SoleTeller, turning
 
 
 class Takeovers(SoleTeller):
     """Tells what servers with the word "failover" do. A heartbeat that brings nothing new gets no sentence."""
+
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._outlasted_crash: set[tuple[str, int]] = set()  # the requests that were waiting when the backup restarted
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
@@ -47,7 +51,29 @@ class Takeovers(SoleTeller):
         if said and event.node in self.nodes and event.detail == "silence":
             return turning(say(f"{event.node} times out and takes over as the primary", said[1]), "takes over",
                            major=True, why=True)
-        return None
+        if len(self.nodes) != 2:
+            return None
+        first, backup = (self.scene.nodes[name] for name in self.nodes)
+        if event.kind == "resume" and event.node == first.id and first.leads and backup.leads:
+            said = say(f"{first.id} resumes, unaware that {backup.id} took over",
+                       f"{backup.id} could not tell a pause from a crash.")
+            return turning(said, "resumes replaced", major=True, why=True)
+        if event.kind == "restart" and event.node == backup.id:
+            self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}
+        if event.kind != "complete" or event.cause is None or "waiting" not in first.state:
+            return None
+        replier = self.facts.sender(self.reading.events[event.cause])
+        return self._confirmation(event, first.id, backup.id) if replier == first.id else None
+
+    def _confirmation(self, event: Event, primary: str, backup: str) -> Said:
+        """Tells how long a client has waited for a synchronous primary, and why."""
+        request = str(event.node), event.detail["number"]
+        ms = (event.time_us - self.facts.invoked[request]) / 1000
+        reason = f"{primary} waited until {backup} had a copy."
+        was_down = request in self._outlasted_crash
+        said = say(f"{event.node}'s order is confirmed after {ms:.0f} ms",
+                   f"{reason} Meanwhile, {backup} was down." if was_down else reason)
+        return turning(said, "confirmed", request, major=True, why=True, times=2)
 
     def tell_situation(self) -> str | None:
         if len(self.nodes) != 2:

@@ -51,14 +51,13 @@ show_detector(failover.recordings.five_minutes(), predict=Prediction(**failover.
 # waiting.
 #
 # The primary confirms each order immediately, and its next heartbeat carries the order to the backup. After 250 ms of
-# silence, the backup takes over and remains a primary. Each server is drawn in the colour of its last order. n1 has
-# just confirmed `b`.
+# silence, the backup takes over and remains a primary. Each server is drawn in the colour of its last order. The
+# diagram leaves out heartbeats that carry nothing new. n1 has just confirmed `b`.
 #
 # 1. Click n1 and choose *Crash*, without pressing play first. Which orders does n2 have when it takes over?
-# 2. Press *Start over*. Click n1 and choose *Pause*. When n2 has `d`, click n1 and choose *Resume*. Which server
-#    answers each client?
+# 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Which server answers each client?
 
-# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"] fold=true targets=["n1", "*Start over*; n1"]
+# %% name="dead-play" tags=["play"] catalogue="T9" done=["did('crash', 'n1' where at <= 1200) then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 30"] fold=true targets=["n1", "*Start over*; n1"]
 Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED, beside="has",
     title="A backup that decides alone")
 
@@ -188,7 +187,7 @@ show_detector(failover.steps.primaries(), choose_timeout)
 # 2. Press *Start over*. *Pause* n1, wait until n2 has `d`, and *Resume* n1. Could a better function always prevent the
 #    split brain?
 
-# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 1200"] fold=true targets=["n1", "*Start over*; n1"]
+# %% name="dead-own" tags=["play"] done=["did('crash', 'n1') and n2.role != 'primary' then n2.role == 'primary'", "did('resume', 'n1') and n2.role == 'primary' and 'd' in n2.orders then wait 30"] fold=true targets=["n1", "*Start over*; n1"]
 Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, start=failover.cases.CONFIRMED,
     beside="has", title="Your backup")
 

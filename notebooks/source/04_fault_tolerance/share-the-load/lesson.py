@@ -29,7 +29,7 @@ from dslab.protocols import balancing
 # 5. Press *Heal*. Click s1 and choose *Resume*.
 
 # %% name="balance-play" tags=["predict"] done=["did('restart', 's2') and not 's2' in b1.used then 's2' in b1.used", "did('pause', 's1') then not 's1' in b1.used", "did('partition') and side('s3') == ['s3'] then b1.used == ['s2'] and s2.load >= 8", "b1.used == ['s2'] then did('crash', 's2') then not 's2' in b1.used then wait 100", "not 's1' in b1.used and not 's3' in b1.used and had('partition') then had('heal') and had('resume', 's1') and 's1' in b1.used and 's3' in b1.used"] fold=true targets=["s2", "s1", "s3", "s2", "*Heal*; s1"]
-Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=750,
+Lab(balancing.website.cluster(), schedule=[at(750, "crash", node="s2")], start=750, tab="Queues",
     predict=Prediction(**balancing.questions.AFTER_A_CRASH), title="A model of a load balancer")
 
 # %% [markdown] name="balance-play-answer" tags=["predict"]

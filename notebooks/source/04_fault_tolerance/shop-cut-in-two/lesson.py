@@ -216,7 +216,7 @@ show_cut(two_shops(decide), cut_off="n3")
 # first request get an immediate reply?
 
 # %% name="shop-own-lab" tags=["play"] fold=true
-Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, title="Your shop")
+Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, until=2_500, title="Your shop")
 
 # %% [markdown] name="shop-own-answer" tags=["play"]
 # <details><summary>What happened?</summary>
