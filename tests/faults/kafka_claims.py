@@ -39,6 +39,17 @@ def deletes(t, listed, leader, offset):
     return is_named and len(me(t).logs[partition]) == int(offset) and gone[:1] != theirs[:1]
 
 
+def has_deleted(t, name, listed):
+    """Whether an earlier message has made the broker delete these orders."""
+    for m in t.trace.messages:
+        if m.target == name and m.fate == "delivered" and m.end_event < t.event.id and "request" in m.fields:
+            old, new = (t.trace.state_at(event)[name]["logs"] for event in (m.end_event - 1, m.end_event))
+            for gone in (old[partition][len(new[partition]) :] for partition in old):
+                if gone and (listed == f"{len(gone)} orders" or all(record["value"] in listed for record in gone)):
+                    return True
+    return False
+
+
 def has_all_readable(t, name, partition):
     """An earlier unclean election voids the marks of those that it has deposed."""
     partition = int(partition)
@@ -66,6 +77,17 @@ CLAIMS = {
     r"Partition (\d) now has no leader": lambda t, partition: not me(t).leaders[int(partition)],
     r"(b\d) (.*) / The controller lists (.*) as in sync for partition (\d)": lambda t, name, verb, listed, partition: (
         me(t).in_sync[int(partition)] == names(listed) and (name in listed) == ("again" in verb)
+    ),
+    r"(b\d) is in sync again, as a follower": lambda t, name: any(
+        name in me(t).in_sync[partition] and name != t.event.node for partition in me(t).leads
+    ),
+    r"(b\d) remains the leader of partition (\d)": lambda t, name, partition: int(partition) in t.get(name, "leads"),
+    r"(b\d) is in sync again.* / It had to delete (.*) to match": has_deleted,
+    r"(c\d) fell silent and was removed": lambda t, name: any(
+        name not in broker.members for broker in brokers(t) if t.up(broker.id)
+    ),
+    r"starts leading partitions? (\d).* / It has not copied .* from (b\d)": lambda t, partition, name: (
+        len(t.get(name, "logs")[int(partition)]) > len(me(t).logs[int(partition)])
     ),
     r"(c\d) is removed from the group": lambda t, name: name in before(t)["members"] and name not in me(t).members,
     r"committed offset is now (\d+) / A new consumer of partition (\d)": lambda t, offset, partition: (

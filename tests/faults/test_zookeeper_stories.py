@@ -53,3 +53,16 @@ def test_the_oracle_notices_a_false_situation(lie, monkeypatch):
     )
     with closing(Lab(**scenes.holder())) as lab:
         assert next(judge("zookeeper/scene", lab, lab._tree[lab.branch]))[0] == "false claim"
+
+
+@pytest.mark.parametrize(
+    ("scene", "told"),
+    [
+        (scenes.cut_off_follower(), "It cannot know that c1's session has expired."),
+        (scenes.cut_off_follower(fencing=True), "The file rejected its token 0, having already seen token 1."),
+    ],
+)
+def test_a_late_write_is_told_with_its_cause(scene, told):
+    with closing(Lab(**scene)) as lab:
+        assert told in [reason for _, reason in lab._run(None).says.values()]
+        assert not list(judge("zookeeper/scene", lab, lab._tree[lab.branch]))

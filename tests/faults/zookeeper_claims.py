@@ -38,6 +38,14 @@ def file_answers(t, does, number, client):
     return (answer.target, answer.fields["number"], answer.fields["stored"]) == (client, int(number), does == "stores")
 
 
+def has_no_session(t, client):
+    opened, closed = (
+        {tuple(txn.session) for txn in committed(t) if (txn.op, txn.session[0]) == (op, client)}
+        for op in ("open", "close")
+    )
+    return bool(opened) and opened <= closed
+
+
 CLAIMS = {
     r"^(\w+) becomes leader in epoch": lambda t, z: at_work(t, z) and most_have_answered(t, "AckNewLeader"),
     r"A majority has accepted": lambda t: most_have_answered(t, "AckEpoch"),
@@ -57,6 +65,12 @@ CLAIMS = {
     r"^(\w+) .*its node is first in line": lambda t, c: received(t).fields["result"][0] == t.get(c, "node"),
     rf"woken by a watch: {NAMES}": lambda t, names: set(named(t, names)) <= t.memory["woken"],
     r"The file (stores|rejects) line (\d+) from (\w+)": file_answers,
+    r"cannot know that (\w+)'s session has expired": has_no_session,
+    r"^(\w+) .*The leader got no ping": has_no_session,
+    r"before (\w+), which is paused": lambda t, c: t.nodes[c].status == "paused" and not t.get(c, "holding"),
+    r"^(\w+) is fenced off.* its token (\d+), having already seen token (\d+)": lambda t, c, own, seen: (
+        int(own) < int(seen) and (c, int(own), False) in [(x.client, x.token, x.stored) for x in t.get("file", "lines")]
+    ),
     r"Its token is (\d+), and the file has seen (\d+)": lambda t, own, seen: int(own) < int(seen),
 }
 

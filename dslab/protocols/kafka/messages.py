@@ -110,5 +110,5 @@ class Records:
     partition: int
     offset: int
     records: list[Record]
-    label = "order {records.*.value}"
+    label = ("{records.2?}{#records} orders", "order {records.*.value}")
     tint = "{records.0.key}"

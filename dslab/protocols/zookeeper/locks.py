@@ -25,8 +25,7 @@ class LockClient(SessionClient):
     shows = ("state", "server", "job", "holding", "node", "watches", "wakeups", "token", "written", "lines",
              "timeout_ms")  # fmt: skip
     shown_as = ("session", "zab")
-    caption = ("{holding?}[lock] holder, at {server}", "{state=CONNECTED?}{job} at {server}", "{state}",
-               "tries {server}", "idle")  # fmt: skip
+    caption = ("{holding?}[lock] holder", "{state=CONNECTED?}{job}", "{state}", "tries {server}", "idle")
     chooses_server = True  # so generated requests name no server
     lock, fencing = "line", False
     lines: int | None = LINES

@@ -48,6 +48,8 @@ class Brokers(Teller):
             for word in ("broker", "consumer")
         )
         self._epochs: dict[str, int] = {}  # the newest that has been told
+        self._deleted: dict[tuple[str, str], list[str]] = {}  # by broker and partition, until it is in sync again
+        self._expelled: str | None = None  # the consumer whose removal was the group's latest change
 
     def tell_event(self, event: Event) -> Said | None:
         if event.kind == "invoke" and event.node in self.nodes:
@@ -66,7 +68,7 @@ class Brokers(Teller):
         if me in self._consumers:
             return self._consumer(me, old, new) or SILENT
         said = self._election(new) or self._decision(old, new) or self._role(me, old, new)
-        return said or self._log(event, me, old, new) or SILENT
+        return said or self._rejoining(me, old, new) or self._log(event, me, old, new) or SILENT
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         """An order is told once, when its acknowledgement arrives."""
@@ -92,14 +94,15 @@ class Brokers(Teller):
             return None
         for partition in _changed(old, new, "in_sync"):
             before, now = old["in_sync"][partition], new["in_sync"][partition]
-            name = min({*before} ^ {*now})
-            headline = f"{name} is in sync again" if name in now else f"{name} drops out of sync"
-            said = say(
-                headline,
-                f"The controller lists {listed(now) if now else 'no replica'} as in sync for partition {partition}.",
-            )
-            return turning(said, "in sync", headline, major=name not in now)
+            if dropped := {*before} - {*now}:
+                headline = f"{min(dropped)} drops out of sync"
+                remaining = listed(now) if now else "no replica"
+                said = say(headline, f"The controller lists {remaining} as in sync for partition {partition}.")
+                return turning(said, "in sync", headline, major=True)
+        if {*new["members"]} - {*old["members"]}:
+            self._expelled = None
         for name in sorted({*old["members"]} - {*new["members"]}):
+            self._expelled = name
             said = say(f"{name} is removed from the group", "Its session expired because no heartbeat arrived in time.")
             return turning(said, "expelled", name, major=True, why=True)
         for partition in _changed(old, new, "committed"):
@@ -121,9 +124,35 @@ class Brokers(Teller):
                 say(f"{me} stops leading {_partitions(gone)}", "It has learned of a newer epoch."), "deposed", me
             )
         if gained := [partition for partition in new["leads"] if partition not in old["leads"]]:
-            return say(f"{me} starts leading {_partitions(gained)}", "It has learned of the controller's choice.")
+            reason = self._uncopied(me, str(gained[0])) or "It has learned of the controller's choice."
+            return say(f"{me} starts leading {_partitions(gained)}", reason)
         if new["registered"] and not old["registered"]:
             return say(f"{me} has registered with the controller", "It had not served any requests since its restart.")
+        return None
+
+    def _uncopied(self, leader: str, partition: str) -> str | None:
+        """Names the orders beyond the end of a new leader's log, if exactly one broker has any."""
+        end = len(self._brokers[leader]["logs"][partition])
+        logs = {name: state["logs"].get(partition, []) for name, state in self._brokers.items()}
+        longer = [name for name, log in logs.items() if len(log) > end]
+        if len(longer) != 1:
+            return None
+        orders = _orders([record["value"] for record in logs[longer[0]][end:]])
+        return f"It has not copied {orders} from {longer[0]}."
+
+    def _rejoining(self, me: str, old: State, new: State) -> Said | None:
+        """Tells that a follower is in sync again once its leader knows it, because the situation changes then too."""
+        for partition in _changed(old, new, "in_sync"):
+            joined = {*new["in_sync"][partition]} - {*old["in_sync"][partition], me}
+            if joined and int(partition) in new["leads"]:
+                name = min(joined)
+                reason = f"{me} remains the leader of partition {partition}."
+                if deleted := self._deleted.pop((name, partition), None):
+                    reason = f"It had to delete {_orders(deleted)} to match the leader {me}'s log."
+                # Where the leader has never changed, this is routine.
+                is_news = new["epochs"][partition] > 0
+                said = say(f"{name} is in sync again, as a follower", reason)
+                return turning(said, "in sync", name, partition, major=is_news, why=is_news)
         return None
 
     def _log(self, event: Event, me: str, old: State, new: State) -> Said | None:
@@ -131,6 +160,7 @@ class Brokers(Teller):
             before, now = ([record["value"] for record in state["logs"][partition]] for state in (old, new))
             sender = self.facts.sender(event)
             if len(now) < len(before):
+                self._deleted[me, partition] = before[len(now) :]
                 said = say(
                     f"{me} deletes {_orders(before[len(now) :])}",
                     f"Its log differed from {sender}'s at offset {len(now)}, and the leader's log wins.",
@@ -195,8 +225,11 @@ class Brokers(Teller):
                 return turning(said, "ships again", me, value, major=True, why=True)
             return turning(say(ships, f"It read offset {offset} of partition {partition}."), "ships", value, times=6)
         if new["generation"] != old["generation"] and new["step"] != "joining":
-            said = say(f"{me} is assigned {_partitions(new['assigned'])}", "Each partition goes to one member.")
-            return turning(said, "assigned", me, new["generation"], major=new["generation"] > 1)
+            reason = "Each partition goes to one member."
+            if is_takeover := self._expelled not in (None, me):
+                reason = f"{self._expelled} fell silent and was removed from the group."
+            said = say(f"{me} is assigned {_partitions(new['assigned'])}", reason)
+            return turning(said, "assigned", me, new["generation"], major=new["generation"] > 1, why=is_takeover)
         if old["assigned"] and not new["assigned"]:
             said = say(
                 f"{me} gives up {_partitions(old['assigned'])}", "It has learned of a rebalance and rejoins the group."

@@ -22,6 +22,8 @@ class LockHolders(Teller):
         self._committed = 0
         self._owners: dict[str, str] = {}  # of the ephemeral nodes, oldest first
         self._woken: list[str] = []  # since a client last began to work
+        self._sessions: list[list[Any]] = []  # those that are open, as [client, number]
+        self._rejections: dict[str, str] = {}  # by client, why the file has rejected a line of its current job
 
     def tell_event(self, event: Event) -> Said | None:
         if event.node is None or event.kind == "start":
@@ -30,6 +32,7 @@ class LockHolders(Teller):
         new, old = self.scene.nodes[me].state, self.facts.state_before.get(me, {})
         if "phase" in new:
             if new["commit_index"] > self._committed:
+                self._follow_sessions(new["log"][self._committed : new["commit_index"]])
                 self._committed = new["commit_index"]
                 nodes = sorted(new["tree"].items(), key=lambda item: item[1]["created"])
                 self._owners = {path: node["owner"] for path, node in nodes if node["owner"]}
@@ -44,6 +47,16 @@ class LockHolders(Teller):
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         return SILENT if event.kind == "drop" and said is None else None
+
+    def _follow_sessions(self, committed: list[State]) -> None:
+        for txn in committed:
+            if txn["op"] == "open":
+                self._sessions.append(txn["session"])
+            elif txn["op"] == "close":
+                self._sessions = [session for session in self._sessions if session != txn["session"]]
+
+    def _has_session(self, client: str) -> bool:
+        return any(session[0] == client for session in self._sessions)
 
     def _action(self, event: Event, me: str, old: State) -> Said | None:
         if event.kind == "crash" and me in self.scene.clients:
@@ -71,8 +84,9 @@ class LockHolders(Teller):
             )
             said = say(f"{me} is SUSPENDED{' and stops writing' if worked else ''}", why)
         elif new["state"] == "LOST":
-            then = "It abandons its job." if worked else "It asks for a new session."
-            said = say(f"{me} learns that its session is LOST", then)
+            then = "It stops and asks for a new session." if worked else "It asks for a new session."
+            why = "" if self._has_session(me) else "The leader got no ping in time. "
+            said = say(f"{me} learns that its session is LOST", why + then)
         elif old["state"] == "SUSPENDED":
             said = say(f"{me} is CONNECTED again, via {server}", "It continues with the same session.")
         else:
@@ -88,6 +102,9 @@ class LockHolders(Teller):
                     f"{counted(len(woken), 'client was', 'clients were').capitalize()} woken by a watch: "
                     f"{listed(sorted(woken))}."
                 )
+            if woken and new["node"] == "/lock" and (overtaken := self._paused_waiters()):
+                why = f"It gets there before {overtaken[0]}, which is paused and cannot react to its watch."
+            self._rejections.pop(me, None)
             token = "" if new["token"] is None else f" with token {new['token']}"
             said = say(f"{me} acquires the lock{token}", why)
             return turning(said, "takes", me, self._committed, major=True, why=bool(woken), times=8)
@@ -95,6 +112,8 @@ class LockHolders(Teller):
             self._woken = list(dict.fromkeys([*self._woken, me]))
             return say(f"{me} wakes up", f"Its watch on `{old['watches'][0]}` has fired.")
         if new["job"] == "leaving" and old["job"] == "working":
+            if rejection := self._rejections.pop(me, None):
+                return turning(say(f"{me} is fenced off and gives up", rejection), "fenced", me, major=True, why=True)
             does = "has finished" if new["written"] == new["lines"] else "gives up"
             return turning(say(f"{me} {does} its job", "It asks to delete its node."), "ends", me, times=8)
         if new["watches"] and not old["watches"]:
@@ -105,9 +124,14 @@ class LockHolders(Teller):
             return say(f"{me} tries {new['server']}", f"It could not connect to {old['server']}.")
         return SILENT
 
+    def _paused_waiters(self) -> list[str]:
+        clients = (self.scene.nodes[name] for name in self.scene.clients)
+        return [client.id for client in clients if client.status == "paused" and client.state["watches"]]
+
     def _line(self, lines: list[State], highest: int | None) -> Said:
         client, text, token = (lines[-1][field] for field in ("client", "text", "token"))
         if not lines[-1]["stored"]:
+            self._rejections[client] = f"The file rejected its token {token}, having already seen token {highest}."
             said = say(
                 f"The file rejects {text} from {client}", f"Its token is {token}, and the file has seen {highest}."
             )
@@ -117,6 +141,8 @@ class LockHolders(Teller):
             if token is None
             else f"The file has not seen a token higher than {token}."
         )
+        if not self._has_session(client):
+            why = f"It cannot know that {client}'s session has expired."
         return say(f"The file stores {text} from {client}", why)
 
     def tell_situation(self) -> str | None:

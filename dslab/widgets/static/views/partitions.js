@@ -30,19 +30,24 @@ function createPartitionsView(ctx) {
   const pages = new Map();
   /** @type {WeakMap<object, ReturnType<typeof orderStyle> & {events: Map<string, number[]>}>} */
   const runs = new WeakMap();
-  const view = insetView(ctx, "ds-topics", (frame) => topicsAt(frame, spec, wholeRun().events), draw);
+  /** @param {import("../stage/types.js").Frame} frame */
+  const read = (frame) => ({ ...topicsAt(frame, spec, wholeRun().events), isCalm: store.calm });
+  const view = insetView(ctx, "ds-topics", read, draw);
+  const consumers = Object.values(spec.shown_as ?? {}).filter((words) => words.includes("consumer"));
+  view.el.classList.toggle("has-one-consumer", consumers.length === 1);
 
   function wholeRun() {
     if (!runs.has(store.trace)) runs.set(store.trace, { ...orderStyle(ctx), events: workEvents(store.trace) });
     return runs.get(store.trace);
   }
 
-  /** @param {Topics} topics */
-  function draw({ partitions, work, database }) {
+  /** @param {Topics & {isCalm: boolean}} topics */
+  function draw({ partitions, work, database, isCalm }) {
     if (!partitions.length) return [[h(doc, "p", { class: "ds-quiet" }, "There is no topic yet.")], []];
     if (store.playing) pages.clear();
-    const { colourOf, width } = wholeRun();
-    const room = Math.max(3, Math.floor((view.el.clientWidth / designPixel(view.el) - BESIDE_ORDERS) / width));
+    const { colourOf, width, longest } = wholeRun();
+    const fitting = Math.floor((view.el.clientWidth / designPixel(view.el) - BESIDE_ORDERS) / width);
+    const room = Math.max(3, isCalm ? Math.min(fitting, longest + 1) : fitting);
     const isFolded = partitions.length > 1 && partitions.flatMap(({ replicas }) => replicas).length > UNFOLDED_REPLICAS;
     const tables = partitions.map((partition) => {
       const { name } = partition;
@@ -69,7 +74,8 @@ function createPartitionsView(ctx) {
 }
 
 /**
- * The width and the colours of entries, which hold for a whole run. An entry without a key has its epoch's colour.
+ * The width and the colours of entries, and the length of the longest log, which hold for a whole run.
+ * An entry without a key has its epoch's colour.
  * @param {Context} ctx
  */
 function orderStyle({ store: { trace }, spec }) {
@@ -83,7 +89,8 @@ function orderStyle({ store: { trace }, spec }) {
   const widest = texts.reduce((most, text) => Math.max(most, boldWidth(text) + ORDER_WIDTH.padding), least);
   /** @type {(entry: KafkaEntry) => number} */
   const colourOf = ({ key, epoch }) => (key ? valueTint(trace, key) || keys.indexOf(key) + 1 : epoch + 1);
-  return { colourOf, width: Math.min(ORDER_WIDTH.most, widest) };
+  const longest = Math.max(0, ...partitions.flatMap(({ replicas }) => replicas.map(({ log }) => log.length)));
+  return { colourOf, width: Math.min(ORDER_WIDTH.most, widest), longest };
 }
 
 /**
@@ -99,7 +106,8 @@ function shippedList(doc, work, colourOf) {
       "data-news": event,
     };
     const key = shown.length > WORK_WITH_KEYS ? unseen(doc, `${entry.key} `) : `${entry.key} `;
-    return h(doc, "li", look, key, entry.value, isRepeated && h(doc, "b", {}, " again"));
+    const keyLabel = h(doc, "span", { class: "ds-shipped-key" }, key);
+    return h(doc, "li", look, keyLabel, entry.value, isRepeated && h(doc, "b", {}, " again"));
   });
   return titledList(doc, "Shipped", items, work.length);
 }

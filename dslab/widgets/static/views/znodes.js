@@ -181,7 +181,7 @@ function sessionCard(ctx, { id, server, state, holding, isOpen, wakeups }, isCro
         {},
         h(doc, "b", {}, id),
         holding && [emblemIcon(doc, "lock"), unseen(doc, " believes that it holds the lock,")],
-        h(doc, "small", aside, ` ${where} `),
+        h(doc, "small", { ...aside, "data-routine": !isTroubled && "" }, ` ${where} `),
       ),
       h(doc, "i", { "data-mark": "session" }),
       h(doc, "small", aside),

@@ -44,7 +44,7 @@ from dslab.lessons.zookeeper import lessons, recipes
 # 3. Click c2 and choose *Resume*. What happens to the file?
 
 # %% name="frees-predict" tags=["predict"] done=["did('restart', 'c1') then c1.job == 'waiting' and c1.state == 'CONNECTED'", "did('pause', 'c2') then c1.holding and c2.holding and c1.written >= 1", "did('resume', 'c2') then violated()"] fold=true targets=["c1; *Request*", "c2", "c2"]
-Lab(**scenes.crashed_holder(), predict=Prediction(**questions.SESSION_RUNS_OUT))
+Lab(**scenes.crashed_holder(), tab="Tree", predict=Prediction(**questions.SESSION_RUNS_OUT))
 
 # %% [markdown] name="frees-predict-answer" tags=["predict"]
 # <details><summary>What happened?</summary>

@@ -29,7 +29,7 @@ from dslab.lessons.zookeeper.recipes import wait_for_turn
 # 1. Press *Heal*. What does c1 learn?
 
 # %% name="ensemble-follower" tags=["predict"] done=["did('heal') then c1.job == 'idle' and c1.state == 'CONNECTED'"] fold=true targets=["*Heal*"]
-Lab(**scenes.cut_off_follower(), predict=Prediction(**questions.CUT_OFF_FOLLOWER))
+Lab(**scenes.cut_off_follower(), tab="Tree", predict=Prediction(**questions.CUT_OFF_FOLLOWER))
 
 # %% [markdown] name="ensemble-cut-task" tags=["play"]
 # ### Break it
@@ -38,11 +38,10 @@ Lab(**scenes.cut_off_follower(), predict=Prediction(**questions.CUT_OFF_FOLLOWER
 #
 # 1. Press *Partition*, click z3 and c1, and press *Cut 4 links*. Are there ever two padlocks?
 # 2. Press *Start over*. Click z3 and choose *Crash*, and then z2 too. Does c1's session expire?
-# 3. Write `at="z1", fencing=True` and run the cell. Repeat step 1 with z1 in place of z3. What difference do the tokens
-#    make?
+# 3. Write `at="z1", fencing=True` and run the cell. Repeat step 1 with z1. What do the tokens change?
 
 # %% name="ensemble-cut" tags=["play"] done=["did('partition') then z3.role == 'looking' then c2.holding and c1.state == 'SUSPENDED'", "had('crash', 'z3') and had('crash', 'z2') then wait 700", "did('partition') then c1.holding and c2.holding and c2.token == 1 then c1.job == 'leaving'"] targets=["*Partition*; z3; c1; *Cut 4 links*", "*Start over*; z3; z2", ""]
-model = Lab(**scenes.holder(at="z3", fencing=False))
+model = Lab(**scenes.holder(at="z3", fencing=False), tab="Tree")
 model
 
 # %% [markdown] name="ensemble-cut-answer" tags=["play"]

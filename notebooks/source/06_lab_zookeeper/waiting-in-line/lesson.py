@@ -35,7 +35,7 @@ from dslab.lessons.zookeeper import herd, lessons
 # 2. Press *Start over*. Click c3 and choose *Pause*. The others overtake it.
 
 # %% name="line-predict" tags=["predict"] done=["did('crash', 'c1' where state.holding) then c2.wakeups >= 1 and c3.wakeups >= 1 and c4.wakeups >= 1 and c5.wakeups >= 1", "did('pause', 'c3') then c3.job == 'waiting' and c4.written >= 1 and c5.written >= 1"] fold=true targets=["*Start over*; c1", "*Start over*; c3"]
-Lab(**scenes.herd(), predict=Prediction(**questions.HERD_WAKES))
+Lab(**scenes.herd(), tab="Tree", predict=Prediction(**questions.HERD_WAKES))
 
 # %% [markdown] name="line-break-task" tags=["play"]
 # ### Tell me when it changes

@@ -49,7 +49,7 @@ READER = {"group.id": "shop", "auto.offset.reset": "earliest", "enable.auto.comm
 # %% name="order-predict" tags=["predict"] done=["did('crash', 'b1') then 0 in b2.leads", "did('restart', 'b1') and not b1.registered then b1.registered then wait 300"] fold=true targets=["b1", "b1"]
 scene = scenes.keys() | {"start": 1150}
 scene["schedule"] = [*scene["schedule"], at(1200, "resume", node="c1")]
-Lab(**scene, predict=Prediction(**questions.KEYS_IN_MODEL))
+Lab(**scene, tab="Partitions", predict=Prediction(**questions.KEYS_IN_MODEL))
 
 # %% [markdown] name="order-predict-answer" tags=["predict"]
 # <details><summary>What happened?</summary>

@@ -36,7 +36,7 @@ except ImportError as missing:
 # 1. Press *Heal*. How does b1's log change?
 
 # %% name="broker-predict" tags=["predict"] done=["did('heal') then b1.leads == [] then wait 500"] fold=true targets=["*Heal*"]
-Lab(**scenes.cut_off_leader(), predict=Prediction(**questions.LEADER_IN_MODEL))
+Lab(**scenes.cut_off_leader(), tab="Partitions", predict=Prediction(**questions.LEADER_IN_MODEL))
 
 # %% [markdown] name="broker-break-task" tags=["play"]
 # ### Break it
@@ -57,7 +57,7 @@ Lab(**scenes.cut_off_leader(), predict=Prediction(**questions.LEADER_IN_MODEL))
 # 3. Write `acks=1` and run the cell. Repeat step 1, or lose an order through other faults.
 
 # %% name="broker-cut" tags=["play"] done=["did('partition') then b1.leads == [0] and b2.leads == [0] then wait 300", "did('heal') and b2.leads == [0] then b1.leads == [] then wait 400", "violated()"] targets=["b1", "*Heal*", ""]
-model = Lab(**scenes.leader(acks="all"))
+model = Lab(**scenes.leader(acks="all"), tab="Partitions")
 model
 
 # %% [markdown] name="broker-unclean-task" tags=["explain"]

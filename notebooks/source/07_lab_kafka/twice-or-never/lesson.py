@@ -48,12 +48,12 @@ def next_message(consumer):
 # message to read. In this model, a consumer ships one order and then commits.
 #
 # 1. Click c2 and choose *Restart*. It is assigned a partition again.
-# 2. Click c1 and choose *Pause*. Watch c2 take over, as it would after a crash.
+# 2. Click c1 and choose *Pause*. Watch c2 take over.
 
 # %% name="twice-predict" tags=["predict"] done=["did('restart', 'c2') and c2.assigned == [] then c2.assigned == [1]", "did('pause', 'c1') then c2.assigned == [0, 1]"] fold=true targets=["c2", "c1"]
 scene = scenes.group()
 scene["schedule"] = [*scene["schedule"], at(450, "crash", node="c2")]
-Lab(**scene, predict=Prediction(**questions.GROUP_IN_MODEL))
+Lab(**scene, tab="Partitions", predict=Prediction(**questions.GROUP_IN_MODEL))
 
 # %% [markdown] name="twice-group-task" tags=["explain"]
 # ### Consumers share the work

@@ -27,7 +27,7 @@ export function partitionTable(ctx, partition, look) {
   const { offsets, end, hasEarlier, hasLater } = offsetWindow(partition, look.room, look.pages);
   const title = /^\d+$/.test(name) ? `partition ${name}` : name;
   const shown = replicas.filter((replica) => {
-    const standsOut = replica === main || replica.leads || replica.id === store.selection?.id;
+    const standsOut = replica === main || replica.leads || (!store.calm && replica.id === store.selection?.id);
     return !look.isFolded || standsOut || replica.log.some((entry, at) => divergesFromLeader(partition, entry, at));
   });
   /** @type {(step: number, word: string, sign: string) => HTMLElement} */
@@ -53,7 +53,7 @@ export function partitionTable(ctx, partition, look) {
   return h(
     doc,
     "table",
-    { class: "ds-partition", "aria-label": title },
+    { class: `ds-partition${look.isFolded ? " is-folded" : ""}`, "aria-label": title },
     h(
       doc,
       "thead",
