@@ -236,7 +236,7 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
     told = told_of_liars("TWO_LIARS")
     wanted = [
         "n1 lies only to n4",
-        "n1 assigns sequence number 1 to `c1.1 x=1`",
+        "n1 assigns sequence number 1 to `x=1`",
         "n4 accepts `y=2` at sequence number 1",
         "n4 contradicts n3 about sequence number 1",
         "n3 is prepared for sequence number 1",
