@@ -226,6 +226,8 @@ def test_verdicts_are_told_without_the_words_of_the_red_sentence():
         (("n2 stops waiting, and aborts", ""), "n2 has aborted", "n2 stops waiting / "),
         (("n1 gets a retry", "It adds 5. The counter is `20`."), "the counter is 20", "n1 gets a retry / It adds 5."),
         (("Ada writes “tea, and milk”", ""), "milk is lost", "Ada writes “tea, and milk” / "),
+        (("w1 writes", "The line goes into the file `out`."), "the file out has a line twice", "w1 writes / "),
+        (("n1 merges `a` with `b` into `c`", ""), "the cart is c", "n1 merges `a` with `b` / "),
     ],
 )
 def test_a_failure_keeps_its_cause_and_leaves_its_result_to_the_red_sentence(said, red, left):

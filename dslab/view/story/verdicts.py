@@ -10,7 +10,8 @@ from ..words import Said, plain_text, say
 from .general import GENERAL
 
 FILLERS = re.compile(r"\b(a|an|and|as|at|both|but|from|goes|had|has|into|is|it|its|now|of|s|that|the|to|was)\b")
-SECOND_CLAUSE = re.compile(r"(, and | into )[^,]*?(?=\.?$)")
+# A sentence is still whole without its second clause, or without the result in "merges `a` with `b` into `c`".
+SECOND_CLAUSE = re.compile(r"(, and |(?<=`) into `)[^,]*?(?=\.?$)")
 GOAL = "(goal)"  # the kind of a turning point whose reason is that a goal is reached
 OF_A_PROOF = re.compile(r"(Step|Lemma) [\d.]+")  # the titles that the course gives to the lines of its proofs
 
