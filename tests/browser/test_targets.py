@@ -44,6 +44,7 @@ def test_the_key_focuses_a_described_arrow(page):
     arrow = message_on_lanes(page, "n3", "n2")
     expect(arrow).to_be_focused()
     expect(arrow).to_have_accessible_description(
+        "in transit from 10 to 20 ms. "
         "Marked for this step: the message from n3 to n2. It should arrive below “timer” at n2."
     )
 

@@ -30,8 +30,8 @@ function standingFailure({ branch, cursor, playing }, sumsUp) {
   const past = violationsOf(branch).filter(({ event, time_us }) => event <= cursor.event && time_us <= cursor.time_us);
   const failure = past.sort((a, b) => a.event - b.event).at(-1);
   if (!failure || failure.event === cursor.event) return failure;
-  const isSince = ({ at }) => failure.time_us < 1000 * at && 1000 * at <= cursor.time_us;
-  const hasMovedOn = branch.actions?.some((action) => action.do !== "request" && isSince(action));
+  const isSince = (/** @type {number} */ us) => failure.time_us < us && us <= cursor.time_us;
+  const hasMovedOn = branch.actions?.some((action) => action.do !== "request" && isSince(1000 * action.at));
   return sumsUp && !playing && !hasMovedOn ? failure : undefined;
 }
 

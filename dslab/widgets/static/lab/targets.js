@@ -100,6 +100,17 @@ export function createTargets(ctx, root, stage) {
   }
 
   /**
+   * The mark's description hides the one that its target has, so it repeats that.
+   * @param {Event} event
+   */
+  function describeFocused({ target }) {
+    const focused = /** @type {Element} */ (target);
+    if (!shown || !focused.matches("[data-target]")) return;
+    const own = focused.getAttribute("aria-description")?.replace(/\.$/, "");
+    description.textContent = [own, describeTarget(shown)].filter(Boolean).join(". ");
+  }
+
+  /**
    * Buttons and the servers of a partition are used by a click, which is not yet an action.
    * @param {Event & {key?: string}} event
    */
@@ -113,9 +124,12 @@ export function createTargets(ctx, root, stage) {
 
   root.addEventListener("click", hearPress, true);
   root.addEventListener("keydown", hearPress, true);
+  root.addEventListener("focusin", describeFocused);
   root.addEventListener("dslab-step-shown", update);
   root.addEventListener("dslab-steps", (event) => {
-    task = /** @type {CustomEvent} */ (event).detail;
+    const { detail } = /** @type {CustomEvent} */ (event);
+    if (!detail.targets) return; // the server's extension may be older than the kernel's dslab
+    task = detail;
     actions = store.branch?.actions ?? [];
     used = task.targets.map(() => []);
     if (task.hasStartedOver && nextOf(task.shown())?.button === "Start over") used[task.shown()].push(null);
