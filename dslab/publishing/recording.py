@@ -21,6 +21,7 @@ from dslab.sim import DslabError
 from dslab.view.charts.picture import chart_picture, chart_words
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
+from dslab.widgets.lab import Lab
 from dslab.widgets.live import LiveLab
 from dslab.widgets.note import WIDGET
 from dslab.widgets.predict import Prediction
@@ -82,6 +83,8 @@ class Recording:
             if isinstance(widget, Switches):
                 failures = widget.text.run["failures"]
                 widget = widget if hasattr(widget.children[1], "export_html") else None
+            else:
+                _make_calm(widget)
             if isinstance(widget, HTML):
                 notes += [] if "<progress" in widget.value else [_text_of(widget.value)]
             elif widget:
@@ -93,6 +96,13 @@ class Recording:
         Path(path).write_text(json.dumps([printed.strip("\n"), notes, shown, self._prediction, failures]), "utf-8")
         for name in self._names.keys() - self._before:
             del self._names[name]
+
+
+def _make_calm(widget: Any) -> None:
+    """Makes labs calm unless their code says otherwise. In a notebook, their task or prediction would do that."""
+    for lab in getattr(widget, "children", [widget]):
+        if isinstance(lab, Lab):
+            lab.spec = {"details": False, **lab.spec}
 
 
 def _text_of(markup: str) -> str:

@@ -2,12 +2,14 @@
 
 import pytest
 
+from dslab import Lab, echo
 from dslab.authoring.cells import BuildError
 from dslab.authoring.parts import parts_in
 from dslab.authoring.pictures import picture
 from dslab.commands.environment import SetupError
 from dslab.commands.main import main
 from dslab.publishing.plans import plan_of
+from dslab.publishing.recording import _make_calm
 from dslab.publishing.runs import jobs_of, record
 from dslab.publishing.tools import REVEAL_SHA256, unpack
 from tests.publishing.conftest import in_one_file
@@ -103,3 +105,10 @@ def test_other_bytes_are_not_unpacked(tmp_path):
 @pytest.mark.slow
 def test_decks_draw_early_and_often_and_notebooks_have_their_drawings(parts):
     assert [f"{number}: {fault}" for number, part in parts.items() for fault in faults_of(part)] == []
+
+
+def test_a_published_lab_is_calm_unless_its_code_asks_for_details():
+    for given, published in (None, False), (True, True):
+        lab = Lab(echo.cluster(), until=9, details=given)
+        _make_calm(lab)
+        assert lab.spec["details"] is published
