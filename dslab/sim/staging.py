@@ -66,6 +66,7 @@ def staging_of(*classes: type, system: object = None) -> Staging:
             given = {name: value for name, value in declared._asdict().items() if value is not None}
             given["labels"] = {**(merged.labels or {}), **(declared.labels or {})}
             given["tints"] = {**(merged.tints or {}), **(declared.tints or {})}
+            given["captions"] = {**(merged.captions or {}), **(declared.captions or {})}
             for name in LANE_FILTERS:
                 given[name] = (*(getattr(merged, name) or ()), *given.get(name, ()))
             merged = merged._replace(**given)

@@ -176,7 +176,7 @@ def node_wording(system: System) -> Wording:
 
 
 def _captions(classes: Mapping[str, type[Node]], system: System | None) -> dict[str, list[str]]:
-    """Reads each node's caption. A node without one gets that which the system has staged for it, if any."""
+    """Reads each node's caption. A node whose class has none gets the one in `Staging.captions`, if any."""
     staged = staging_of(*dict.fromkeys(classes.values()), system=system).captions or {}
     return {node: _texts(texts) for node, texts in staged.items() if node in classes} | _of_nodes(classes, "caption")
 
