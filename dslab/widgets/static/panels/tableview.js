@@ -52,7 +52,15 @@ export function createTableView(ctx, handlers) {
     );
   const [servers, clients, flying] = [grid(), grid(), grid()];
   const none = h(doc, "p", { class: "ds-quiet" }, "No message is in transit.");
-  const el = h(doc, "div", { class: "ds-tables", role: "region", "aria-label": "Table view" }, servers, clients, flying, none);
+  const el = h(
+    doc,
+    "div",
+    { class: "ds-tables", role: "region", "aria-label": "Table view" },
+    servers,
+    clients,
+    flying,
+    none,
+  );
   /** @type {(kind: string, id: string | number) => HTMLElement} */
   const headOf = (kind, id) => [...el.querySelectorAll("th")].find(({ dataset }) => dataset[kind] === String(id));
   /** @type {Parameters<Stage["update"]>[0]} */

@@ -92,7 +92,9 @@ function placeRingLabels(ring, labels, boxes) {
   const keys = ring.keys.map((key) => ({
     part: key.position / model.size,
     // A lookup's sentences speak of the key's position.
-    text: shortKeyName(key.name) + (key.position === ring.key && !room.ids ? ` at ${keyText(key.position, model.bits)}` : ""),
+    text:
+      shortKeyName(key.name) +
+      (key.position === ring.key && !room.ids ? ` at ${keyText(key.position, model.bits)}` : ""),
     shorter: [shortKeyName(key.name)],
     strong: key.position === ring.key,
     clear: 10,
