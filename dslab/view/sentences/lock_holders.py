@@ -84,7 +84,7 @@ class LockHolders(Teller):
             )
             said = say(f"{me} is SUSPENDED{' and stops writing' if worked else ''}", why)
         elif new["state"] == "LOST":
-            then = "It stops and asks for a new session." if worked else "It asks for a new session."
+            then = f"{me} {'stops and ' if worked else ''}asks for a new session."
             why = "" if self._has_session(me) else "The leader got no ping in time. "
             said = say(f"{me} learns that its session is LOST", why + then)
         elif old["state"] == "SUSPENDED":
