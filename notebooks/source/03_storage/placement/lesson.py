@@ -19,8 +19,8 @@ Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to
     title="Where is blues?")
 
 # %% [markdown] name="placement-pseudocode-task" tags=["explain"]
-# Here, seven servers share five keys. In this part you will write the rule that solved last.fm's problem. You will build
-# such a ring step by step, including the numbered shortcuts across it, which are called fingers.
+# Here, seven servers share five keys. In this part you will write the rule that solved last.fm's problem. You will
+# build such a ring step by step, including the numbered shortcuts across it, which are called fingers.
 #
 # ### A table in one program
 #
