@@ -169,6 +169,7 @@ class LiveLab(Lab):
             "predict": self._predict.spec() if self._predict else None,
             "recorded": OBSERVED,
             "beside": None,
+            "details": True,  # lessons and slides point to its view, which no cell could name
             "pictures": [CLUSTER],
             "picture": CLUSTER,
             "live": self._liveness(),
