@@ -44,7 +44,7 @@ def test_a_students_coordinator_gets_a_caption_unless_it_has_its_own():
 
 
 def test_the_story_names_an_outage_only_if_there_was_one():
-    assert "had to be reassigned while w3 was paused" in story(PAUSE)
+    assert "were reassigned while w3 was paused" in story(PAUSE)
     assert "both executions produced the same lines" in story(PAUSE)
     lost_task = story([at(0, "drop_next", source="coordinator", target="w1")])
-    assert "m1 is reassigned" in lost_task and "had to be reassigned while" not in lost_task
+    assert "m1 is reassigned" in lost_task and "reassigned while" not in lost_task

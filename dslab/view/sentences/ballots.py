@@ -43,7 +43,9 @@ class Ballots(Teller):
             if is_below(ballot, old.get("promised")):
                 return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
             witness, reported = self.reports.get(named(ballot), (None, fields.get("accepted_value")))
-            if reported != fields.get("accepted_value"):
+            asked = {} if event.message is None else self.reading.messages[event.message].fields
+            # A faulty acceptor may store something other than what was proposed.
+            if reported != fields.get("accepted_value") == asked.get("value"):
                 proposer = self.facts.sender(event) or node.id
                 said = say(headline, f"{proposer} proposed `{value}` even though {witness}'s promise reported "
                                      f"`{brief(reported)}`.")

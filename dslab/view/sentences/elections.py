@@ -21,6 +21,7 @@ class Elections(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.votes_given: dict[tuple[str, int], tuple[int, Any]] = {}     # voter and term -> event and candidate
+        self.terms_won: set[int] = set()
         self.stood_us: dict[str, int] = {}        # when each server last stood for election
         self.elected: NodeScene | None = None     # the newest leader, until all servers that it reaches know it
 
@@ -30,6 +31,7 @@ class Elections(Teller):
         if node.fields.get("voted_for") is not None:
             self.votes_given.setdefault((node.id, node.term), (event.id, node.fields["voted_for"]))
         if now in LEADING and was not in LEADING:
+            self.terms_won.add(node.term)
             has_too_few = "votes" in old and 2 * (granted(old["votes"]) + 1) <= len(self.scene.voters_of(node.id))
             return turning(self._wins(event, node, old), "wins", node.id, node.era, major=True, why=has_too_few)
         if now in ASKING and was not in ASKING:
@@ -308,6 +310,8 @@ class Elections(Teller):
 
     def _was_split(self, term: int, voters: list[str]) -> bool:
         """Whether everybody has voted in a term, and nobody got a majority."""
+        if term in self.terms_won:      # faulty servers may have voted twice
+            return False
         votes = Counter(self.votes_given[name, term][1] for name in voters if (name, term) in self.votes_given)
         return votes.total() == len(voters) > 1 and 2 * max(votes.values()) <= len(voters)
 

@@ -88,7 +88,9 @@ class Tasks(Teller):
         file = str(m.fields["to"])
         old, new = self.facts.state_before.get(m.target, {}).get(file), self.scene.nodes[m.target].state.get(file)
         reason = said[1]
-        if old and old == new:
+        if old and old == new and m.fields["file"] not in self.facts.state_before[m.target].get("temporary", ()):
+            reason = f"{file} stays the same."  # this request is a copy or a retry, so nothing ran twice
+        elif old and old == new:
             reason = f"{file} stays the same, because both executions produced the same lines."
         elif old:
             reason = f"{file} already existed, and it changes."
@@ -100,7 +102,8 @@ class Tasks(Teller):
         outage = next(iter(self._outages)) if len(self._outages) == 1 else None
         if outage is None or len(self._repeated) > 4:
             return None
-        return f"{listed(list(self._repeated))} had to be reassigned while {outage.replace(' is ', ' was ')}."
+        verb = "were" if len(self._repeated) > 1 else "was"
+        return f"{listed(list(self._repeated))} {verb} reassigned while {outage.replace(' is ', ' was ')}."
 
     def _hand_out(self, task: str, worker: str) -> Said:
         previous, self._workers[task] = self._workers.get(task), worker

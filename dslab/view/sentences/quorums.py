@@ -192,7 +192,10 @@ class Quorums(Teller):
         if name == "writes":
             self.quorums[write] = _names(call.get("acks"))
         elif value.endswith("siblings"):
-            self.results[request] = f"The store kept concurrent writes as {value}, which the client merges."
+            # A student's store may also keep a sibling that another one has replaced.
+            is_stale = any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(call["value"], 2))
+            kept = value if is_stale else f"concurrent writes as {value}"
+            self.results[request] = f"The store kept {kept}, which the client merges."
         elif write in self.overwritten:
             self.results[request] = self.overwritten[write]
 

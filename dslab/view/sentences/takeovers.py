@@ -18,6 +18,7 @@ class Takeovers(SoleTeller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self._outlasted_crash: set[tuple[str, int]] = set()  # the requests that were waiting when the backup restarted
+        self._misread_pause = False  # the backup took over while the primary was paused
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
@@ -49,6 +50,7 @@ class Takeovers(SoleTeller):
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said and event.node in self.nodes and event.detail == "silence":
+            self._misread_pause = self.scene.nodes[self.nodes[0]].status == "paused"
             return turning(say(f"{event.node} times out and takes over as the primary", said[1]), "takes over",
                            major=True, why=True)
         if len(self.nodes) != 2:
@@ -56,7 +58,7 @@ class Takeovers(SoleTeller):
         first, backup = (self.scene.nodes[name] for name in self.nodes)
         if event.kind == "resume" and event.node == first.id and first.leads and backup.leads:
             said = say(f"{first.id} resumes, unaware that {backup.id} took over",
-                       f"{backup.id} could not tell a pause from a crash.")
+                       f"{backup.id} could not tell a pause from a crash." if self._misread_pause else "")
             return turning(said, "resumes replaced", major=True, why=True)
         if event.kind == "restart" and event.node == backup.id:
             self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}

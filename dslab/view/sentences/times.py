@@ -21,7 +21,7 @@ class Times(Teller):
         self._mistake: str | None = None
         self._replies = 0
         self._has_news = False                  # a reply has come since the last interval
-        self._server_error_ms = 0               # of its clock, when it last replied
+        self._server_error_ms = 0               # of its clock, in the last reply that arrived
         self._excesses_us: list[int] = []       # by which each query took longer than its reply
 
     def tell_event(self, event: Event) -> Said | None:
@@ -34,12 +34,13 @@ class Times(Teller):
             does, name = ("receives a query", "t2") if event.kind == "deliver" else ("replies", "t3")
             clock, time = state.get("clock"), event.time_us / 1000
             wrong = isinstance(clock, int | float) and abs(clock - time) >= 1
-            if event.kind == "timer" and isinstance(clock, int | float):
-                self._server_error_ms = round(clock - time)
             truth = f", but the true time is {time:.0f}" if wrong else ""
             said = say(f"The server {does}", f"Its clock shows {name} = {_ms(clock)}{truth}.")
             return turning(said, "wrong server", why=True) if wrong else said
         if event.kind == "deliver":
+            reply = self.reading.messages[event.message or 0]
+            if isinstance(t3 := reply.fields.get("t3"), int | float):
+                self._server_error_ms = round(t3 - reply.sent_us / 1000)
             return self._time_reply(event, state)
         if event.kind == "start":
             return None
@@ -124,7 +125,9 @@ class Times(Teller):
                   else "No new reply has arrived, and the clock may have drifted.")
         self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
-        if not holds and (error := self._server_error_ms):
+        # The server explains a miss only if its error is in the same direction, and large enough.
+        error = self._server_error_ms
+        if 0 < display[0] - time <= error or error <= display[1] - time < 0:
             said = say(f"The server's clock was {abs(error)} ms {'ahead' if error > 0 else 'behind'}",
                        "The client trusted its reply.")
         if before is None or not holds:
