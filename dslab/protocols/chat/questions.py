@@ -16,7 +16,7 @@ SLOW_CLOCK: dict[str, Any] = {
         ("others", "Only Ada and Cem. Ben saw the question first.",
          "Ben also sorts by the times in the messages, and the question carries the time from Ada's clock."),
         ("all", "All three. They sort in the same way.",
-         "By Ben's slow clock, he answered 110 ms before Ada asked, so every window is wrong."),
+         "Ben's slow clock dates his answer 110 ms before Ada's question, so every window is wrong."),
     ],
     "right": "all",
     "reveal": 240, "shuffle": True,

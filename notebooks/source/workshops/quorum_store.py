@@ -54,7 +54,8 @@ from dslab.protocols.quorum import abd
 # %% name="quorum-predict-unknown" tags=["predict"] fold=true
 case = quorum.cases.UNKNOWN_WRITE
 Lab(quorum.cluster(3, clients=3, tries=1), seed=case.seed, schedule=case.schedule, until=case.until, start=890,
-    properties=[linearizable()], predict=Prediction(**quorum.questions.UNKNOWN_WRITE), title="A write that failed")
+    properties=[linearizable()], predict=Prediction(**quorum.questions.UNKNOWN_WRITE),
+    tab="Operations", title="A write that failed")
 
 # %% [markdown] name="versions-break-task" tags=["play"]
 # c2 first read 0 and later 1, although nobody wrote in between. "Failed" therefore means only that the client does not
@@ -359,7 +360,8 @@ from dslab.protocols.quorum import abd
 # %% name="quorum-predict-half-written" tags=["predict"] fold=true
 case = quorum.cases.HALF_WRITTEN
 Lab(quorum.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
-    properties=[linearizable()], predict=Prediction(**quorum.questions.HALF_WRITTEN), title="R + W > N")
+    properties=[linearizable()], predict=Prediction(**quorum.questions.HALF_WRITTEN),
+    tab="Operations", title="R + W > N")
 
 # %% [markdown] name="quorum-explain" tags=["explain"]
 # This store uses *read repair*: the *coordinator* (the replica that the client contacted) sends the result of a read to
@@ -513,7 +515,7 @@ dslab.judge_schedule("quorum-break-it", my_actions and [*dslab.quorum.cases.X_IS
 
 # %% name="goes-back-own" tags=["play"] fold=true
 Lab(quorum.cluster(3, clients=3, latency=10, disk=0).expecting(linearizable()), seed=1,
-    schedule=[*quorum.cases.X_IS_ZERO, *my_actions], until=600, start=150, title="Your attack")
+    schedule=[*quorum.cases.X_IS_ZERO, *my_actions], until=600, start=150, tab="Operations", title="Your attack")
 
 # %% [markdown] name="goes-back-hint" tags=["play"]
 # <details><summary>A hint</summary>
@@ -560,13 +562,13 @@ class Reading(Writing):
 #
 # ![](../03_storage/quorum/by-version.svg)
 #
-# Here is the run from the previous part, this time with write-back. Press play, then open the *Operations* tab. c3
+# Here is the run from the previous part, this time with write-back. Press play and watch the *Operations* tab. c3
 # still gets 0. Why is that now correct?
 
 # %% name="quorum-play-abd" tags=["play"] fold=true
 case = quorum.cases.HALF_WRITTEN
 Lab(abd.cluster(3, clients=3), seed=case.seed, schedule=case.schedule, until=case.until, start=233,
-    properties=[linearizable()], picture="Cluster", title="The reader writes back")
+    properties=[linearizable()], picture="Cluster", tab="Operations", title="The reader writes back")
 
 # %% [markdown] name="write-back-predict-task" tags=["predict"]
 # <details><summary>Answer</summary>
@@ -824,7 +826,8 @@ Lab(abd.cluster(3, clients=2, server=quorum.variants.Volatile), until=400, start
 # %% name="restart-predict" tags=["predict"] fold=true
 case = quorum.steps_cases.ASKED_AGAIN
 Lab(abd.cluster(3, clients=3, server=quorum.variants.EveryTryIsNew), schedule=case.schedule, until=600, start=240,
-    properties=[linearizable()], predict=Prediction(**workshop_questions.ASKED_AGAIN), title="A retry after a restart")
+    properties=[linearizable()], predict=Prediction(**workshop_questions.ASKED_AGAIN),
+    tab="Operations", title="A retry after a restart")
 
 # %% [markdown] name="quorum-restart-statement" tags=["exercise"]
 # A retry is safe if it gets the same version as the first attempt (R2), because replicas that have a newer version then
@@ -949,7 +952,7 @@ dslab.verify("quorum-restart", Restarting, dslab.quorum.steps.restarting, like=d
 storm = quorum.storms.storm(seed=3)  # another seed gives other faults
 
 Lab(quorum.steps.restarting(Restarting, 3, clients=4), seed=storm.seed, schedule=storm.schedule, until=storm.until,
-    properties=[linearizable()], picture="Cluster", title="Your store")
+    properties=[linearizable()], picture="Cluster", tab="Operations", title="Your store")
 
 # %% [markdown] name="restart-own-answer" tags=["play"]
 # Does `counter` have to be durable?

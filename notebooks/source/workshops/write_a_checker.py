@@ -61,13 +61,13 @@ Lab(local_reads.cluster(3, server=local_reads.variants.AnswersCasItself, clients
 # Your missing comment violates the first rule. The stranger's page violates neither, but it does violate
 # linearizability, because your write had finished before the stranger's read began.
 #
-# Press play and open the *Operations* tab. c2 reads at n2, then at n3, and then at n2 again. Which of the two rules is
-# violated?
+# Press play and watch the *Operations* tab. c2 reads at n2, then at n3, and then at n2 again. Which of the two rules
+# is violated?
 
 # %% name="histories-predict-wanders" tags=["play"] fold=true
 case = local_reads.cases.WANDERS
 Lab(local_reads.cluster(3), seed=case.seed, schedule=case.schedule, until=case.until, start=230,
-    properties=[linearizable()], title="A client changes replicas")
+    properties=[linearizable()], tab="Operations", title="A client changes replicas")
 
 # %% [markdown] name="guarantees-pram-task" tags=["explain"]
 # <details><summary>Answer</summary>
@@ -370,7 +370,7 @@ from dslab.protocols.quorum import abd, workshop_cases, workshop_questions
 # %% name="next-predict" tags=["predict"] fold=true
 case = workshop_cases.OVERTAKEN_WRITE
 Lab(abd.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=100, properties=[linearizable()],
-    predict=Prediction(**workshop_questions.OVERTAKEN_WRITE), title="Two writes that overlap")
+    predict=Prediction(**workshop_questions.OVERTAKEN_WRITE), tab="Operations", title="Two writes that overlap")
 
 # %% [markdown] name="histories-explain-checker" tags=["explain"]
 # ### A search that can backtrack
@@ -558,7 +558,7 @@ print_search(history_from("c1 writes x=1 from 0 to 1\n" + crowd + "c1 reads x=2 
 # %% name="shortcut-predict" tags=["predict"] fold=true
 case = workshop_cases.NO_REPLY
 Lab(abd.cluster(3, clients=3), schedule=case.schedule, until=case.until, start=110, properties=[linearizable()],
-    predict=Prediction(**workshop_questions.NO_REPLY), title="A write without a reply")
+    predict=Prediction(**workshop_questions.NO_REPLY), tab="Operations", title="A write without a reply")
 
 # %% [markdown] name="shortcut-break-task" tags=["play"]
 # ### Break it

@@ -72,7 +72,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 #
 # 1. Play the run with one Byzantine server.
 # 2. Add `"n2"` to `byzantine` and run the cell. Press play and watch until n3 and n4 execute different requests.
-# 3. Follow the arrows to n3 and n4. Which servers form each one's quorum?
+# 3. Follow the arrows to n3 and n4. Which servers form each one's quorum, and which are in both?
 
 # %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""] targets=["*Play*", "", ""]
 byzantine = ["n1"]

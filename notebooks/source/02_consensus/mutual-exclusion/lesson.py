@@ -156,7 +156,8 @@ Lab(mutual_exclusion.steps.deferring(should_defer), until=700, title="Your lock"
 # `"BA"`?
 
 # %% name="mutex-two-locks" tags=["play"] done=["violated()"] targets=["*Play*"]
-Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), until=250, title="Two locks")
+Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), until=250, tab="Waiting",
+    title="Two locks")
 
 # %% [markdown] name="mutex-explain-deadlock" tags=["explain"]
 # Both locks work correctly and nothing has crashed, yet n1 is waiting for n2 and n2 is waiting for n1. This is a

@@ -19,8 +19,8 @@ Lab(chord.dht.ring(), seed=1, schedule=[at(2_010, "request", command="blues", to
     title="Where is blues?")
 
 # %% [markdown] name="placement-pseudocode-task" tags=["explain"]
-# Here, seven servers share five keys. In this part you will write the rule that solved last.fm's problem. You will
-# build such a ring step by step, including the numbered shortcuts across it, which are called fingers.
+# On the ring above, seven servers share five keys. In this part you will write the rule that solved last.fm's problem.
+# You will build such a ring step by step, including the numbered shortcuts across it, which are called fingers.
 #
 # ### A table in one program
 #
@@ -225,7 +225,7 @@ Lab(placement_steps.owning(owner, 3), schedule=[
 # Below, n2 looks up key 54. At each hop, the ring shows the numbered fingers of the server that is choosing: ✓ marks
 # the one it takes, and × marks those that overshoot the key.
 #
-# Press play and watch each server choose. To see a choice again, click its number on the ring.
+# Press play and watch each server choose. Once the lookup has ended, click a hop's number to see that choice again.
 
 # %% name="chord-play-lookup" tags=["play"] fold=true
 case = chord.steps.FAR
