@@ -92,11 +92,11 @@ export function createHeadLayer({ doc, store, spec }) {
   }
 
   /** @type {(fit: LaneFit, row: HeadRow, latest: LaneFit["layout"]["recalls"]) => void} */
-  function recall({ xOf }, row, latest) {
+  function recall({ xOf, width }, row, latest) {
     recalls.show(row, [latest, bottom], () =>
       latest.map(({ node, lines, tint, fault }) => {
-        const look = laneLook({ tint, style: fault ? "fault" : "" });
-        return s(doc, "g", { class: look, "data-of": node }, laneLines(doc, lines, xOf.get(node), bottom));
+        const look = laneLook({ tint, style: fault && node ? "fault" : "" });
+        return s(doc, "g", { class: look, "data-of": node }, laneLines(doc, lines, xOf.get(node) ?? width / 2, bottom));
       }),
     );
   }
