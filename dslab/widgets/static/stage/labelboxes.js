@@ -29,5 +29,8 @@ export function cutToWidth(text, width, widthOf = captionWidth) {
   return cutToLetters(text, letters);
 }
 
+/** @type {(x: number, y: number, w: number) => Box} One row of words around a point. */
+export const rowAround = (x, y, w) => ({ x: x - w / 2, y: y - LABEL_ROW / 2, w, h: LABEL_ROW });
+
 /** @type {(a: Box, b: Box) => boolean} */
 export const boxesMeet = (a, b) => a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h;

@@ -8,7 +8,7 @@ import { SVG_MESSAGES, SVG_NODES } from "./geometry.js";
 import { ECONOMIES, mergeParallel } from "./guard.js";
 import { createSvgMessages } from "./svgmessages.js";
 /** @import { Context } from "../shared/context.js" */
-/** @import { Box, Flight, Layout, Point, Scene, StageHandlers } from "./types.js" */
+/** @import { Flight, Layout, Point, Scene, StageHandlers } from "./types.js" */
 
 const CANVAS_HIT_PX = 12;
 const DROP_LINGER_US = 12_000;
@@ -20,11 +20,10 @@ const MOST_CHIPS_IN_A_CROWD = 12;
 /**
  * @param {Context} ctx
  * @param {Pick<StageHandlers, "openMessage">} handlers
- * @param {(id: string) => Box[]} captionBoxes
  */
-export function createMessageLayer(ctx, handlers, captionBoxes) {
+export function createMessageLayer(ctx, handlers) {
   const { store } = ctx;
-  const svg = createSvgMessages(ctx, handlers, captionBoxes);
+  const svg = createSvgMessages(ctx, handlers);
   const note = s(ctx.doc, "text", { class: "ds-t12 ds-s ds-halo ds-stage-note", "text-anchor": "end" });
   const canvas = createMessageCanvas(ctx);
   let bulk = false;
