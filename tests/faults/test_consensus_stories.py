@@ -122,7 +122,7 @@ RUNS = {
         pbft.cluster(5, clients=2),
         pbft.cases.ONE_MORE_NODE.schedule,
         400,
-        ["All correct replicas execute", "They gave up on the Byzantine n1 and made n2 their primary."],
+        ["All correct replicas execute", "n1's lie left #1 without a quorum, so n2 took over and made it a no-op."],
         ["No correct replica has executed a request."],
     ),
     "split vote": (

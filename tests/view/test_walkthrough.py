@@ -30,7 +30,7 @@ def test_a_write_is_appended_acknowledged_committed_and_applied():
         "n2 appends and acknowledges x=1",
         "n1 commits and applies x=1 / It has heard only from n2. With its own copy, that is a majority.",
         "n2 applies x=1",
-        "n3 catches up on y=2",
+        "n3 catches up on y=2 / The leader resends unacknowledged entries.",
         "applies x=1 and y=2",
     )
 
@@ -61,3 +61,11 @@ def test_only_the_story_differs_from_an_ordinary_server():
     assert list(plain.trace().events) == list(narrated.trace().events)
     assert "acknowledges" in story_of(narrated)
     assert "acknowledges" not in story_of(plain)
+
+
+@pytest.mark.slow
+def test_a_leader_without_a_committed_entry_is_traced_to_the_commit_that_only_counted():
+    lab = dict(course_labs("commit-break"))["commit-break"]
+    assert "by counting copies" not in story_of(lab)
+    lab.crash("n1", at=352)
+    assert "n1 committed x=1 by counting copies, without an entry from its own term." in story_of(lab)

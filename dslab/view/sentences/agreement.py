@@ -49,6 +49,10 @@ class ViewChanges(Teller):
 class Agreement(Teller):
     """Tells changes of `slots`: {number: {"digest", "prepares", "commits", "state"}}."""
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.lied_about: set[str] = set()     # the numbers for which the first primary has sent different requests
+
     @cached_property
     def _first_treason(self) -> int:
         """The event in which a replica first becomes a traitor; past the run if none does."""
@@ -97,6 +101,9 @@ class Agreement(Teller):
         headline = (f"{who} execute {', then '.join(requests)}", f"{who} execute the same requests")
         first, primary = self.scene.nodes[self.nodes[0]], last.state["primary"]
         if first.traitor and primary != first.id:
+            if order[0] == "null" and "1" in self.lied_about and last.term == 1:
+                why = f"{first.id}'s lie left #1 without a quorum, so {primary} took over and made it a `no-op`."
+                return say(headline, why)
             return say(headline, f"They gave up on the Byzantine {first.id} and made {primary} their primary.")
         least = min(len(_backers(slot, "commits")) for node in correct for slot in node.fields["slots"].values())
         return say(headline, f"Each has matching `Commit` messages from at least {_of(self.scene, least)}.")
@@ -111,6 +118,8 @@ class Agreement(Teller):
             return None
         digest, primary = slot["digest"], node.state["primary"]
         if kind == "contradicts" and self.scene.nodes[primary].traitor and got.source != primary and not got.forged:
+            if node.term == 0:
+                self.lied_about.add(str(got.fields["sequence"]))
             return f"The primary {primary} sent `{got.fields['digest']}` to {got.source} but `{digest}` to {node.id}."
         if kind == "prepared":
             backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)

@@ -22,6 +22,7 @@ class LogTurns(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.committed: dict[int, Any] = {}  # by index, the entry that was committed first
+        self.counted: dict[int, str] = {}  # by index, the leader that first committed it without an entry of its term
         self.stores: dict[int, tuple[str, Any]] = {}  # by index, the first server to apply it, and its store
         self.mismatched: set[str] = set()  # who has refused entries since its log last changed
         self.requests: dict[tuple[str, int], int] = {}  # by client and number, the index at which it was appended
@@ -94,12 +95,15 @@ class LogTurns(Teller):
         if index > node.base and index in self.committed and node.entry_at(index) != self.committed[index]:
             what = _command(self.committed[index])
             reason = f"It lacks the committed entry {index}."
+            headline = f"{me} wins term {{term:{node.term}}} without {what}"
             if "configuration" in node.fields:
                 voters = " ".join(self.scene.voters_of(me))
                 reason = f"It counts votes among `{voters}`."
             elif recency(node)[0] > term_of(self.committed[index]):
                 reason = f"Its last entry has a newer term than {what}."
-            headline = f"{me} wins term {{term:{node.term}}} without {what}"
+                if leader := self.counted.get(index):
+                    headline = f"{me} wins because its log ends in a newer term"
+                    reason = f"{leader} committed {what} by counting copies, without an entry from its own term."
             return _major((headline, said[0]), reason, "wins", me, node.era)
         for voter in self.scene.nodes.values():
             has_voted = voter.term == node.term and voter.fields.get("voted_for") == me
@@ -110,7 +114,7 @@ class LogTurns(Teller):
         return None
 
     def _commits(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
-        me, entries = node.id, []
+        me, entries, known = node.id, [], len(self.committed)
         last = min(node.committed, node.last_index)
         for index in range(max(index_of(old.get("commit_index")), node.base) + 1, last + 1):
             entries.append(node.entry_at(index))
@@ -132,6 +136,8 @@ class LogTurns(Teller):
         if not is_majority(held, self.scene) and not self.scene.configuration:
             return _major((f"{headline[0]} without a majority", *headline), f"{copies}.", "commits early")
         if 0 < term_of(entries[-1]) < node.term:
+            if last > known:
+                self.counted[last] = me
             return _major(
                 (f"{headline[0]} from an earlier term", *headline),
                 f"{copies.removesuffix(' it')} the entry, and the leader ignores its term.",

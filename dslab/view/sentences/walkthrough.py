@@ -47,7 +47,10 @@ class Walkthrough(Teller):
         if not appended:
             return say(f"{me} applies {done}", f"{me} learned of the commit from the leader's latest message.")
         was_behind = node.fields["last_applied"] > len(old["log"])  # an entry was committed without it
-        headline = f"{me} catches up on {new}" if was_behind else f"{me} appends and acknowledges {new}"
+        if was_behind:
+            how = "The leader resends unacknowledged entries."
+            return say(f"{me} catches up on {new}", (f"{how} {me} now applies {done}.", how))
+        headline = f"{me} appends and acknowledges {new}"
         if applied:
             return say(headline, f"It also learns what is committed, and applies {done}.")
         return say(headline, "It applies an entry only after learning that it is committed.")
