@@ -108,7 +108,8 @@ def test_play_stops_where_the_restarted_follower_catches_up(page):
     for step, gestures in enumerate(GESTURES["commit-write"][:4]):
         student.perform(step, gestures)
     assert not student.state().playing
-    assert "It also learns what is committed" in page.locator(".dslab-lab").inner_text()
+    assert "The leader resends unacknowledged entries" in page.locator(".dslab-lab").inner_text()
+    assert page.locator(".ds-cause text").all_text_contents() == ["y=2"]
 
 
 def press_until(page, key, focused):

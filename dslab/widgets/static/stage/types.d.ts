@@ -184,8 +184,8 @@ export interface Scene {
   readonly views: ReadonlyMap<string, NodeView>;
   /** The nodes that the sentence speaks of; known only among many. */
   readonly named: ReadonlySet<string>;
-  /** Where names, captions and the labels of links stand. Messages keep their words clear of them. */
-  words: Box[];
+  /** Where the cluster diagram has names, captions and labels. Messages keep their words clear of them. */
+  words?: Box[];
 }
 
 /** The logs under the servers, which the part "log" supplies. */

@@ -1,0 +1,105 @@
+// In a calm lab, the message that caused the latest turning point stays in the cluster diagram as a labelled arrow.
+// Thinner arrows show the rest of its round, such as the other votes of a quorum.
+
+import { s } from "../shared/format.js";
+import { messageLabel } from "./captions.js";
+import { CHIP_HEIGHT, messageWay } from "./flights.js";
+import { along, fix, headingAt, piecePath } from "./geometry.js";
+import { boldCaptionWidth, boxesMeet, rowAround } from "./labelboxes.js";
+import { messageTint, tintClasses } from "./tints.js";
+/** @import { Context } from "../shared/context.js" */
+/** @import { Turn } from "../time/story.js" */
+/** @import { Scene, Way } from "./types.js" */
+
+const LABEL_PLACES = [0.5, 0.35, 0.65]; // fractions of the way, best first
+const SHORTEST_ARROW = 62;
+const ROOMY_ARROW = 110; // a label would hide most of a shorter one
+const ROUND = { us: 30_000, messages: 60 }; // how far apart the messages of one round can be sent
+
+/** @param {Context} ctx */
+export function createCauseLayer({ doc, store }) {
+  const el = s(doc, "g", { class: "ds-cause", "aria-hidden": "true" });
+  const tag = s(doc, "g", { class: "ds-cause", "aria-hidden": "true" }); // lies above the messages, as captions do
+
+  /**
+   * Draws the arrows, and adds the label and the main arrow's head to the scene's words, so that no chip covers them.
+   * @param {Scene} scene
+   */
+  function draw(scene) {
+    el.replaceChildren();
+    tag.replaceChildren();
+    if (!store.calm || store.guided || store.asking || scene.layout.many) return;
+    const { trace } = store;
+    const k = causingMessage(store, scene.frame.event);
+    const label = k !== null && messageLabel(trace, k);
+    if (!label) return;
+    const ways = [k, ...restOfRound(trace, k, scene.frame.time_us)].flatMap((one) => openWay(trace, scene, one) ?? []);
+    const way = ways.find(({ length }) => length > ROOMY_ARROW) ?? ways[0];
+    if (!way) return;
+    const w = boldCaptionWidth(label) + 10;
+    const places = LABEL_PLACES.map((fraction) => along(way, fraction));
+    const at = places.find(({ x, y }) => !scene.words.some((other) => boxesMeet(rowAround(x, y, w), other)));
+    if (!at) return;
+
+    for (const layer of [el, tag]) layer.setAttribute("class", `ds-cause ${tintClasses(messageTint(trace, k))}`);
+    el.append(...ways.map((one) => arrow(one, one === way ? "" : "is-thin")));
+    tag.append(
+      s(doc, "rect", {
+        x: fix(at.x - w / 2),
+        y: fix(at.y - CHIP_HEIGHT / 2),
+        width: fix(w),
+        height: CHIP_HEIGHT,
+        rx: 4,
+      }),
+      s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.5), "text-anchor": "middle", class: "ds-t12 ds-b" }, label),
+    );
+    const tip = along(way, 1);
+    scene.words.push(rowAround(at.x, at.y, w), rowAround(tip.x, tip.y, 12));
+  }
+
+  /** @type {(way: Way, klass: string) => Element} */
+  function arrow(way, klass) {
+    const [{ x, y }, { ux, uy }] = [along(way, 1), headingAt(way, 1)];
+    const [left, right] = [5, -5].map((aside) => `${fix(x - 10 * ux - aside * uy)} ${fix(y - 10 * uy + aside * ux)}`);
+    return s(doc, "path", { d: `${piecePath(way, 0, 1)}M${left}L${fix(x)} ${fix(y)}L${right}`, class: klass });
+  }
+
+  return { el, tag, draw };
+}
+
+/**
+ * The message whose arrival is the latest turning point, apart from clients' results; null if that is no arrival.
+ * @param {Context["store"]} store
+ * @param {number} now
+ */
+function causingMessage({ trace, branch }, now) {
+  /** @type {Turn[]} */
+  const turns = branch?.story?.turns ?? [];
+  const turn = turns.findLast(({ event, major }) => event <= now && (major || trace.kind(event) !== "complete"));
+  return turn && trace.kind(turn.event) === "deliver" ? trace.message(turn.event) : null;
+}
+
+/**
+ * The messages that say the same as message `k`, were sent at about the same time, and have arrived by `us`.
+ * @type {(trace: any, k: number, us: number) => number[]}
+ */
+function restOfRound(trace, k, us) {
+  const { messages } = trace;
+  /** @param {number} one */
+  const content = (one) => `${messages.term(one)} ${messageLabel(trace, one)}`;
+  return Array.from({ length: 2 * ROUND.messages + 1 }, (_, i) => k - ROUND.messages + i)
+    .filter((one) => one !== k && one >= 0 && one < messages.count && messages.type(one) === messages.type(k))
+    .filter((one) => messages.fate(one) === "delivered" && messages.endUs(one) <= us)
+    .filter((one) => Math.abs(messages.sentUs(one) - messages.sentUs(k)) <= ROUND.us && content(one) === content(k));
+}
+
+/**
+ * The way of message `k`; null if there is no room for an arrow, or if it would cross a link that is now cut.
+ * @type {(trace: any, scene: Scene, k: number) => Way | null}
+ */
+function openWay({ messages }, { frame, layout }, k) {
+  const [from, to] = [messages.from(k), messages.to(k)];
+  if (from === to || !layout.places.has(from) || !layout.places.has(to) || frame.cut.has(`${from}>${to}`)) return null;
+  const way = messageWay(layout, from, to, 0);
+  return way.length < SHORTEST_ARROW ? null : way;
+}
