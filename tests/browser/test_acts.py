@@ -81,6 +81,7 @@ def test_a_client_takes_either_side_is_cut_off_and_reconnects(page: Page, pictur
     page.emulate_media(reduced_motion="reduce")
     if picture == "Ring":
         python = dict(course_labs("placement-own"))["placement-own"]
+        python.spec = python.spec | {"picture": "Ring"}
     else:
         python = Lab(System(echo.Server, nodes=3, clients=2), until=500, start=100, picture=picture)
     lab = opened(page, python)

@@ -125,6 +125,7 @@ def test_a_reader_who_never_presses_next_keeps_one_branch_and_sees_the_present_s
 
 def test_a_request_to_a_hash_ring_is_drawn_from_its_client_and_back(page: Page):
     show(page, dict(course_labs("placement-own"))["placement-own"])
+    page.get_by_role("button", name="Ring").click()
     drawn = set()
     for _ in range(6):
         page.locator("[data-control=step]").click()

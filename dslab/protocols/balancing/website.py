@@ -62,7 +62,7 @@ class WebServer(Server):
     shown_as = ("health_checks",)
     shows = ("load", "requests")
     caption = ("{load=0?}idle", "{load} queued")
-    tint = "{requests.0}"  # the request that it is working on
+    tint = "{load?}running"  # all have one colour, so that a server that has stopped stands out
 
     @property
     def requests(self) -> list[int]:
@@ -78,11 +78,10 @@ class CheckingBalancer(InTurn):
 
     shown_as = ("health_checks",)
     shows = ("used", "streaks")
-    caption = "balancer"
+    caption = ("uses {used}", "balancer")
     staging = Staging(
         picture="Cluster",
         labels={"Request": "#{number}", "Reply": ("{ok?}reply", "error")},
-        tints={"Request": "{number}", "Reply": "{number}"},
     )
 
     def on_start(self) -> None:

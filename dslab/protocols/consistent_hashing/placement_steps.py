@@ -18,6 +18,7 @@ from dslab.protocols.returned import small_inputs
 from dslab.sim import ClientReply, Network, Node, System, message, title, violation
 from dslab.sim.commands import WRITE_AND_READ, Commands
 from dslab.sim.feedback import Condition
+from dslab.sim.staging import Staging
 
 BITS = 8                         # positions are 0 to 255, so that one can count
 COPIES = {5: 2, 7: 4}            # by the number of nodes; 3 otherwise
@@ -241,6 +242,13 @@ def owning(answer, nodes=5, *, clients=1):
 
     class Placer(Server):
         """Asks the function for the one node."""
+
+        caption = ("{#keys=1?}stores {table} as key {keys}", "stores keys {keys}")
+        tint = "{table.-1}"
+        staging = Staging(
+            labels={"Put": "put {key}", "Kept": "stored", "Get": "get {key}", "Got": ("{value}", "not found")},
+            tints={"Put": "{value}", "Got": "{value}", "ClientReply": "{result}"},
+        )
 
         def place(self, position):
             node = answer(list(self.points), position)

@@ -37,7 +37,7 @@ TWO_LOGS = {
          "Two out of three servers are a majority, so n1 and n3 can elect a leader without n2.", "C32"),
     ],
     "right": "n3",
-    "reveal": 560, "shuffle": True,
+    "reveal": 519, "shuffle": True,
 }
 
 OLD_ENTRY = {

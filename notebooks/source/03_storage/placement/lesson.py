@@ -198,7 +198,7 @@ dslab.verify("ring-owner", owner, dslab.consistent_hashing.placement_steps.ownin
 Lab(placement_steps.owning(owner, 3), schedule=[
     at(10, "request", command="key1=value1", to="n2"),
     at(100, "request", command="key1", to="n3"),
-], until=200, title="Your ring")
+], until=200, picture="Lanes", title="Your ring")
 
 # %% [markdown] name="chord-play-task" tags=["play"]
 # ### A ring that no server knows completely
