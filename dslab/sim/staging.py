@@ -9,7 +9,7 @@ from .errors import NodeError
 
 Texts = str | tuple[str, ...]
 DECLARATIONS = ("tint", "subject", "staging")
-LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted")
+LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected")
 
 
 class Staging(NamedTuple):
@@ -32,6 +32,7 @@ class Staging(NamedTuple):
         unlabelled: types of messages whose arrows on lanes have no label, unless a fault hits them.
         omitted: types of messages that lanes only count, with their replies, as they do with heartbeats. One is still
             drawn if it causes a note or a fault hits it.
+        rejected: types of messages that a node rejects in silence. Lanes write "rejects" where one has no effect.
 
     Example:
         >>> from dslab import Node
@@ -50,6 +51,7 @@ class Staging(NamedTuple):
     hidden_notes: tuple[str, ...] | None = None
     unlabelled: tuple[str, ...] | None = None
     omitted: tuple[str, ...] | None = None
+    rejected: tuple[str, ...] | None = None
 
 
 def staging_of(*classes: type, system: object = None) -> Staging:

@@ -65,7 +65,7 @@ class Wording(_Words):
     Attributes:
         tints, subjects, roles: by node.
         message_tints, message_subjects: by type of message.
-        picture, to_scale, order, values, hidden_notes, unlabelled, omitted: as in `Staging`.
+        picture, to_scale, order, values, hidden_notes, unlabelled, omitted, rejected: as in `Staging`.
     """
 
     tints: Mapping[str, list[str]] = {}
@@ -80,6 +80,7 @@ class Wording(_Words):
     hidden_notes: Sequence[str] = ()
     unlabelled: Sequence[str] = ()
     omitted: Sequence[str] = ()
+    rejected: Sequence[str] = ()
 
     def as_spec(self) -> dict[str, Any]:
         """Returns what the browser needs of the declarations."""
@@ -162,7 +163,7 @@ def wording(trace: Trace, system: System | None = None) -> Wording:
     found.roles = {node: role for node, cls in classes.items() if (role := _role(node, cls))}
     found.picture, found.to_scale = staging.picture, bool(staging.to_scale)
     found.values = [str(value) for value in staging.values or ()]
-    found.hidden_notes = staging.hidden_notes or ()
+    found.hidden_notes, found.rejected = staging.hidden_notes or (), staging.rejected or ()
     found.unlabelled, found.omitted = staging.unlabelled or (), staging.omitted or ()
     found.order = [node for node in dict.fromkeys(staging.order or ()) if node in classes]
     return found

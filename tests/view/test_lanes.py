@@ -488,6 +488,14 @@ def test_hidden_notes_and_labels_stay_in_the_text_form():
     assert len(marks_of(lanes, "arrow")) == len(marks_of(usual, "arrow")) and text == usual_text
 
 
+def test_only_an_accept_that_has_no_effect_is_marked_as_rejected():
+    system, schedule = paxos.cases.stage(), paxos.cases.OWN_MIND.schedule
+    slow = at(25, "delay_next", source="p1", target="a2", latency=85)
+    for faults, expected in (([], []), ([slow], ["a2"])):
+        lanes = packed(simulate(system, seed=1, schedule=[*schedule, *faults], until=200))
+        assert [note["node"] for note in marks_of(lanes, "note") if note["lines"] == ["rejects"]] == expected
+
+
 def test_an_omitted_message_is_counted_unless_a_fault_hits_it():
     lanes, _ = staged(omitted=("Request", "Reply"), hidden_notes=("",))
     assert [arrow["style"] for arrow in marks_of(lanes, "arrow")] == ["lost"] and lanes["omitted"][-1] == 3

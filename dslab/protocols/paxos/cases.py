@@ -28,7 +28,7 @@ def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):
     system = paxos.cluster(proposers=proposers, acceptors=acceptors, values=("v", "w", "x")[:proposers], latency=10,
                            disk=0, retry=retry, **options)
     if proposers > 1:            # two ballots fit on the lanes only without the words that repeat their neighbours
-        system.staging = Staging(hidden_notes=("ballot",), unlabelled=("Accepted",))
+        system.staging = Staging(hidden_notes=("ballot",), unlabelled=("Accepted",), rejected=("Accept",))
     return system
 
 

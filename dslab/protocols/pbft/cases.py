@@ -8,8 +8,12 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+from dslab.sim import System
 from dslab.sim.case import Case
 from dslab.sim.case import at as _at
+from dslab.sim.staging import Staging
+
+from .protocol import cluster
 
 X, Y = "x=1", "y=2"
 SAYS_Y = {"client": "c2", "number": 1, "command": Y, "digest": f"c2.1 {Y}"}      # c2's request, in every message
@@ -189,6 +193,13 @@ FALSE_ANSWER = _case(
     catalogue="C34",
     question="How many matching replies guarantee that at least one of them is correct?",
 )
+
+
+def four_servers() -> System:
+    """Return the system of `TWO_LIARS`. Its lanes draw the last phase, whose messages show each server's quorum."""
+    system = cluster(4, clients=2)
+    system.staging = Staging(omitted=("PrePrepare", "Prepare"), hidden_notes=("pre-prepared", "prepared"))
+    return system
 
 
 def lies_of(byzantine: list[str]) -> list[dict[str, Any]]:

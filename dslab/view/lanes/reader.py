@@ -9,7 +9,7 @@ from typing import NamedTuple
 from dslab.sim import Event, MessageRecord, Trace
 from dslab.view.captions import Wording
 from dslab.view.colours import ISLANDS, TERMS
-from dslab.view.scene import STATUS, Reading, Scene, ignored, services_of, term_of
+from dslab.view.scene import STATUS, Reading, Scene, changed_state, ignored, services_of, term_of
 from dslab.view.tints import Tints
 
 from .latencies import TRIGGER_US, Latencies
@@ -32,7 +32,8 @@ class Focus(NamedTuple):
 
     def may_keep(self, record: MessageRecord, wording: Wording) -> bool:
         """A message without a subject, such as one that begins a new view, may be about every subject."""
-        return record.target in self.nodes and wording.subject(record) in (self.subject, None)
+        is_wanted = record.target in self.nodes and record.type not in wording.omitted
+        return is_wanted and wording.subject(record) in (self.subject, None)
 
 
 class Description(NamedTuple):
@@ -97,6 +98,8 @@ class StepReader:
                 record = next(records, None)
             if is_timer and (step.news or step.flying):
                 self._name_timer(event, step, timer)
+            if event.kind == "deliver" and step.arrival and not changed_state(event) and not self._sent_at[event.id]:
+                self._note_rejection(step, step.arrival)
             if step.node is not None:
                 self._notes.apply(event, step, self._lanes[step.node].role)
             step.omitted = len(self._omitted)
@@ -269,6 +272,10 @@ class StepReader:
         if message.faults and message.faults[-1] not in ("lie", "slow"):
             step.reminder = _reminder(message)
 
+    def _note_rejection(self, step: Step, message: Message) -> None:
+        if self._records[message.id].type in self._wording.rejected:
+            step.news, step.tint = ("rejects",), message.tint
+
     def _lose(self, message: Message, reason: str, step: Step) -> None:
         """Draws a loss. What a link loses in a row is drawn ever more quietly, and of routine only the first."""
         earlier = self._losses.setdefault((message.source, message.target), set())
@@ -279,6 +286,8 @@ class StepReader:
         step.arrival = message.with_fault("lost")
         if reason in ("action", "loss"):  # any other loss follows from a fault that has its own reminder
             step.reminder = _reminder(step.arrival)
+        elif message.unlabelled and not message.faults:
+            step.arrival = step.arrival._replace(expected=True, faint=True)
         elif earlier and not message.faults:
             step.arrival = step.arrival._replace(expected=True, faint=look in earlier)
         earlier.add(look)

@@ -59,8 +59,9 @@ class Message(NamedTuple):
         return "faint" if self.faint else ""
 
     def with_fault(self, fault: str) -> Message:
-        """Returns the message with one more fault. Any of them ends a hold."""
-        earlier = [other for other in self.faults if other not in ("held", fault)]
+        """Returns the message with one more fault. Any of them ends a hold, and an early one is no longer slow."""
+        ended = ("held", fault, "slow") if fault == "early" else ("held", fault)
+        earlier = [other for other in self.faults if other not in ended]
         return self._replace(faults=(*earlier, fault), faint=False)
 
 

@@ -29,7 +29,8 @@ export function laneFlightsAt({ layout, stretch, xOf }, { event, flying }, { mes
   }
   // Of a broadcast, the longest way gets the top row, so that the arrows fan out without crossing.
   flights.sort((a, b) => a.y1 - b.y1 || Math.abs(b.x2 - b.x1) - Math.abs(a.x2 - a.x1));
-  const hidden = flights.length ? quiet : []; // their rows would push the past out of sight
+  const hasNews = flights.length || (quiet.length && layout.marks.some(({ e }) => e === event));
+  const hidden = hasNews ? quiet : []; // their rows would push the past out of sight
   for (const m of layout.about ? [] : routine) {
     if (hidden.includes(messages.type(m))) continue;
     const [x1, x2] = [xOf.get(messages.from(m)), xOf.get(messages.to(m))];

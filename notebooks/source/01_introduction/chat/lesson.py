@@ -30,7 +30,11 @@ from dslab.protocols import chat
 # 2. Watch the messages arrive. In which order does each peer see them?
 
 # %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true targets=["Ada>Cem", ""]
-Lab(chat.cluster(), start=118, title="In the order of arrival")
+from dslab.sim.staging import Staging
+
+system = chat.cluster()
+system.staging = Staging(order=("Ben", "Ada", "Cem"))
+Lab(system, start=118, title="In the order of arrival")
 
 # %% [markdown] name="chat-server-task" tags=["play"]
 # Because of your delay, Cem reads Ben's answer "Yes!" before Ada's question, even though no message was lost.

@@ -83,9 +83,13 @@ run_grpc(INTERFACE, Shop, order_twice)
 # requests using a table on its disk. Make your prediction, then press play.
 
 # %% name="rpc-predict" tags=["predict"] fold=true
-faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
+from dslab.sim.staging import Staging
 
-Lab(rpc.cluster(), schedule=faults, until=1_000, hide_properties=True,
+faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
+system = rpc.cluster()
+system.staging = Staging(hidden_notes=("started",))
+
+Lab(system, schedule=faults, until=1_000, hide_properties=True,
     predict=Prediction(**rpc.questions.LATE_COPY), request="print B", title="A slow request and a crash")
 
 # %% [markdown] name="rpc-deadline-task" tags=["predict"]
@@ -459,15 +463,21 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # %% [markdown] name="rpc-own-task" tags=["play"]
 # ### Your stub at work
 #
-# The lab opens with your stub's first request in transit.
+# The lab opens with your stub's first request in transit. The call has a deadline of 550 ms.
 #
 # 1. Click the request and choose *Drop*. How does the call end?
 # 2. Press *Start over*. Click n1, choose *Pause*, and wait until the call has ended.
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
-# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A')", "did('pause', 'n1') and c1.command != none then answered('print A') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true targets=["stub>n1", "*Start over*; n1", "n1"]
-Lab(rpc.cluster(stub=MyStub), schedule=rpc.cases.PRINT, start=25, until=2_000, request="print B",
-    title="Your stub")
+# %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A within 550')", "did('pause', 'n1') and c1.command != none then answered('print A within 550') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true targets=["stub>n1", "*Start over*; n1", "n1"]
+from dslab.sim.staging import Staging
+
+system = rpc.cluster(stub=MyStub)
+ending = ("{status=DEADLINE_EXCEEDED?}deadline exceeded", *rpc.Return.label)
+system.staging = Staging(captions={"stub": "idle"}, labels={"Return": ending}, tints={"Return": "{status}"},
+                         hidden_notes=("timer", "started", "done"))
+Lab(system, schedule=[*rpc.cases.LOCAL, rpc.cases.call(0, "print A within 550")], start=25, until=2_000,
+    request="print B", title="Your stub")
 
 # %% [markdown] name="rpc-summary" tags=["reflect"]
 # ### In short

@@ -77,7 +77,7 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # %% name="liars-play" tags=["play"] done=["answered('y=2') and not had('turn_traitor' where node != 'n1')", "violated('same_order') and had('turn_traitor', 'n2')", ""] targets=["*Play*", "", ""]
 byzantine = ["n1"]
 
-Lab(pbft.cluster(4, clients=2), schedule=pbft.cases.lies_of(byzantine), until=400,
+Lab(pbft.cases.four_servers(), schedule=pbft.cases.lies_of(byzantine), until=400,
     start=25, title="How many may lie?")
 
 # %% [markdown] name="liars-play-answer" tags=["play"]
