@@ -87,7 +87,7 @@ class Caller(Client):
         picture="Lanes",
         order=(CALLER, STUB, SERVER, PRINTER),
         tints={"Request": "{number}"},
-        hidden_notes=("gets", "idle", "waits for", "timer: save", "timer: print", "timer: wake"),
+        hidden_notes=("gets", "idle", "waits for", "timer: save"),
     )
 
     def invoke(self, command: object, to: str | None) -> None:

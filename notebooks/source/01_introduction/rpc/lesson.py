@@ -87,7 +87,7 @@ from dslab.sim.staging import Staging
 
 faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
 system = rpc.cluster()
-system.staging = Staging(hidden_notes=("started",))
+system.staging = Staging(hidden_notes=("started", "timer"))
 
 Lab(system, schedule=faults, until=1_000, hide_properties=True,
     predict=Prediction(**rpc.questions.LATE_COPY), request="print B", title="A slow request and a crash")

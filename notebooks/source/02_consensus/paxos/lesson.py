@@ -56,9 +56,9 @@ Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], unti
 
 # %% name="paxos-predict-own-mind" tags=["predict"] done=["did('delay' where type == 'Accept' and source == 'p1' and target == 'a2') then p2.chosen == 'w'"] fold=true targets=["*Start over*; p1>a2:Accept below promised 1.p2 at a2"]
 case = paxos.cases.OWN_MIND
-system = paxos.cases.stage()
-system.staging = system.staging._replace(unlabelled=("Prepare", "Accepted"))
-Lab(system, schedule=case.schedule, until=case.until, start=118,
+two_proposers = paxos.cases.stage()
+two_proposers.staging = two_proposers.staging._replace(unlabelled=("Prepare", "Accepted"))
+Lab(two_proposers, schedule=case.schedule, until=case.until, start=118,
     predict=Prediction(**paxos.questions.OWN_MIND), title="p2 wants w")
 
 # %% [markdown] name="paxos-break-first" tags=["play"]
