@@ -29,7 +29,7 @@ def test_an_answer_after_a_wait_is_a_reply() -> None:
     ("detectors/swim-break", [at(5, "link", source="n2", target="n1", loss=0.5, latency=7)], "takes 7 ms. For now, n2"),
     ("04_fault_tolerance/job-own", [at(1, "request", command="x=1", to="w2")], "c1 does not send a request"),
     ("03_storage/siblings-own", [at(1, "cut", source="n1", target="n2")], "that may lack that version"),
-    ("03_storage/sessions-play", [at(808, "pause", node="n1")], "The message was sent before n1 paused"),
+    ("03_storage/sessions-play", [at(220, "pause", node="n1")], "The message was sent before n1 paused"),
     ("03_storage/chord-dht", [at(100, "pause", node="n7")], "There is also a replica on n7 (paused)"),
     ("01_introduction/rpc-without", [at(1, "leave", node="printer")], "will try to print"),
     ("chain/primary-play", [], "once the primary has confirmed this view"),

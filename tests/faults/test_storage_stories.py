@@ -14,7 +14,7 @@ from .sweep import judge, without_markup
 from .truth import Truth
 
 LESSONS = [  # the lab, a part of a turning point, a situation, and a change that makes it false
-    ("sessions-predict", "still in transit to n3", "x is 5 at n1, but 3 at n2 and n3.", ("3 at", "4 at")),
+    ("sessions-predict", "still in transit to n3", "x is 5 at n1 and n2, but 3 at n3.", ("3 at", "4 at")),
     ("sessions-play", "n3 held back its reply", "A read quorum of 1 can miss a write quorum of 1.", ("1.", "2.")),
     (
         "quorum-sizes",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JSDOM } from "jsdom";
-import { keysOf, quorumModel, quorumSentence, storesOf, versionOf, versionOrder } from "../../dslab/widgets/static/views/quorumdata.js";
+import { holdingsOverTime, keysOf, quorumModel, quorumSentence, storesOf, versionOf, versionOrder } from "../../dslab/widgets/static/views/quorumdata.js";
 import { createQuorumView } from "../../dslab/widgets/static/views/quorum.js";
 import { mergeModel, mergeSentence, mergingOf, seenHistory } from "../../dslab/widgets/static/views/mergedata.js";
 import { createMergeView } from "../../dslab/widgets/static/views/merge.js";
@@ -271,4 +271,14 @@ test("primary and backup: the newest view counts, what both have run is solid, a
   for (const odd of [null, 3, "x", [], {}, [null], [["n1"]], [1, null], [1.5, "n1", "n2"]]) {
     for (const name of new Set([...serves, ...decides])) assert.ok(view(createPairView, spec, all.map(([node, shown]) => [node, { ...shown, [name]: odd }])).el);
   }
+});
+
+test("the holdings over time have one entry per change of siblings, with each replica's values in order", () => {
+  const [milk, bread] = [[{ c1: 1 }, ["milk"]], [{ c2: 1 }, ["bread"]]];
+  const trace = traceOf(three, [
+    ["n1", { siblings: {} }], ["n2", { siblings: {} }], ["n3", { siblings: {} }],
+    ["n1", { siblings: { cart: [milk] } }], ["n2", { reads: {} }], ["n1", { siblings: { cart: [milk, bread] } }],
+  ]);
+  assert.deepEqual(holdingsOverTime(trace, three).slice(3).map(({ event, held }) => [event, held]),
+    [[3, [[["milk"]], [], []]], [5, [[["bread"], ["milk"]], [], []]]]);
 });

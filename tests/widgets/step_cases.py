@@ -207,7 +207,10 @@ CASES: dict[str, list[Step | None]] = {
     "total-break": [DROPS_UPDATE, DROPS_UPDATE],
     "mutex-break": [CRASHES_N3, CRASHES_N3],
     "mutex-two-locks": [Step(PLAY, misses=['"BA" => "AB"'])],
-    "histories-lag": [Step(PLAY, misses=["start crash c2, 300 request x c1 n1"]), BY_HAND],
+    "histories-lag": [
+        Step(PLAY, misses=["start crash c2, 300 request x c1 n1"]),
+        Step("= 10 => = 80", misses=[PLAY, "= 10 => = 30"]),
+    ],
     "sessions-play": [Step(PLAY, misses=["300 crash c2"])],
     "quorum-sizes": [
         Step(STALE, misses=["W = 2 => W = 3"]),
@@ -266,6 +269,7 @@ CASES: dict[str, list[Step | None]] = {
     "transfer-break": [
         Step("40 delay n1 n3 90", "start delay n1 n2 200", misses=["40 delay n1 n3 40", "25 delay n1 n2 200"])
     ],
+    "transfer-own": [Step("= 60 => = 35", "= 60 => = 25", misses=[PLAY, "= 60 => = 10", "= 60 => = 45"])],
     "spanner-play": [
         Step("start crash eu1", misses=["start crash us1", "start crash eu1, start crash eu2"]),
         Step(
@@ -278,6 +282,10 @@ CASES: dict[str, list[Step | None]] = {
         Step(PLAY, misses=["start skew eu1 90"]),
         Step("start skew eu1 90", misses=["start skew us1 90", "start skew eu1 1000"]),
         Step("start skew eu1 1000", misses=["start skew us1 1000", "start skew eu1 90"]),
+    ],
+    "spanner-own": [
+        Step("= 100 => = 40", misses=[PLAY, "= 100 => = 30"]),
+        Step("= 100 => = 5", misses=[PLAY, "= 100 => = 40"]),
     ],
     "dead-play": [Step("start crash n1", misses=["start crash n2", "1500 crash n1"]), SPLITS_BRAIN],
     "dead-wait": [

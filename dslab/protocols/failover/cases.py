@@ -5,7 +5,7 @@ from __future__ import annotations
 from dslab.sim.case import at
 
 ORDERS = [at(505 + 600 * i, "request", client=("c2", "c1")[i % 2], command=order) for i, order in enumerate("abcdef")]
-ORDERED = 1_110        # ms: order b is on its way to n1
+ORDERED = 1_126        # ms: order b is about to reach n1, and no heartbeat is in transit
 CONFIRMED = 1_170      # ms: c1 knows that order b is confirmed, and no heartbeat has carried it yet
 
 LOST_ORDER = [*ORDERS, at(CONFIRMED, "crash", node="n1")]

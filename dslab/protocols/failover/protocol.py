@@ -47,6 +47,7 @@ class Server(Node):
     tint = "{orders.-1}"
     staging = Staging(
         picture="Lanes",
+        order=("c2", "n1", "c1", "n2"),  # only c1 talks to both servers, so no orders cross
         labels={"ClientRequest": "order {command}", "ClientReply": ("{result}", "rejected")},
         tints={"ClientRequest": "{command}"},
         hidden_notes=("gets", "timer: heartbeat"),

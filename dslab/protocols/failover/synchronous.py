@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from dslab.protocols.as_code import code_and_imports
 from dslab.sim import ClientReply, ClientRequest, Network, System, message
+from dslab.sim.staging import Staging
 
 from .protocol import LATENCY, Backup, Customer, Primary, nothing_lost
 
@@ -37,6 +38,7 @@ class WaitingPrimary(Primary):
     """Copies each order at once, and confirms it when the backup has acknowledged it."""
 
     shows = (*Primary.shows, "waiting")
+    staging = Staging(order=("c2", "c1", "n1", "n2"))
 
     def on_start(self) -> None:
         self.waiting: dict[str, tuple[int, object]] = {}  # for each client, its request's number and its order

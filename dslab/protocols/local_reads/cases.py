@@ -62,4 +62,4 @@ CASES = OTHER_CLIENT, IDENTITY, WANDERS
 def slow_follower(delay: float) -> list[dict[str, Any]]:
     """Return the schedule of `OTHER_CLIENT`, in which a message from n1 to n3 now takes `delay` ms."""
     link, *requests = OTHER_CLIENT.schedule
-    return [{**link, "at": 0, "latency": delay}, *requests]
+    return [{**link, "at": 150, "latency": delay}, *requests]

@@ -256,6 +256,22 @@ SLOW_WRITE = [
     _at(200, "request", client="c1", command="x=5", to="n1"),
 ]
 
+MISSED_WRITE = [  # n3 is cut off while x=5 is written
+    _at(5, "request", client="c1", command="x=3", to="n1"),
+    _at(150, "partition", groups=[["n1", "n2"], ["n3"]]),
+    _at(200, "request", client="c1", command="x=5", to="n1"),
+    _at(300, "heal"),
+]
+
+LAGGING_REPLICA = [  # x=5 reaches n3 late; c2 reads at n1, at n3, and at n1 again
+    _asks(10, "c1", "x=3", "n1"),
+    *_slow(150, "n1", "n3", ms=100),
+    _asks(200, "c1", "x=5", "n1"),
+    _asks(230, "c2", "x", "n1"),
+    _asks(270, "c2", "x", "n3"),
+    _asks(310, "c2", "x", "n1"),
+]
+
 
 def write_then_read(store: System) -> list[dict[str, Any]]:
     """Return `SLOW_WRITE` with a read at n3, which begins as soon as this store has finished the write."""

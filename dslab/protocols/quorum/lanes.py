@@ -16,7 +16,10 @@ PLAIN_LANES = Staging(
 )
 
 
-def with_plain_lanes(store: System) -> System:
-    """Returns the store, whose labs now leave out versions, queries, and the answers that change nothing."""
-    store.staging = PLAIN_LANES
+def with_plain_lanes(store: System, order: tuple[str, ...] | None = None) -> System:
+    """Returns the store, whose labs now leave out versions, queries, and the answers that change nothing.
+
+    `order` lists the nodes in the order of their lanes, from the left.
+    """
+    store.staging = PLAIN_LANES._replace(order=order)
     return store

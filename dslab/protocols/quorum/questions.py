@@ -119,8 +119,8 @@ LATE_REPLICA = {                                         # quorum.steps_cases.LA
     "reveal": 130, "shuffle": True,
 }
 
-GOES_BACK = {                                            # quorum.cases.BOUNCING on quorum.sessions with Forgetful
-    "question": "All replicas had x=3, and the write x=5 has reached only n1 so far. c2 reads at n1, then at n3, and "
+GOES_BACK = {                                            # LAGGING_REPLICA on quorum.sessions with Forgetful
+    "question": "All replicas had x=3, and the write x=5 at n1 is slow to reach n3. c2 reads at n1, then at n3, and "
                 "then at n1 again. What does it get?",
     "options": [
         ("forward", "It gets 5, 5 and 5.",

@@ -34,7 +34,7 @@ class Committed:
 
     name: str
     timestamp: float
-    label = "done at {timestamp}"
+    label = "timestamp {timestamp}"
 
 
 @message
@@ -44,7 +44,7 @@ class Read:
     name: str
     key: str
     timestamp: float
-    label = "{key}?"
+    label = "read at {timestamp}"
 
 
 @message

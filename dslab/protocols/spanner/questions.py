@@ -2,14 +2,28 @@
 
 from __future__ import annotations
 
+from dslab.sim import System
 from dslab.sim.case import at
 from dslab.sim.schedule import Action
+from dslab.sim.staging import Staging
 
 
 def party(boss_reads_at: float = 500) -> list[Action]:
     """Ada (c1) hides her album. When she has the reply, she posts a photo. Her boss (c2) reads both keys."""
     return [at(20, "request", command="album=private"), at(20, "request", command="photo=party"),
             at(boss_reads_at, "request", command="album photo", client="c2")]
+
+
+def with_timestamps(database: System) -> System:
+    """Returns the database, whose lanes now show each new version with its timestamp."""
+    database.staging = Staging(
+        order=("c1", "eu1", "c2", "us1"),
+        tints={"Write": "{writes.-1}", "Value": "{value}"},
+        values=("private", "party"),
+        captions=dict.fromkeys(("eu1", "us1"), "{versions.-1.-1.1} at {versions.-1.-1.0}"),
+        hidden_notes=("gets", "timer: log", "timer: election"),
+    )
+    return database
 
 
 BOTH_KEYS = [at(30, "request", command="album=private photo=party")]
@@ -25,7 +39,7 @@ BOSS = {
         ("bound", "No, because all clocks stay within the bound.",
          "Two clocks within the bound can differ by 200 ms, and Ada's two writes are only 20 ms apart.", "T19"),
         ("yes", "Yes, because only the timestamps matter.",
-         "The album gets timestamp 210 and the photo gets 70. The boss reads in between, at timestamp 180."),
+         "The boss reads at 180, after the photo (70) but before the album (210)."),
     ],
     "right": "yes",
     "reveal": 110, "shuffle": True,

@@ -9,6 +9,7 @@ class NoWait(Server):
     """If all clocks keep their bound, `latest` alone puts the transactions in order. So it finishes at once."""
 
     catalogue = "T19"
+    tint = "{versions.-1.-1.1}"  # the newest value
 
     def on_decided(self, name: str, timestamp: float) -> None:
         self.finish(name)

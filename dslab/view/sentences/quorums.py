@@ -164,6 +164,8 @@ class Quorums(Teller):
             self.last_tally = event.id
         if name == "writes":
             self._note_write(event, new[-1], call, was)
+        elif not was:
+            self._note_session(event, call)
         tell = self._read if name == "reads" else self._write
         if told := tell(event, node.id, call, was):
             if call.get("state") == "done" != was.get("state"):

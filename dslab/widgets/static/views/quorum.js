@@ -4,8 +4,10 @@ import { h, markup, s, valueText } from "../shared/format.js";
 import { goTo, insetTable, insetView, mono, rowHead, unseen } from "./insetpieces.js";
 import { parts } from "../shared/parts.js";
 import { declaredText } from "../stage/captions.js";
+import { labelWidth } from "../stage/labelboxes.js";
 import { tintClasses, valueTint } from "../stage/tints.js";
-import { quorumModel, quorumSentence, storesOf } from "./quorumdata.js";
+import { clockPicture, scaleOver, wholeMs } from "./clocks/drawing.js";
+import { holdingsOverTime, quorumModel, quorumSentence, storesOf } from "./quorumdata.js";
 
 const CALLS_SHOWN = { wide: 3, small: 2 };
 const CELL_WORDS = { accepted: "replied", promised: "asked, no reply yet", open: "not asked" };
@@ -13,16 +15,45 @@ const STORED_WORDS = { accepted: "stored it", promised: "asked, not stored yet",
 const REPLICA_EM = 1.9;
 const SPLIT_EM = 3.25;
 const MOST_CHARS = 14;
+const SHORTEST_AXIS_MS = 1000;
 
 const brief = (value) => {
   const text = valueText(value);
   return text.length > MOST_CHARS ? `${text.slice(0, MOST_CHARS - 1)}…` : text;
 };
 
+const keepsSiblings = (spec) => storesOf(spec).some((id) => spec.fields[id].includes("siblings"));
+
 parts.quorum = {
-  tabs: (spec) => (storesOf(spec).length ? [["quorum", "Versions"]] : []),
-  views: (ctx) => (storesOf(ctx.spec).length ? { quorum: createQuorumView(ctx) } : {}),
+  tabs: (spec) => [storesOf(spec).length && ["quorum", "Versions"], keepsSiblings(spec) && ["holdings", "Values"]].filter(Boolean),
+  views: (ctx) => ({
+    ...(storesOf(ctx.spec).length && { quorum: createQuorumView(ctx) }),
+    ...(keepsSiblings(ctx.spec) && { holdings: clockPicture(ctx, (pen, frame, now) => paintHoldings(pen, ctx, frame, now)) }),
+  }),
 };
+
+/** One bar per replica shows what it has held over time. Siblings share the bar's height, and partitions are shaded. */
+function paintHoldings(pen, { store, spec }, frame, now) {
+  const changes = holdingsOverTime(store.trace, spec).filter(({ event }) => event <= frame.event);
+  const x = scaleOver([0, Math.max(now, SHORTEST_AXIS_MS)], pen.left + 26, pen.right);
+  const periods = (read) => changes.filter((change, k) => !k || String(read(change)) !== String(read(changes[k - 1])))
+    .map((change, k, all) => ({ value: read(change), from: x(change.ms), to: x(all[k + 1]?.ms ?? now) }));
+  const box = ({ from, to }, y, height, klass, label, labelY = y + height / 2 + 4) => {
+    pen.shape("rect", { x: from, y, width: Math.max(0, to - from), height, rx: 3, class: klass });
+    if (labelWidth(label) * 1.1 < to - from) pen.text((from + to) / 2, labelY, label, "ds-b", "middle");
+  };
+  for (const period of periods(({ isCut }) => isCut)) if (period.value) box(period, 2, pen.height - 22, "ds-cut-period", "partition", 17);
+  const pitch = (pen.height - 44) / storesOf(spec).length;
+  storesOf(spec).forEach((id, row) => {
+    const [top, height] = [24 + row * pitch, pitch - 10];
+    pen.text(pen.left, top + height / 2 + 4, id, "ds-b");
+    for (const period of periods(({ held }) => held[row])) {
+      const share = height / period.value.length;
+      period.value.forEach((value, k) => box(period, top + k * share, share, `ds-held ${tintClasses(valueTint(store.trace, declaredText(value)))}`, declaredText(value)));
+    }
+  });
+  pen.row(pen.height - 4, [[x(0), "0"], [x(now), `${wholeMs(now)} ms`]]);
+}
 
 /** Replicas by reads and writes of one key; the key of the newest one unless another is chosen. */
 export function createQuorumView(ctx) {

@@ -71,6 +71,21 @@ export function keysOf(frame) {
 
 const knownStarts = new WeakMap();
 
+const knownChanges = new WeakMap();
+
+/** Each event at which a replica's siblings or the network's cuts change: its time, and the values that each replica then holds. */
+export function holdingsOverTime(trace, spec) {
+  if (!knownChanges.has(trace)) {
+    const matters = (i) => ["partition", "heal", "cut"].includes(trace.kind(i)) || trace.patch(i).some(([field]) => field === "siblings");
+    knownChanges.set(trace, Array.from({ length: trace.n }, (_, i) => i).filter(matters).map((event) => {
+      const { nodes, cut } = trace.frameAt(event);
+      const valuesIn = (fields) => Object.keys(fields.siblings ?? {}).flatMap((key) => heldBy(fields, key)).map(({ value }) => value).sort();
+      return { event, ms: trace.time(event) / 1000, isCut: cut.size > 0, held: storesOf(spec).map((id) => valuesIn(nodes.get(id)?.fields ?? {})) };
+    }));
+  }
+  return knownChanges.get(trace);
+}
+
 const heardBy = (call, kind) => (kind === "reads" ? Object.keys(isMap(call.answers) ? call.answers : {}) : listed(call.acks));
 
 // Where each read and write was first shown, and whom it had heard when it was done: {"node name kind": {start, end, quorum}}.

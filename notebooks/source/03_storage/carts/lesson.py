@@ -26,7 +26,8 @@ from dslab.protocols import dynamo, quorum
 # %% name="siblings-predict" tags=["predict"] fold=true
 case = quorum.cases.TWO_CARTS
 store = dynamo.cluster(3, clients=3, server=dynamo.variants.LastWriterWins)
-Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=5,
+Lab(quorum.with_plain_lanes(store, order=("c1", "n1", "c3", "n2", "n3", "c2")), seed=case.seed,
+    schedule=case.schedule, until=case.until, start=5,
     predict=Prediction(**quorum.questions.TWO_CARTS), title="The later one wins")
 
 # %% [markdown] name="siblings-cut-task" tags=["play"]
@@ -36,7 +37,9 @@ Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, unti
 # own (R = W = 1), so both sides keep working when n3 is cut off.
 #
 # Once the partition has healed, c3 reads the cart three times, and during each read the replicas also update each
-# other. Press play and watch for c3's last reply, which appears beside c3. Then change `cut_at`, run the cell and
+# other. The bars beside the cluster show what each replica has held over time.
+#
+# Press play and watch for c3's last reply, which appears beside c3. Then change `cut_at`, run the cell and
 # play again, until an item is missing from that reply.
 
 # %% name="siblings-cut" tags=["play"] done=["c3.number == 3 and c3.command == none", "c3.number == 3 then answered('cart' where result == 'bread')"] targets=["*Play*", ""]
@@ -44,7 +47,7 @@ cut_at = 400  # ms; the partition ends at 500
 
 Lab(dynamo.cluster(3, clients=3, R=1, W=1, server=dynamo.variants.LastWriterWins),
     schedule=[*quorum.cases.SHOPPING, at(cut_at, "partition", groups=[["n1", "n2"], ["n3"]])],
-    until=900, hide_properties=True, picture="Cluster", title="Writes on both sides")
+    until=900, hide_properties=True, picture="Cluster", tab="Values", title="Writes on both sides")
 
 # %% [markdown] name="siblings-explain" tags=["explain"]
 # <details><summary>What happened?</summary>
@@ -221,7 +224,7 @@ dslab.verify("siblings", keep, dslab.dynamo.variants.merging, like=dslab.dynamo.
 # %% name="siblings-own" tags=["play"] done=["c3.number == 3 and c3.command == none"] fold=true targets=["*Play*"]
 Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
     schedule=[*quorum.cases.SHOPPING, at(50, "partition", groups=[["n1", "n2"], ["n3"]])],
-    until=900, hide_properties=True, picture="Cluster", title="Your store")
+    until=900, hide_properties=True, picture="Cluster", tab="Values", title="Your store")
 
 # %% [markdown] name="siblings-causal" tags=["explain"]
 # ### Causes before their effects

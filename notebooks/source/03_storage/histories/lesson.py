@@ -22,10 +22,10 @@ from dslab.protocols import local_reads
 #
 # ![](system.svg)
 #
-# c1 changes x from 0 to 1. Once c1 has its reply, c2 reads x at n3. Press play and watch the line below c2 for its
-# reply. Then increase `delay` and run the cell again until c2 gets 0.
+# c1 changes x from 0 to 1. Once c1 has its reply, c2 reads x at n3. Press play and watch c2's lane for its
+# reply. Then increase `delay`, run the cell and play again, until c2 gets 0.
 
-# %% name="histories-lag" tags=["play"] done=["answered('x' where client == 'c2')", ""] targets=["*Play*", ""]
+# %% name="histories-lag" tags=["play"] done=["answered('x' where client == 'c2')", "answered('x' where client == 'c2' and result == '0')"] targets=["*Play*", ""]
 delay = 10  # ms that a message from n1 to n3 takes
 
 Lab(local_reads.cluster(3, latency=10), schedule=local_reads.cases.slow_follower(delay),

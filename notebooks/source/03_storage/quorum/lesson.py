@@ -16,16 +16,15 @@ Writing = quorum.steps.Written  # a replica that can already write
 # ### One replica answers alone
 #
 # This store has no leader, so a client may contact any replica. On a write, that replica stores the value, acknowledges
-# it, and forwards it. It answers reads from its own data. Here, the messages from n1 to the other replicas are slow.
+# it, and forwards it. It answers reads from its own data. Here, the messages from n1 to n3 are slow.
 #
 # ![](system.svg)
 #
 # Make your prediction, then press play.
 
 # %% name="sessions-predict" tags=["predict"] fold=true
-case = quorum.cases.BOUNCING
 store = quorum.sessions.cluster(3, clients=2, client=quorum.sessions.Forgetful)
-Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=225,
+Lab(quorum.with_plain_lanes(store), schedule=quorum.cases.LAGGING_REPLICA, start=225, until=400,
     predict=Prediction(**quorum.questions.GOES_BACK), title="A client changes replicas")
 
 # %% [markdown] name="sessions-explain" tags=["explain"]
@@ -39,15 +38,15 @@ Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, unti
 # happens to the second read?
 
 # %% name="sessions-play" tags=["play"] done=["answered('x') then answered('x')"] fold=true targets=["*Play*"]
-case = quorum.cases.BOUNCING
 store = quorum.sessions.cluster(3, clients=2)
-Lab(quorum.with_plain_lanes(store), seed=case.seed, schedule=case.schedule, until=case.until, start=220,
+Lab(quorum.with_plain_lanes(store, order=("c1", "n1", "n3", "n2", "c2")),
+    schedule=quorum.cases.LAGGING_REPLICA[:-1], start=220, until=400,
     properties=[linearizable(consistency="monotonic reads")], title="The client remembers its version")
 
 # %% [markdown] name="quorum-explain" tags=["explain"]
 # <details><summary>Answer</summary>
 #
-# Instead of replying with 3, n3 asks the others for a newer version. This takes so long that c2 tries n1 again and
+# Instead of replying with 3, n3 waits until another replica sends it a version that is new enough. n2 does, so c2
 # gets 5. The read is slower, but c2 never sees the older value.
 #
 # </details>
@@ -239,22 +238,22 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # %% [markdown] name="quorum-own-task" tags=["play"]
 # ### Test your store
 #
-# These replicas use your method, with R = W = 2. The write has finished, but n3 does not have it yet. c2 is
-# about to read at n3.
+# These replicas use your method, with R = W = 2. n3 was cut off while c1 wrote `x=5`, so it still holds 3. The
+# network has healed, and c2 is about to read at n3.
 #
-# 1. Click n1's lane beside c1's "gets 5" and choose *Crash*. Does c2 still get 5?
+# 1. Click n1 and choose *Crash*. Does c2 still get 5?
 # 2. Click n2 and choose *Crash together with n1*. What does c2 get now?
 #
 # <details><summary>With the keyboard</summary>
 #
-# Step to that moment with the comma and full stop keys. Tab to the servers, select n1 with the arrow keys, and press
-# Enter. Once you have chosen, press Space to play.
+# Tab to the servers, select n1 with the arrow keys, and press Enter.
+# Once you have chosen, press Space to play.
 #
 # </details>
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 100 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
-Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2)),
-    schedule=[*quorum.cases.SLOW_WRITE, at(345, "request", client="c2", command="x", to="n3")],
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 50 then c2.command == 'x'"] fold=true targets=["n1", "n2"]
+Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=("c1", "c2", "n1", "n3", "n2")),
+    schedule=[*quorum.cases.MISSED_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=344, until=700, title="Your store")
 
 # %% [markdown] name="quorum-running-task" tags=["explain"]

@@ -52,8 +52,9 @@ Lab(spanner.database(replicas=3, clients=1), schedule=spanner.questions.BOTH_KEY
 # (c2) reads both keys. eu1's clock is 80 ms ahead, and us1's is 80 ms behind.
 
 # %% name="spanner-predict" tags=["predict"] fold=true
-Lab(spanner.database(spanner.variants.NoWait), schedule=spanner.questions.HASTY_PARTY, start=10, until=200,
-    beside="has", predict=Prediction(**spanner.questions.BOSS), title="Ada's party")
+database = spanner.database(spanner.variants.NoWait)
+Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.HASTY_PARTY, start=10, until=200,
+    picture="Lanes", predict=Prediction(**spanner.questions.BOSS), title="Ada's party")
 
 # %% [markdown] name="spanner-break-task" tags=["play"]
 # ### Wait until the timestamp has passed
@@ -227,14 +228,17 @@ dslab.judge_runs("commit-wait", Coordinator, dslab.spanner.steps.ALL_RULES, seed
 # ### Buy better clocks
 #
 # Both groups now run your class, and `epsilon` is the error bound. eu1's clock is 40 ms ahead, and us1's is 40 ms
-# behind. Set `epsilon` to the lowest bound that holds for both clocks, run the cell, and press play. How long does a
-# write take? Also try 5.
+# behind.
+#
+# 1. Set `epsilon` to the lowest bound that holds for both clocks, run the cell, and play. How long does a write take?
+# 2. Set `epsilon` to 5, run the cell, and play. What goes wrong?
 
-# %% name="spanner-own" tags=["play"]
+# %% name="spanner-own" tags=["play"] done=["eu1.highest >= 110 and eu1.highest < 115 then answered('photo=party')", "violated()"]
 epsilon = 100  # ms
 
-Lab(spanner.database(Coordinator, epsilon=epsilon), schedule=spanner.questions.TWO_CLOCKS, until=600, beside="has",
-    tab="TrueTime", title="Your coordinator")
+database = spanner.database(Coordinator, epsilon=epsilon)
+Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.TWO_CLOCKS, until=600,
+    picture="Lanes", title="Your coordinator")
 
 # %% [markdown] name="spanner-own-answer" tags=["play"]
 # <details><summary>Answer</summary>

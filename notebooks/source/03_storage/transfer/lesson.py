@@ -205,10 +205,10 @@ dslab.judge_runs("commit-or-abort", Account, dslab.transfer.steps, seeds=builtin
 # %% [markdown] name="transfer-own-task" tags=["play"]
 # ### Block your bank
 #
-# Both accounts now run your class, and n1 crashes and never restarts. Find a value of `crash_at` that leaves both
-# accounts prepared forever.
+# Both accounts now run your class, and n1 crashes and never restarts. Change `crash_at`, run the cell and play, until
+# both accounts stay prepared forever.
 
-# %% name="transfer-own" tags=["play"]
+# %% name="transfer-own" tags=["play"] done=["n1.status == 'crashed' and n2.state == 'prepared' and n3.state == 'prepared' then wait 100 then n2.state == 'prepared' and n3.state == 'prepared'"]
 crash_at = 60  # ms
 
 Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=500, title="Your bank")

@@ -81,7 +81,7 @@ Lab(failover.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.CON
 # 3. Press *Start over*. Click n2 and choose *Crash*. The primary is still running, but does the shop work?
 # 4. Click n2 and choose *Restart*. Watch the waiting order.
 
-# %% name="dead-wait" tags=["play"] done=["answered('b')", "answered('b') then did('crash', 'n1') then n2.role == 'primary'", "did('crash', 'n2' where at < 1150) then wait 500", "did('restart', 'n2') then answered('b')"] fold=true targets=["*Play*", "n1", "*Start over*; n2", "n2"]
+# %% name="dead-wait" tags=["play"] done=["answered('b')", "answered('b') then did('crash', 'n1') then n2.role == 'primary'", "did('crash', 'n2' where at < 1150) then wait 150", "did('restart', 'n2') then answered('b')"] fold=true targets=["*Play*", "n1", "*Start over*; n2", "n2"]
 Lab(failover.synchronous.cluster(), schedule=failover.cases.ORDERS, start=failover.cases.ORDERED, beside="has",
     title="A primary that waits")
 
