@@ -18,7 +18,6 @@ AFTER_PLAY = (
     "lost-play",
     "lost-own",
     "chat-play",
-    "chat-server",
     "rpc-break",
     "rpc-own",
     "time-play",
@@ -47,6 +46,13 @@ def test_each_step_is_ticked_although_play_was_pressed_first(page, name):
 @pytest.mark.parametrize("name", [name for name, steps in GESTURES.items() if len(steps) > 1])
 def test_a_brisk_student_gets_every_tick_or_is_told_what_to_do(page, name):
     perform_steps(page, name, brisk=True)
+
+
+def test_a_step_says_what_to_do_when_play_has_left_no_message_in_the_cluster(page):
+    student = Student(page, "chat-server", plays_first=True)
+    delay, watch = GESTURES["chat-server"]
+    student.perform(0, f"Start over; {delay}")
+    student.perform(1, watch)
 
 
 def test_play_goes_on_when_the_next_request_is_sent_before_the_reply(page):

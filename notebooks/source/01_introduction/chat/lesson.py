@@ -44,7 +44,7 @@ Lab(system, start=118, title="In the order of arrival")
 # Does a client-server chat have the same problem? Here the server assigns each message a position and sends it to all
 # three friends, whose windows sort the messages by position.
 #
-# 1. Click any message, choose *Delay…*, and press *Apply*.
+# 1. Click any message, choose *Delay…*, and press *Apply*. If all messages have arrived, press *Start over* first.
 # 2. Watch the run to the end and compare the windows.
 
 # %% name="chat-server" tags=["play"] done=["did('delay')", "did('delay') then end"] fold=true
