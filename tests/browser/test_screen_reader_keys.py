@@ -122,7 +122,10 @@ def test_the_proposed_delay_replaces_a_drag(page, name, step, words):
 def test_the_reply_is_delayed_past_the_retry_by_keys(page):
     student = Student(page, "lost-play", plays_first=True)
     page.locator(".ds-lane-window").press("ArrowLeft")
-    expect(page.locator(":focus")).to_have_accessible_description("in transit from 50 to 100 ms")
+    expect(page.locator(":focus")).to_have_accessible_description(
+        "in transit from 50 to 100 ms. "
+        "Marked for this step: the message from n1 to c1. It should arrive below “timer: retry”."
+    )
     press(page, "Enter", "ArrowDown", "Enter", *"300", "Enter")
     answer(page, student.lab)
     student.perform(0, "")
