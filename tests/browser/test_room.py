@@ -15,7 +15,7 @@ from . import charts
 from .acts import inspect
 from .assertions import expect
 from .course_labs import course_labs, course_questions
-from .tabs import choose_item
+from .tabs import choose_item, open_details
 from .test_fit import MISFITS, PLACES, draw, moved, three_branches
 
 WIDTH, HEIGHT = 936, 529
@@ -60,12 +60,16 @@ def test_a_lab_without_a_view_says_what_has_happened_and_nothing_moves_for_an_in
     assert moved(before, page.evaluate(PLACES)) == 0
 
 
-def test_the_logs_stay_in_sight_beside_a_question_and_an_inspected_server(page: Page) -> None:
+@pytest.mark.parametrize("details", [False, True], ids=["calm", "details"])
+def test_the_logs_stay_in_sight_beside_a_question_and_an_inspected_server(page: Page, details: bool) -> None:
     on_a_laptop(page, dict(course_labs("raft-predict-commit"))["raft-predict-commit"])
-    assert page.evaluate(HOLDS, [".ds-side", ".ds-log-head"]) == 5
+    if details:
+        open_details(page)
+    logs = [".ds-side", ".ds-log-head"] if details else [".ds-stage-area", "[data-log]"]
+    assert page.evaluate(HOLDS, logs) == 5
     inspect(page, "n2")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []
-    assert page.evaluate(HOLDS, [".ds-side", ".ds-log-head"]) == 5
+    assert page.evaluate(HOLDS, logs) == 5
 
 
 def test_no_sentence_pushes_the_logs(page: Page) -> None:
