@@ -109,7 +109,11 @@ export function createProgress(root, { store, spec }) {
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
-        open.set(step, { follow: followStep(condition, spec), foresee: foreseeStep(condition, spec), isOvertaken: followOvertaking(task.conditions, step, spec, scripted) });
+        const gesture = ownGesture(task.conditions, step);
+        open.set(step, {
+          follow: followStep(condition, spec), foresee: foreseeStep(condition, spec),
+          isOvertaken: followOvertaking(task.conditions, step, spec, scripted), followGesture: gesture && followStep(gesture, spec),
+        });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
         readable.add(condition);
       } catch {
@@ -126,10 +130,18 @@ export function createProgress(root, { store, spec }) {
     return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
   }
 
+  /** The step at whose end play stops. A reader who has only read ahead needs the end of the step before, to act there. */
+  function awaitedStep() {
+    const shown = task?.shown?.();
+    const followGesture = open.get(shown)?.followGesture;
+    const readsAhead = followGesture && open.has(shown - 1) && task.isShown() && !followGesture(store);
+    return readsAhead ? shown - 1 : task?.awaited();
+  }
+
   return {
-    /** Where play should stop, because the step on show is done there and the reader has not begun a later one. */
+    /** Where play should stop, because the awaited step is done there and the reader has not begun a later one. */
     stop() {
-      const awaited = !store.asking && open.get(task?.awaited());
+      const awaited = !store.asking && open.get(awaitedStep());
       const found = awaited && awaited.follow(store);
       return found && !awaited.isOvertaken(store) && { us: found.us };
     },
