@@ -116,6 +116,8 @@ def test_play_stops_where_the_restarted_follower_catches_up(page):
     assert not student.state().playing
     assert "The leader resends unacknowledged entries" in page.locator(".dslab-lab").inner_text()
     assert page.locator(".ds-cause text").all_text_contents() == ["y=2"]
+    arrow = page.get_by_role("img", name="Arrived: y=2, from n1 to n3")
+    assert arrow.get_attribute("data-mark") == "arrived"  # which gives it a row in the legend
 
 
 def press_until(page, key, focused):

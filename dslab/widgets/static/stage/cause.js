@@ -18,7 +18,7 @@ const ROUND = { us: 30_000, messages: 60 }; // how far apart the messages of one
 
 /** @param {Context} ctx */
 export function createCauseLayer({ doc, store }) {
-  const el = s(doc, "g", { class: "ds-cause", "aria-hidden": "true" });
+  const el = s(doc, "g", { class: "ds-cause" });
   const tag = s(doc, "g", { class: "ds-cause", "aria-hidden": "true" }); // lies above the messages, as captions do
 
   /**
@@ -33,7 +33,11 @@ export function createCauseLayer({ doc, store }) {
     const k = causingMessage(store, scene.frame.event);
     const label = k !== null && messageLabel(trace, k);
     if (!label) return;
-    const ways = [k, ...restOfRound(trace, k, scene.frame.time_us)].flatMap((one) => openWay(trace, scene, one) ?? []);
+    const ways = [k, ...restOfRound(trace, k, scene.frame.time_us)].flatMap((one) => {
+      const open = openWay(trace, scene, one);
+      const name = `Arrived: ${label}, from ${trace.messages.from(one)} to ${trace.messages.to(one)}`;
+      return open ? [{ ...open, name }] : [];
+    });
     const way = ways.find(({ length }) => length > ROOMY_ARROW) ?? ways[0];
     if (!way) return;
     const w = boldCaptionWidth(label) + 10;
@@ -50,6 +54,7 @@ export function createCauseLayer({ doc, store }) {
         width: fix(w),
         height: CHIP_HEIGHT,
         rx: 4,
+        "data-mark": "arrived",
       }),
       s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.5), "text-anchor": "middle", class: "ds-t12 ds-b" }, label),
     );
@@ -57,11 +62,12 @@ export function createCauseLayer({ doc, store }) {
     scene.words.push(rowAround(at.x, at.y, w), rowAround(tip.x, tip.y, 12));
   }
 
-  /** @type {(way: Way, klass: string) => Element} */
+  /** @type {(way: Way & { name: string }, klass: string) => Element} */
   function arrow(way, klass) {
     const [{ x, y }, { ux, uy }] = [along(way, 1), headingAt(way, 1)];
     const [left, right] = [5, -5].map((aside) => `${fix(x - 10 * ux - aside * uy)} ${fix(y - 10 * uy + aside * ux)}`);
-    return s(doc, "path", { d: `${piecePath(way, 0, 1)}M${left}L${fix(x)} ${fix(y)}L${right}`, class: klass });
+    const d = `${piecePath(way, 0, 1)}M${left}L${fix(x)} ${fix(y)}L${right}`;
+    return s(doc, "path", { d, class: klass, role: "img", "aria-label": way.name, "data-mark": "arrived" });
   }
 
   return { el, tag, draw };
