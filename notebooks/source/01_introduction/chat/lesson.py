@@ -14,6 +14,7 @@ import networkx as nx
 
 from dslab import Lab, Prediction, happened_before, show_without, simulate
 from dslab.protocols import chat
+from dslab.sim.staging import Staging
 
 # %% [markdown] name="chat-play-task" tags=["play"]
 # ### Make the answer come first
@@ -30,8 +31,6 @@ from dslab.protocols import chat
 # 2. Watch the messages arrive. In which order does each peer see them?
 
 # %% name="chat-play" tags=["play"] done=["did('delay' where source == 'Ada' and target == 'Cem')", "did('delay' where source == 'Ada' and target == 'Cem') then end"] fold=true targets=["Ada>Cem", ""]
-from dslab.sim.staging import Staging
-
 system = chat.cluster()
 system.staging = Staging(order=("Ben", "Ada", "Cem"))
 Lab(system, start=118, title="In the order of arrival")

@@ -13,6 +13,7 @@ from dslab import Lab, Prediction, show_without
 from dslab.lessons.rpc import run_grpc
 from dslab.protocols import rpc
 from dslab.protocols.rpc import Request
+from dslab.sim.staging import Staging
 
 # %% [markdown] name="rpc-real-task" tags=["play"]
 # ### A real call
@@ -83,8 +84,6 @@ run_grpc(INTERFACE, Shop, order_twice)
 # requests using a table on its disk. Make your prediction, then press play.
 
 # %% name="rpc-predict" tags=["predict"] fold=true
-from dslab.sim.staging import Staging
-
 faults = [rpc.cases.slow(0, "stub", "n1", 750), *rpc.cases.PRINT, *rpc.cases.restart(600, "n1")]
 system = rpc.cluster()
 system.staging = Staging(hidden_notes=("started", "timer"))
@@ -470,8 +469,6 @@ dslab.judge_runs("write-a-stub", MyStub, dslab.rpc.steps.LATE, seeds=builtins.ra
 # 3. Click n1 and choose *Resume*. The caller has given up, but is the page printed?
 
 # %% name="rpc-own" tags=["play"] done=["did('drop' where type == 'Request') then answered('print A within 550')", "did('pause', 'n1') and c1.command != none then answered('print A within 550') and n1.status == 'paused'", "did('pause', 'n1') and c1.command != none then did('resume', 'n1') and c1.command == none then end"] fold=true targets=["stub>n1", "*Start over*; n1", "n1"]
-from dslab.sim.staging import Staging
-
 system = rpc.cluster(stub=MyStub)
 ending = ("{status=DEADLINE_EXCEEDED?}deadline exceeded", *rpc.Return.label)
 system.staging = Staging(captions={"stub": "idle"}, labels={"Return": ending}, tints={"Return": "{status}"},

@@ -6,6 +6,7 @@
 # %% name="raft-setup"
 from dslab import Lab, Prediction, show_source, show_without
 from dslab.protocols import raft
+from dslab.sim.staging import Staging
 
 # %% [markdown] name="raft-elect-task" tags=["play"]
 # A leader sends *heartbeat* messages at regular intervals to the other servers, its *followers*. If a follower hears
@@ -23,8 +24,6 @@ from dslab.protocols import raft
 # </details>
 
 # %% name="raft-elect" tags=["play"] done=["n1.role == 'leader'", "did('delay' where source == 'n1' and target == 'n2') then n2.role == 'candidate' then any(role == 'leader')", "did('delay' where source == 'n1' and target == 'n3') then count(role == 'candidate') == 3 then any(role == 'leader')"] fold=true targets=["*Play*", "n1>n2 below candidate at n2", "n1>n3 below candidate at n3"]
-from dslab.sim.staging import Staging
-
 servers = raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, disk=0)
 servers.staging = Staging(labels={"Vote": ("{granted?}vote", "")}, omitted=("AppendEntries",))  # draws no refusals
 Lab(servers, seed=3951, picture="Lanes", title="One election")
