@@ -34,7 +34,8 @@ SHOW_THE_MOUSE = """() => {
 def election():
     schedule = [at(10, "timeout", node="n1", timer="election"), at(100, "request", command="x=1", to="n1"),
                 at(330, "crash", node="n1")]
-    lab = Lab(raft.cluster(5), seed=7, schedule=schedule, until=800, title="An election after a crash")
+    lab = Lab(raft.cluster(5), seed=7, schedule=schedule, until=800, details=False,
+              title="An election after a crash")
     asked = next(sent.sent_us // 1000 for sent in lab.trace().messages
                  if sent.type == "RequestVote" and sent.source != "n1")
     return lab, [*range(320, asked - 2, 12), *range(asked - 2, asked + 44, 2)]
@@ -42,14 +43,15 @@ def election():
 
 def lookup():
     schedule = [at(2010, "crash", node="n5"), at(2020, "request", command="blues", to="n1")]
-    lab = Lab(chord.dht.ring(), seed=1, schedule=schedule, until=3000, tab="Put and get",
-              tabs=["Put and get", "Lookup"], title="A lookup round a dead server")
+    lab = Lab(chord.dht.ring(), seed=1, schedule=schedule, until=3000, details=False,
+              title="A lookup round a dead server")
     done = lab.trace().history[-1]["completed_us"] // 1000
     return lab, [*range(2005, 2045, 3), *range(2045, done - 80, 25), *range(done - 80, done + 3, 2)]
 
 
 def lost_orders():
-    lab = Lab(**kafka.scenes.cut_off_leader() | {"title": "Kafka loses acknowledged orders"})
+    lab = Lab(**kafka.scenes.cut_off_leader() | {"title": "Kafka loses acknowledged orders"}, tab="Partitions",
+              details=False)
     lost = min(verdict.time_us for verdict in lab.verdicts() if verdict.violation) // 1000
     return lab, [780, *range(800, lost, 25), lost + 1]
 
@@ -84,7 +86,8 @@ def glide(page, start, end, steps):
 
 def late_commit(page):
     """Drags a decision below its receiver's timeout, and yields how long to show each moment."""
-    lab = Lab(transfer.bank(transfer.variants.Impatient), start=60, until=300, title="Drag a message, and lose money")
+    lab = Lab(transfer.bank(transfer.variants.Impatient), start=60, until=300, details=False,
+              title="Drag a message, and lose money")
     show(page, lab)
     page.evaluate(SHOW_THE_MOUSE)
     commit = message_on_lanes(page, "n1", "n3", "Commit")
