@@ -59,6 +59,9 @@ window.lookAround = async ({ program, state, earlier, verdicts }) => {
   read("at first");
   found.question = shown(".ds-question")[0]?.textContent;
   found.future = beyondPlayhead(root);
+  // A calm lab hides most of what could leak, so the rest is read with its details open.
+  const details = shown("button[aria-expanded=false]").find((button) => button.textContent === "Details");
+  if (details) await press(details, "at first");
   const menu = shown("[data-control=menu]")[0];
   if (menu) await press(menu, "the Menu");
   const items = shown(`.ds-menu :is(${SHOWING_ITEMS})`).map((item) => [item.dataset.control, item.querySelector("span").textContent]);
@@ -90,6 +93,7 @@ window.lookAround = async ({ program, state, earlier, verdicts }) => {
     await null;
     read(`event ${root.dataset.event}`);
   }
+  details?.click();      // the page remembers the choice, and the next lab must open calm again
   remove();
   return found;
 };
