@@ -28,7 +28,8 @@ def fit_under_servers(scene: Scene, sides: int) -> bool:
     nodes = [scene.nodes[server] for server in scene.servers]
     is_small = len(nodes) <= MOST_SERVERS_WITH_SLOTS and sides <= 2 and not scene.topology
     is_brief = all(len(payload(entry)) <= SLOT_LETTERS for node in nodes for entry in node.log[-MOST_SLOTS:])
-    return is_small and is_brief and all("log" in node.fields for node in nodes)
+    has_snapshot = any(node.base for node in nodes)  # only the table can draw one
+    return is_small and is_brief and not has_snapshot and all("log" in node.fields for node in nodes)
 
 
 def draw_slots(canvas: Canvas, node: NodeScene, spot: Spot, asking: bool) -> None:

@@ -567,7 +567,7 @@ from dslab.protocols.raft import workshop_questions
 case = raft.snapshots_cases.BETWEEN_TWO_WRITES
 Lab(raft.snapshots.cluster(3, server=raft.snapshots_variants.TrimsAfterwards, clients=5, snapshot_after=4),
     seed=case.seed, schedule=case.schedule, until=case.until, start=165,
-    predict=Prediction(**workshop_questions.TWO_WRITES), title="Between two writes")
+    predict=Prediction(**workshop_questions.TWO_WRITES), tab="Log", title="Between two writes")
 
 # %% [markdown] name="snapshots-break-task" tags=["play"]
 # n1's entry 5 now differs from entry 5 on the other servers. Its log also looks longer, and n1 even wins the next
@@ -588,7 +588,7 @@ in_the_snapshot = ["store", "sessions"]
 
 case = raft.snapshots_cases.ASKED_TWICE
 Lab(raft.snapshots.cluster(3, clients=4, captures=tuple(in_the_snapshot)), schedule=case.schedule, until=700,
-    start=240, beside="store", title="What a snapshot must hold")
+    start=240, beside="store", tab="Log", title="What a snapshot must hold")
 
 # %% [markdown] name="snapshots-break-answer" tags=["play"]
 # <details><summary>Answer</summary>
@@ -797,7 +797,7 @@ print("The servers use", "a ready class." if follower is raft.practice.Installed
 
 case = raft.practice_cases.LATE_SNAPSHOT
 Lab(raft.practice.installing(follower, 3, clients=4), schedule=case.schedule, until=case.until, start=225,
-    beside="store", title="A snapshot for n3")
+    beside="store", tab="Log", title="A snapshot for n3")
 
 # %% [markdown] name="snapshots-own-answer" tags=["play"]
 # <details><summary>Answer</summary>
