@@ -95,6 +95,7 @@ from dslab.sim import violation as violation
 from dslab.sim.case import at as at
 from dslab.sim.harness import Harness as Harness
 from dslab.sim.network import Latency
+from dslab.sim.staging import Staging as Staging
 from dslab.sim.threads import Threads as Threads
 from dslab.view.causality import happened_before as happened_before
 from dslab.view.source import show_source as show_source
@@ -107,11 +108,11 @@ from dslab.widgets.row import Row as Row
 
 __all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "DslabError", "Exponential", "Finding",
            "Harness", "HistoryChart", "Lab", "LogNormal", "Network", "Node", "Operation", "Playground", "Prediction",
-           "Row", "Situation", "System", "Threads", "Trace", "World", "at", "check_history", "check_repeatable",
-           "check_trace", "every_request_is_answered", "explore", "explore_threads", "failed_lab", "find_failure",
-           "happened_before", "judge_calls", "judge_runs", "judge_schedule", "judge_search", "judge_threads",
-           "linearizable", "message", "minimise", "random_schedule", "show_counterexample", "show_finding",
-           "show_printed", "show_source", "simulate", "start", "title", "verify", "violation"]
+           "Row", "Situation", "Staging", "System", "Threads", "Trace", "World", "at", "check_history",
+           "check_repeatable", "check_trace", "every_request_is_answered", "explore", "explore_threads", "failed_lab",
+           "find_failure", "happened_before", "judge_calls", "judge_runs", "judge_schedule", "judge_search",
+           "judge_threads", "linearizable", "message", "minimise", "random_schedule", "show_counterexample",
+           "show_finding", "show_printed", "show_source", "simulate", "start", "title", "verify", "violation"]
 __version__: str
 
 def failed_lab() -> None:

@@ -152,9 +152,9 @@ class LogTurns(Teller):
                 headline, "Committing this empty entry tells a new leader what is committed.", "opens term", me
             )
         if "walkthrough" in self.reading.trace.shown_as[me]:
-            known = [peer for peer, match in node.fields["match_index"].items() if match >= last]
-            only = "only " if len(known) < len(node.fields["match_index"]) else ""
-            reason = f"It has heard {only}from {listed(known)}. With its own copy, that is a majority." if known else ""
+            heard = [peer for peer, match in node.fields["match_index"].items() if match >= last]
+            only = "only " if len(heard) < len(node.fields["match_index"]) else ""
+            reason = f"It has heard {only}from {listed(heard)}. With its own copy, that is a majority." if heard else ""
             return _major((f"{me} commits and applies {list_commands(entries)}", *headline), reason, "commits", last)
         is_first_of_term = last == 1 or term_of(self.committed.get(last - 1)) < term_of(entries[-1])
         said = say(headline, f"{copies}, and a majority is enough.")

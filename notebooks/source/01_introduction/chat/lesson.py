@@ -12,9 +12,8 @@
 # %% name="chat-setup"
 import networkx as nx
 
-from dslab import Lab, Prediction, happened_before, show_without, simulate
+from dslab import Lab, Prediction, Staging, happened_before, show_without, simulate
 from dslab.protocols import chat
-from dslab.sim.staging import Staging
 
 # %% [markdown] name="chat-play-task" tags=["play"]
 # ### Make the answer come first

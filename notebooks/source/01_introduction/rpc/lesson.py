@@ -9,11 +9,10 @@
 # In this part you will make real remote procedure calls and write the code that decides when a call gives up.
 
 # %% name="rpc-setup"
-from dslab import Lab, Prediction, show_without
+from dslab import Lab, Prediction, Staging, show_without
 from dslab.lessons.rpc import run_grpc
 from dslab.protocols import rpc
 from dslab.protocols.rpc import Request
-from dslab.sim.staging import Staging
 
 # %% [markdown] name="rpc-real-task" tags=["play"]
 # ### A real call

@@ -4,9 +4,8 @@
 # Paxos decides a single value, but a service has to agree on one command after another. Raft solves this problem.
 
 # %% name="raft-setup"
-from dslab import Lab, Prediction, show_source, show_without
+from dslab import Lab, Prediction, Staging, show_source, show_without
 from dslab.protocols import raft
-from dslab.sim.staging import Staging
 
 # %% [markdown] name="raft-elect-task" tags=["play"]
 # A leader sends *heartbeat* messages at regular intervals to the other servers, its *followers*. If a follower hears
