@@ -95,7 +95,6 @@ from dslab.sim import violation as violation
 from dslab.sim.case import at as at
 from dslab.sim.harness import Harness as Harness
 from dslab.sim.network import Latency
-from dslab.sim.staging import Staging as Staging
 from dslab.sim.threads import Threads as Threads
 from dslab.view.causality import happened_before as happened_before
 from dslab.view.source import show_source as show_source
@@ -260,11 +259,13 @@ if TYPE_CHECKING:
     from dslab.sim import message as message
     from dslab.sim.case import Case as Case
     from dslab.sim.finding import Finding as Finding
+    from dslab.sim.staging import Staging as Staging
 else:
     from dslab.check.exercises.calls import Situation as _Situation
     from dslab.sim import Network as _Network
     from dslab.sim.case import Case as _Case
     from dslab.sim.finding import Finding as _Finding
+    from dslab.sim.staging import Staging as _Staging
 
     class Situation(_Situation):
         """One call of a student's function.
@@ -322,6 +323,36 @@ else:
             runs: how many runs were tried.
         """
         def __init__(self, broken: bool, text: str, system: System, case: Case, runs: int) -> None: ...
+
+    class Staging(_Staging):
+        """How a lab presents the nodes of a class, which declares it as `staging = Staging(...)`.
+
+        A subclass adds to what its parents declare. All but `role` count for the whole system.
+        `system.staging = Staging(...)` adds to them, except to `role`, for the labs of that one system.
+
+        Attributes:
+            role: a word that stands with the node's name, such as "coordinator"; or {node: its word}.
+                A "leader" wears a crown.
+            picture: the picture on which a lab opens, unless it is told otherwise.
+            to_scale: whether lanes draw time to scale.
+            order: nodes in the order of their lanes, from the left.
+            labels, tints: {type of message: its `label` or `tint` in this system}, for a shared type such as `ClientReply`.
+            values: tints that get the first colours in this order, so that each has the same colour in every run.
+            captions: {node: its `caption` if its class declares none}, for a node whose class a student writes.
+            hidden_notes: beginnings of notes that lanes do not draw, such as "heard" for the part "heard 2 of 3" of a
+                caption, or "timer: look".
+            unlabelled: types of messages whose arrows on lanes have no label, unless a fault hits them.
+            omitted: types of messages that lanes only count, with their replies, as they do with heartbeats. One is still
+                drawn if it causes a note or a fault hits it.
+            rejected: types of messages that a node rejects in silence. Lanes write "rejects" where one has no effect.
+        """
+        def __init__(self, role: str | Mapping[str, str] | None = None,
+                     picture: Literal['Lanes', 'Cluster'] | None = None, to_scale: bool | None = None,
+                     order: tuple[str, ...] | None = None, labels: Mapping[str, Texts] | None = None,
+                     tints: Mapping[str, Texts] | None = None, values: tuple[str, ...] | None = None,
+                     captions: Mapping[str, Texts] | None = None, hidden_notes: tuple[str, ...] | None = None,
+                     unlabelled: tuple[str, ...] | None = None, omitted: tuple[str, ...] | None = None,
+                     rejected: tuple[str, ...] | None = None) -> None: ...
 
     def message(cls):
         """Turns a class with annotated fields into a message type.

@@ -52,7 +52,7 @@ RESULTS = {
 }
 NOT_CALLED = {"Node", "Client", "Trace", "World", "DslabError"}
 # Jedi gives a named tuple, a field with `init=False` and a `dataclass_transform` arguments that they do not have.
-MISREAD = ("Case", "Finding", "Situation", "Network", "message")
+MISREAD = ("Case", "Finding", "Situation", "Staging", "Network", "message")
 # The arguments of the verbs; None is added where it is the default.
 VERB_TYPES = {
     "str": "node to timer behaviour in_flight source target client type", "bool": "disk fifo early hold",

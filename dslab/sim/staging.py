@@ -35,7 +35,7 @@ class Staging(NamedTuple):
         rejected: types of messages that a node rejects in silence. Lanes write "rejects" where one has no effect.
 
     Example:
-        >>> from dslab import Node
+        >>> from dslab import Node, Staging
         >>> class Coordinator(Node):
         ...     staging = Staging(role="coordinator", tints={"ClientReply": "{result}"})
     """
