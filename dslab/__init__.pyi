@@ -2,7 +2,7 @@
 # ruff: noqa: E501
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
 
 from dslab.check.consistency.history import Operation as Operation
 from dslab.check.consistency.history import check_history as check_history
@@ -95,6 +95,7 @@ from dslab.sim import violation as violation
 from dslab.sim.case import at as at
 from dslab.sim.harness import Harness as Harness
 from dslab.sim.network import Latency
+from dslab.sim.staging import Texts
 from dslab.sim.threads import Threads as Threads
 from dslab.view.causality import happened_before as happened_before
 from dslab.view.source import show_source as show_source

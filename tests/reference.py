@@ -216,8 +216,9 @@ def package_stub() -> str:
     imports += [("dslab.protocols", f"{one.name} as {one.name}")
                 for one in pkgutil.iter_modules(dslab.protocols.__path__)]
     imports += [("dslab.check.exercises.runs", "Exercise"), ("dslab.sim.network", "Latency")]
+    imports += [("dslab.sim.staging", "Texts")]
     lines = [f"# {MADE}", "# ruff: noqa: E501", "from collections.abc import Callable, Iterable, Mapping, Sequence",
-             "from dataclasses import dataclass", "from typing import Any", ""]
+             "from dataclasses import dataclass", "from typing import Any, Literal", ""]
     lines += [*(f"from {module} import {name}" for module, name in sorted(imports)), ""]
     lines += [_folded("__all__ = [", [f'"{name}"' for name in library], "]"), "__version__: str", ""]
     for name in checks:
