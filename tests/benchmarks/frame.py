@@ -5,7 +5,8 @@ page. One Chromium plays the pages in turns, with the same steps of simulated ti
 processes counts: script, layout and painting. Reported, not asserted.
 In the same way, this checkout plays two-phase commit and a duel of Paxos on lanes and on islands.
 
-Run: python tests/benchmarks/frame.py [--against COMMIT]
+Run: python tests/benchmarks/frame.py [--against COMMIT] [--calm]
+With --calm, this checkout plays Raft in a lab that hides its details, as a lesson's labs do.
 """
 
 from __future__ import annotations
@@ -29,7 +30,9 @@ EXPORT = """
 import sys
 from dslab import Lab, at, raft
 schedule = [at(260, "request", command="x=1"), at(330, "partition", groups=[["n1", "n3"]])]
-Lab(raft.cluster(int(sys.argv[1])), schedule=schedule, start=150, until=900, speed=0.1).export_html(sys.argv[2])
+options = {"details": False} if sys.argv[3] == "calm" else {}
+lab = Lab(raft.cluster(int(sys.argv[1])), schedule=schedule, start=150, until=900, speed=0.1, **options)
+lab.export_html(sys.argv[2])
 """
 LABS_ON_LANES = {
     "two-phase commit": "transfer.bank(), start=18, until=200, speed=0.008",
@@ -73,11 +76,15 @@ def play(browser: Browser, file: Path) -> tuple[float, int]:
     return 1000 * spent / FRAMES, event
 
 
-def compare(browser: Browser, roots: list[Path], servers: int, rounds: int, folder: Path) -> dict[str, object]:
+def compare(
+    browser: Browser, roots: list[Path], servers: int, rounds: int, folder: Path, *, calm: bool
+) -> dict[str, object]:
     """The figures for one size of cluster; the first of `roots` is this checkout."""
     files = [folder / f"{servers}-{i}.html" for i in range(len(roots))]
-    for root, file in zip(roots, files, strict=True):
-        call = [sys.executable, "-c", EXPORT, str(servers), str(file)]
+    # An earlier commit may have no calm labs, so it always plays a bare one.
+    kinds = ["calm" if calm else "bare", "bare"]
+    for root, file, kind in zip(roots, files, kinds, strict=True):
+        call = [sys.executable, "-c", EXPORT, str(servers), str(file), kind]
         subprocess.run(call, cwd=root, env=os.environ | {"PYTHONPATH": str(root)}, check=True)
     return play_in_turns(browser, files, rounds, "earlier_ms")
 
@@ -103,6 +110,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--against", default="d183a06", metavar="COMMIT", help="or a checkout (default: %(default)s)")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--calm", action="store_true", help="play Raft with details=False in this checkout")
     options = parser.parse_args()
     chromium = shutil.which("chromium") or shutil.which("chromium-browser")
     if chromium is None:
@@ -110,7 +118,10 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright:
         roots = [ROOT, Path(unpack(options.against, folder))]
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-gpu"])
-        found = {f"{size} servers": compare(browser, roots, size, options.rounds, Path(folder)) for size in SIZES}
+        found = {
+            f"{size} servers": compare(browser, roots, size, options.rounds, Path(folder), calm=options.calm)
+            for size in SIZES
+        }
         for name, arguments in LABS_ON_LANES.items():
             found[f"lanes, {name}"] = compare_pictures(browser, arguments, options.rounds, Path(folder))
         browser.close()
