@@ -4,12 +4,14 @@
 import { readCondition } from "../shared/conditions.js";
 import { violationsOf } from "../time/moments.js";
 import { isAtRest } from "../time/pace.js";
+import { turnsUntil } from "../time/story.js";
 
 /** @typedef {{event: number, us: number}} Moment */
 /** @typedef {Readonly<ReturnType<typeof createProgress>>} Progress */
 
 const GESTURE_CALLS = /(?<!not )(?:did|had)\((?:[^()]|\([^()]*\))*\)/g;
-const EFFECT_US = 1_000_000;      // during play, a step is not called missed sooner than this after an action
+const EFFECT_US = 1_000_000;      // during play, a step is not called missed sooner than this after an action,
+const EFFECT_TURNS = 3;           // or than these turning points, since a second with many of them plays for minutes
 
 /** Reads one stage of a condition. The result looks for its moment from `from` on, up to the cursor. */
 function readStage(text, spec) {
@@ -122,10 +124,17 @@ export function createProgress(root, { store, spec }) {
     }
   });
 
+  /** Whether play has shown the effect of the latest action. */
+  function hasShownEffect() {
+    const { branch: { actions, story }, trace, cursor } = store;
+    const actedUs = 1000 * Math.max(0, ...actions.map(({ at }) => at).filter((ms) => 1000 * ms <= cursor.time_us));
+    const turns = story ? turnsUntil(story, cursor.event) - turnsUntil(story, trace.eventAt(actedUs)) : 0;
+    return cursor.time_us > actedUs + EFFECT_US || turns >= EFFECT_TURNS;
+  }
+
   /** The steps that the reader has left behind, and that more play would not complete. */
   function missedSteps() {
-    const actedUs = 1000 * Math.max(0, ...store.branch.actions.map(({ at }) => at).filter((ms) => 1000 * ms <= store.cursor.time_us));
-    const hasSettled = !store.playing || store.cursor.time_us > actedUs + EFFECT_US;
+    const hasSettled = !store.playing || hasShownEffect();
     const isMissed = (step, { isOvertaken, foresee }) => (step < latestDone || (hasSettled && isOvertaken(store))) && !foresee(store);
     return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
   }
