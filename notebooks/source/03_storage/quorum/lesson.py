@@ -241,17 +241,17 @@ dslab.verify("quorum-read", Reading, dslab.quorum.steps.reading, like=dslab.quor
 # These replicas use your method, with R = W = 2. n3 was cut off while c1 wrote `x=5`, so it still holds 3. The
 # network has healed, and c2 is about to read at n3.
 #
-# 1. Click n1 and choose *Crash*. Does c2 still get 5?
+# 1. Click n1's lane beside c1's "gets 5" and choose *Crash*. Does c2 still get 5?
 # 2. Click n2 and choose *Crash together with n1*. What does c2 get now?
 #
 # <details><summary>With the keyboard</summary>
 #
-# Tab to the servers, select n1 with the arrow keys, and press Enter.
-# Once you have chosen, press Space to play.
+# Step to that moment with the comma and full stop keys. Tab to the servers, select n1 with the arrow keys, and press
+# Enter. Once you have chosen, press Space to play.
 #
 # </details>
 
-# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 50 then c2.command == 'x'"] fold=true targets=["n1", "n2"]
+# %% name="quorum-own" tags=["play"] done=["did('crash', 'n1') then answered('x' where client == 'c2')", "n1.status == 'crashed' and n2.status == 'crashed' and c2.command == 'x' then wait 50 then c2.command == 'x'"] fold=true targets=["n1's lane beside gets 5 at c1", "n2"]
 Lab(quorum.with_plain_lanes(quorum.steps.reading(Reading, 3, clients=2), order=("c1", "c2", "n1", "n3", "n2")),
     schedule=[*quorum.cases.MISSED_WRITE, at(345, "request", client="c2", command="x", to="n3")],
     start=344, until=700, title="Your store")
