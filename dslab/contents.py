@@ -18,6 +18,7 @@ OUTLINE = Path("data", "outline.json")
 COURSE_DATA = Path("data", "course.json")
 NOTES = Path("data", "notes.json")
 CELLS = Path("data", "cells.json")
+PROBLEMS = Path("data", "problems.json")
 
 
 @dataclass(frozen=True)

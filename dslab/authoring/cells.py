@@ -65,6 +65,11 @@ class SourceCell:
     def begins_part(self) -> bool:
         return self.kind == "markdown" and (self.text.startswith("## ") or "\n## " in self.text)
 
+    @property
+    def folds_notes(self) -> bool:
+        """Whether it is the heading under which a notebook folds a part's notes."""
+        return self.kind == "markdown" and "notes" in self.tags and self.text.startswith("### ")
+
     def is_code(self, tag: str) -> bool:
         return self.kind == "code" and tag in self.tags
 
@@ -97,6 +102,13 @@ class Source:
     name: str  # "02-consensus", the notebook's file name without its ending
     cells: tuple[SourceCell, ...]
     hints: tuple[SourceCell, ...] = ()  # no cells of a notebook: the card of a check offers them
+    answer_keys: tuple[SourceCell, ...] = ()  # nor are these: questions.py writes cells from them
+
+    @property
+    def checked(self) -> list[tuple[SourceCell, SourceCell]]:
+        """Each text cell that has a key, with that key."""
+        keys = {key.name: key for key in self.answer_keys}
+        return [(cell, keys[f"{cell.name}-key"]) for cell in self.cells if f"{cell.name}-key" in keys]
 
     def tagged(self, tag: str, exercise: str | None = None) -> list[SourceCell]:
         """The code cells with `tag`, of one exercise or of all."""

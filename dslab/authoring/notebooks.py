@@ -13,6 +13,7 @@ from dslab.authoring.folding import fold_label, with_heading
 from dslab.authoring.links import anchors_of, without_fragments
 from dslab.authoring.pictures import with_drawings
 from dslab.authoring.plain_checks import as_run
+from dslab.authoring.questions import with_questions
 from dslab.authoring.targets import read_targets
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.program_cells import program_cell
@@ -67,7 +68,7 @@ def _metadata(cell: SourceCell) -> dict[str, Any]:
     tags = [tag for tag in cell.tags if not tag.startswith("skip-")] + ([SKIP_TAG] if cell.skipped else [])
     metadata: dict[str, Any] = {"tags": tags} if tags else {}
     if cell.kind == "markdown":
-        return metadata | ({FOLDED: True} if "notes" in tags and cell.text.startswith("### ") else {})
+        return metadata | ({FOLDED: True} if cell.folds_notes else {})
     role = _role(cell)
     metadata["dslab"] = {"role": role}
     if "done" in cell.keys:
@@ -143,6 +144,7 @@ def _page(task: SourceCell) -> NotebookNode:
 
 def student_notebook(source: Source) -> NotebookNode:
     """The handout: stubs for solutions; no solution, mutant or hidden cell."""
+    source = with_questions(source)
     return _notebook(source, student_cells(source), "student")
 
 
@@ -173,7 +175,7 @@ def student_cells(source: Source) -> list[NotebookNode]:
 
 def instructor_notebook(source: Source) -> NotebookNode:
     """What `grade --assignment` takes: solutions in their regions, and the hidden checks."""
-    cells = []
+    source, cells = with_questions(source), []
     for cell in source.cells:
         if "mutant" in cell.tags:
             continue

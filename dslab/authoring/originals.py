@@ -5,6 +5,7 @@ from pathlib import Path
 
 from dslab.authoring.course import read_course
 from dslab.authoring.notebooks import student_cells
+from dslab.authoring.questions import with_questions
 from dslab.authoring.source import read_source
 
 
@@ -13,6 +14,6 @@ def originals_of(folder: Path) -> str:
     course, notebooks = read_course(folder), []
     for source in (read_source(path, course) for path in course.sources):
         cells = [{"id": cell.id, "metadata": cell.metadata, "source": cell.source} if cell.cell_type == "code"
-                 else {"id": cell.id} for cell in student_cells(source)]
+                 else {"id": cell.id} for cell in student_cells(with_questions(source))]
         notebooks.append(f"{json.dumps(source.name)}: [\n" + ",\n".join(map(json.dumps, cells)) + "\n]")
     return "{\n" + ",\n".join(notebooks) + "\n}\n"

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import read_course
+from dslab.authoring.expected import PROBLEM
 from dslab.authoring.folders import NOTEBOOKS, all_sources_in, is_workshop, notebook_place
 from dslab.authoring.notebooks import student_cells
 from dslab.authoring.sections import ANCHOR
@@ -172,7 +173,10 @@ class Part:
     @cached_property
     def problems(self) -> dict[int, tuple[str, str]]:
         """Each question with its solution, by its number."""
-        texts = (re.sub(r"^#+ .*\n", "", text, count=1) for text in self.texts("problem"))
+        texts = [re.sub(r"^#+ .*\n", "", text, count=1) for text in self.texts("problem")]
+        labels = [int(found[1]) for text in texts if (found := PROBLEM.search(text))]
+        if sorted(labels) == list(range(1, len(texts) + 1)):  # a problem may stand beside the notes that it uses
+            texts = [texts[labels.index(number)] for number in sorted(labels)]
         return {number: (FOLDED.sub("", text).strip(), "\n\n".join(one.strip() for _, one in FOLDED.findall(text)))
                 for number, text in enumerate(texts, start=1)}
 

@@ -18,6 +18,7 @@ from tqdm import tqdm
 from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
+from dslab.authoring.questions import problem_flaws
 from dslab.check.exercises.ungradable import ALWAYS_TRUE
 from dslab.grading.reading import regions
 from dslab.grading.reading.always_true import always_true
@@ -253,7 +254,7 @@ def prove(
         workers: processes that run them.
         timeout: seconds that an answer may use in one cell.
     """
-    problems = leaks(source, student, beside)
+    problems = [*leaks(source, student, beside), *problem_flaws(source)]
     if not source.exercises:
         return problems
     problems += unkind_checks(source, student)

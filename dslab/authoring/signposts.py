@@ -23,7 +23,7 @@ def resolve_signposts(source: Source, course: Course, read_lesson: Callable[[Pat
                       with_lessons: bool | None) -> Iterator[SourceCell]:
     """Yield the workshop's cells. Unless `with_lessons` decides, a workshop that is marked keeps all its lessons."""
     is_marked = any(source.name in build.names("notebooks") for build in course.settings.tables("build"))
-    for cell in (*source.cells, *source.hints):
+    for cell in (*source.cells, *source.hints, *source.answer_keys):
         if "moved_to" not in cell.keys:
             yield cell
             continue
@@ -48,6 +48,6 @@ def _lesson_in_workshop(signpost: SourceCell, part: PartFolder, cells: tuple[Sou
     anchors = "".join(f'<a id="{name}"></a>' for name in ANCHOR.findall(signpost.text) if name not in present)
     first = replace(cells[0], text=f"{anchors}\n{cells[0].text}".lstrip(), keys=cells[0].keys | {"folder": part.path})
     for cell in (first, *cells[1:]):
-        if not {"notes", "problem"} & set(cell.tags):
+        if not {"notes", "problem", "key"} & set(cell.tags):
             text = _LOCAL_LINK.sub(lambda link: f"](../{link[1] or part.section + '.ipynb'}", cell.text)
             yield replace(cell, text=text) if cell.kind == "markdown" else cell

@@ -136,8 +136,9 @@ def _lesson_cells(path: Path, text: str) -> tuple[SourceCell, ...]:
 
 def _checked(path: Path, cells: list[SourceCell]) -> Source:
     named = _with_exercises(cells)
-    source = Source(path, notebook_name(path), tuple(cell for cell in named if "hints" not in cell.tags),
-                    tuple(cell for cell in named if "hints" in cell.tags))
+    source = Source(path, notebook_name(path), tuple(cell for cell in named if not {"hints", "key"} & set(cell.tags)),
+                    tuple(cell for cell in named if "hints" in cell.tags),
+                    tuple(cell for cell in named if "key" in cell.tags))
     raise_together([source.error(*mistake) for mistake in mistakes_in(source)])
     return source
 

@@ -706,6 +706,78 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 # Step 8 explains why the table is part of the state. Because every server builds the same table from the log, a new
 # leader recognises a retry even if the original request went to a different server.
 
+# %% [markdown] name="raft-problem-retries" tags=["problem"]
+# **Problem 1 (4 marks).** All four entries in this log are committed, and the model and rules hold. The command `x`
+# reads the value.
+#
+# | index | 1 | 2 | 3 | 4 |
+# |---|---|---|---|---|
+# | client and number | c1, 1 | c2, 1 | c1, 1 | c2, 2 |
+# | command | `x=1` | `x=2` | `x=1` | `x` |
+#
+# What does the read return, and what would it return without deduplication? Suppose n2 has applied one entry and n3 has
+# applied three. What value does each hold? Does this contradict Theorem 2.3.1?
+#
+# ![](retry.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The read returns 2. At index 3, the table already has the number 1 for c1, so the command does not run. **(1)**
+# - Without deduplication, the entry at index 3 would repeat the write, and the read would return 1. **(1)**
+# - n2 holds `x=1`, and n3 holds `x=2`. **(1)**
+# - There is no contradiction, because the theorem compares only servers that have applied the same number of
+#   entries. **(1)**
+#
+# </details>
+
+# %% name="raft-problem-retries-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    read=Value("what the read returns", 2, "Which of the first three commands run?",
+               [(1, "What does the table hold for c1 when index 3 is applied?")]),
+    without_table=Value("what it returns without deduplication", 1, "Which write is then the last to run?"),
+    n2=Value("the value of x on n2", 1, "Which entries has n2 applied?",
+             [(2, "Does an entry change the data when it is committed, or when it is applied?")]),
+    n3=Value("the value of x on n3", 2, "n3 has a table too. What does it do at index 3?"),
+    contradicts=Value("whether this contradicts Theorem 2.3.1: True or False", False,
+                      "Which servers does the theorem compare?"),
+)
+
+# %% [markdown] name="raft-problem-saved" tags=["problem"]
+# **Problem 2 (4 marks).** Suppose we change R19 as follows. From time to time, a server saves its state and its count
+# of applied entries in one atomic step. After a crash, it resumes from the last pair that it saved, if there is one.
+# Prove that Theorem 2.3.1 still holds, where the count now includes the saved entries. Then use the log of Problem 1 to
+# show that saving the data without the table is wrong.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Use the same induction over all of a server's events, across restarts. Only step 3 changes. **(1)**
+# - When the server saved the count $i$, it was in state $s_i$, by the induction hypothesis. **(1)**
+# - Saving is atomic, so the server restarts with a matching pair, $i$ and $s_i$. Steps 4 and 5 apply as before. **(1)**
+# - A server that restarts after index 2 with an empty table runs the command at index 3. It then holds `x=1`, whereas
+#   the others hold `x=2`. **(1)**
+#
+# </details>
+
+# %% name="raft-problem-saved-key" tags=["key"]
+from dslab.problems import Problem, ProofLines, Value
+
+Problem(
+    proof=ProofLines(
+        {"We show by induction on a server's events that it is in $s_i$ whenever its count is $i$.": [],
+         "By the induction hypothesis, a server was in $s_i$ when it saved the count $i$.": [1],
+         "Saving is atomic, so a server that resumes with the count $i$ resumes in $s_i$.": [2],
+         "A server that has saved nothing starts in $s_0$ with the count 0.": [],
+         "The claim thus holds after every start, and steps 4 and 5 preserve it until the next crash.": [3, 4]},
+        {"By M2, a server resumes in the state that it had when it crashed.": "How long ago may it have saved?",
+         "After every restart, a server is in $s_0$ (R19).": "Which rule has this problem changed?"}),
+    restart=Value("the index of Problem 1 after which a restart without the table makes x differ", 2,
+                  "Which entry needs the table, and when must the table be lost for that entry to run?",
+                  [(3, "Has the retry already been skipped by then?")], also=[1]),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
 # %% [markdown] name="raft-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -718,6 +790,22 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 # | R19 | n3 restarts without its data, but remembers that it has applied one entry. | step 3 |
 # | R20 | n1 writes `x=1` as soon as the request arrives, although it is cut off. | step 4 |
 # | R21 | A retry adds `x=1` again, after `x=2`. All servers run it twice, so their states match. | Theorem 2.3.2 |
+
+# %% name="raft-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R19",
+    "Without R19, n3 restarts with no data, but remembers that it has applied one entry. The log is not affected.",
+    Line("step 1", "All servers apply the same entry at an index.", "true",
+         "The restart changes no log, so M4 still holds."),
+    Line("step 2", "Applying those entries defines a single sequence of states.", "true",
+         "The sequence depends only on the log and on M5, not on what any server holds."),
+    Line("step 3", "After each start, a server's state matches its count of applied entries.", "first",
+         "n3 counts one applied entry, but it is in the initial state. Switch off R19 in the lab below to see this."),
+    Line("Theorem 2.3.1", "Servers that have applied equally many entries are in the same state.", "later",
+         "n3 does differ from the others, but the theorem rests on a step that has already failed."),
+)
 
 # %% [markdown] name="raft-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -752,49 +840,9 @@ show_without(raft.machine_theory.PROOF, "M5")
 # each server would store a different value. By default, therefore, MySQL runs each statement on just one server and
 # sends the changed rows to the others.
 
-# %% [markdown] name="raft-problem-retries" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** All four entries in this log are committed, and the model and rules hold. The command `x`
-# reads the value.
-#
-# | index | 1 | 2 | 3 | 4 |
-# |---|---|---|---|---|
-# | client and number | c1, 1 | c2, 1 | c1, 1 | c2, 2 |
-# | command | `x=1` | `x=2` | `x=1` | `x` |
-#
-# What does the read return, and what would it return without deduplication? Suppose n2 has applied one entry and n3 has
-# applied three. What value does each hold? Does this contradict Theorem 2.3.1?
-#
-# ![](retry.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The read returns 2. At index 3, the table already has the number 1 for c1, so the command does not run. **(1)**
-# - Without deduplication, the entry at index 3 would repeat the write, and the read would return 1. **(1)**
-# - n2 holds `x=1`, and n3 holds `x=2`. **(1)**
-# - There is no contradiction, because the theorem compares only servers that have applied the same number of
-#   entries. **(1)**
-#
-# </details>
-
-# %% [markdown] name="raft-problem-saved" tags=["problem"]
-# **Problem 2 (4 marks).** Suppose we change R19 as follows. From time to time, a server saves its state and its count
-# of applied entries in one atomic step. After a crash, it resumes from the last pair that it saved, if there is one.
-# Prove that Theorem 2.3.1 still holds, where the count now includes the saved entries. Then use the log of Problem 1 to
-# show that saving the data without the table is wrong.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Use the same induction over all of a server's events, across restarts. Only step 3 changes. **(1)**
-# - When the server saved the count $i$, it was in state $s_i$, by the induction hypothesis. **(1)**
-# - Saving is atomic, so the server restarts with a matching pair, $i$ and $s_i$. Steps 4 and 5 apply as before. **(1)**
-# - A server that restarts after index 2 with an empty table runs the command at index 3. It then holds `x=1`, whereas
-#   the others hold `x=2`. **(1)**
-#
-# </details>
-
 # %% [markdown] name="raft-problem-expiry" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (4 marks).** The deduplication table grows with every new client. A designer proposes that each server
 # delete a row one hour after writing it, by its own clock: "The data is not touched, so it stays the same on all
 # servers." Judge this design and improve it. Which guarantee does even the improved design weaken?

@@ -1,0 +1,122 @@
+"""Writes the cells of checked problems from their keys. Only notebooks get them; the book and the slides do not."""
+
+from __future__ import annotations
+
+import json
+import re
+import traceback
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.course import read_course
+from dslab.authoring.source import read_source
+from dslab.grading.reading.cell_names import defined_names
+from dslab.problems import FalseLine, Problem
+from dslab.problems.answering import run_in
+from dslab.problems.keys import KEY_FILE, run_key
+from dslab.sim.wording import count
+
+_DROP = re.compile(r"(?ms)(.*?^#+ [^\n]*\n+)((?:(?!^#).)*^\| without \|.*?)(?=^#|\Z)(.*)")
+_SOLUTION = re.compile(r"(?m)^(?=<details\b)")
+
+
+def keys_in(source: Source) -> dict[str, Problem | FalseLine]:
+    """Return the key of each checked cell, by that cell's name.
+
+    Raises:
+        BuildError: a key raises an exception, or does not fit its cell.
+    """
+    keys = {}
+    for cell, key_cell in source.checked:
+        try:
+            key = keys[cell.name] = run_key(key_cell.text)
+        except Exception as error:
+            frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename == KEY_FILE]
+            line = getattr(error, "lineno", None) or (frames[-1].lineno if frames else None) or 0
+            raise source.error(key_cell, f'the key "{key_cell.name}" cannot be read: {error}', line) from None
+        if mistake := _misfit(cell, key):
+            raise source.error(key_cell, f'the key "{key_cell.name}" does not fit its cell: {mistake}')
+    return keys
+
+
+def _misfit(cell: SourceCell, key: Problem | FalseLine) -> str:
+    if isinstance(key, Problem):
+        is_question = cell.tags in (("problem",), ("notes",))
+        return "" if is_question else 'a `Problem` belongs to a cell whose only tag is "problem" or "notes"'
+    row = re.search(rf"(?m)^\| {re.escape(key.assumption)} \|.*\| (.*) \|$", cell.text)
+    if not row or not _DROP.match(cell.text):
+        return f'below a heading, that cell needs a table that begins "| without |" and has a row for {key.assumption}'
+    if row[1].casefold() != key.first.label.casefold():
+        return f'the first false line is "{row[1]}" in the table, but "{key.first.label}" in the key'
+    return ""
+
+
+def with_questions(source: Source) -> Source:
+    """Add the cells in which students answer, and say on each heading of notes how many questions it folds away."""
+    keys = keys_in(source)
+    cells: list[SourceCell] = []
+    for place, cell in enumerate(source.cells):
+        key = keys.get(cell.name)
+        if isinstance(key, Problem):
+            cells += _problem_cells(cell, key)
+        elif isinstance(key, FalseLine):
+            cells += _false_line_cells(cell, key)
+        elif cell.folds_notes and (inside := sum(other.name in keys for other in _folded_by(source, place))):
+            heading, newline, rest = cell.text.partition("\n")
+            cells.append(replace(cell, text=f"{heading} ({count(inside, 'question')} inside){newline}{rest}"))
+        else:
+            cells.append(cell)
+    return replace(source, cells=tuple(cells))
+
+
+def _folded_by(source: Source, place: int) -> Iterator[SourceCell]:
+    for cell in source.cells[place + 1 :]:
+        if cell.kind == "markdown" and re.search(r"(?m)^#{1,3} ", re.sub(r"(?s)```.*?```", "", cell.text)):
+            return
+        yield cell
+
+
+def _call_cell(cell: SourceCell, suffix: str, function: str, label: str) -> SourceCell:
+    code = f'from dslab import problems\n\nproblems.{function}("{cell.name}")'
+    return replace(cell, kind="code", name=f"{cell.name}-{suffix}", text=code, keys={"fold": label})
+
+
+def _problem_cells(cell: SourceCell, problem: Problem) -> Iterator[SourceCell]:
+    question, *solution = _SOLUTION.split(cell.text, maxsplit=1)
+    yield replace(cell, text=f"{question.strip()}\n\n{problem.text}".strip())
+    if run_in(problem):
+        yield _call_cell(cell, "lab", "lab", "Lab: Find the run")
+    # nbval skips the answer, because even a syntax error in it must not cost a mark.
+    code, tags = problem.answer_cell(cell.name), (*cell.tags, "skip-practice")
+    yield replace(cell, kind="code", name=f"{cell.name}-answer", text=code, tags=tags, keys={})
+    for text in solution:
+        yield replace(cell, name=f"{cell.name}-solution", text=text, keys={})
+
+
+def _false_line_cells(cell: SourceCell, question: FalseLine) -> Iterator[SourceCell]:
+    _, opening, table, rest, _ = _DROP.split(cell.text)
+    yield replace(cell, text=f"{opening}**Predict.** {question.run} Which line is the first to become false?")
+    yield _call_cell(cell, "question", "first_false_line", "Question: The first false line")
+    folded = f"<details><summary>The answer, and the other runs</summary>\n\n{table.strip()}\n\n</details>"
+    yield replace(cell, name=f"{cell.name}-table", text=f"{folded}\n\n{rest}".strip(), keys={})
+
+
+def problems_of(folder: Path) -> str | None:
+    """Return the text of data/problems.json, which has the code of each key; None if no problem is checked."""
+    course = read_course(folder)
+    keys = {cell.name: key.text for path in course.sources for cell, key in read_source(path, course).checked}
+    return json.dumps(keys, indent=1, ensure_ascii=False) + "\n" if keys else None
+
+
+def problem_flaws(source: Source) -> Iterator[str]:
+    """Yield what `build --check` finds wrong with the checked problems of a source."""
+    problems = {name: key for name, key in keys_in(source).items() if isinstance(key, Problem)}
+    graded = [*source.tagged("exercise"), *(cell for cell in source.cells if cell.kind == "code" and not cell.tags)]
+    taken = {name for cell in graded for name in defined_names(cell.text)} if problems else set()
+    for name, problem in problems.items():
+        own = re.sub(r"(?m)^(?:from|import) .*", "", problem.starter)  # importing a name again does no harm
+        for clash in sorted({"problems", *defined_names(own)} & taken):
+            yield f'the problem "{name}" would overwrite `{clash}`, which a set-up or answer cell defines: rename one'
+        yield from (f'the problem "{name}": {flaw}' for flaw in problem.flaws(name))

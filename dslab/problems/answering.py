@@ -1,0 +1,66 @@
+"""The functions that students' cells call. A wrong answer never raises, so it cannot stop *Run All* or fail a test."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from dslab.problems.false_line import FalseLine
+from dslab.problems.keys import find_key
+from dslab.problems.problem import Problem
+from dslab.problems.runs import Run
+from dslab.sim.schedule import Action, check_schedule
+
+_labs: dict[str, tuple[Run, Any]] = {}  # the latest lab of each problem
+
+
+def check(problem_id: str, /, **answers: Any) -> None:
+    """Check your answers to a problem, and show what is right so far. Problems earn no marks.
+
+    Args:
+        problem_id: names the problem. Leave it as it is.
+        answers: replace each `...` with your answer. You can check one at a time, as often as you like.
+    """
+    from dslab.problems.cards import show_missing, show_results
+
+    problem = find_key(problem_id)
+    if isinstance(problem, Problem):
+        show_results(problem_id, problem, problem.results(answers))
+    else:
+        show_missing(problem_id)
+
+
+def lab(problem_id: str) -> Any:
+    """Open the lab in which you look for the run that a problem asks for."""
+    from dslab.problems.cards import show_missing
+    from dslab.widgets import Lab
+
+    problem = find_key(problem_id)
+    run = run_in(problem) if isinstance(problem, Problem) else None
+    if run is None:
+        return show_missing(problem_id)
+    _labs[problem_id] = run, Lab(run.flawed(), seed=run.seed, schedule=list(run.given), **run.lab)
+    return _labs[problem_id][1]
+
+
+def clicks(problem_id: str) -> list[Action]:
+    """Return what you have done in a problem's lab, as a list of actions. Restarting the kernel forgets them."""
+    if problem_id not in _labs:
+        return []
+    run, opened = _labs[problem_id]
+    given = check_schedule(run.given)
+    return [action for action in opened.case(problem_id).schedule if action not in given]
+
+
+def first_false_line(problem_id: str) -> Any:
+    """Ask which line of a proof is the first to become false when an assumption is dropped."""
+    from dslab.problems.cards import show_missing
+
+    question = find_key(problem_id)
+    if not isinstance(question, FalseLine):
+        return show_missing(problem_id)
+    return print(*(f"{line.label}: {line.claim}" for line in question.lines), sep="\n")
+
+
+def run_in(problem: Problem) -> Run | None:
+    """Return the blank of a problem that needs a lab, if it has one."""
+    return next((blank for blank in problem.blanks.values() if isinstance(blank, Run)), None)

@@ -1,0 +1,179 @@
+"""A problem and its blanks: the cell that students fill in, the verdict on it, and the test of the problem itself."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
+
+from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
+from dslab.sim import DslabError
+from dslab.sim.wording import listed
+
+CELL_WIDTH = 100  # characters that an answer cell shows on a laptop
+_CONSTANTS: tuple[Any, ...] = (0, 1, True, False, [], "")
+_LONGEST_QUOTATION = 60
+
+
+class WrongFormError(Exception):
+    """An answer cannot be read, so it is neither right nor wrong. The text says how to write it."""
+
+
+# A blank is right (True), not filled in (False), wrong or unreadable.
+Result = bool | CheckFailed | WrongFormError
+
+
+def quote(answer: Any) -> str:
+    """Return an answer as code, shortened to fit into a sentence."""
+    text = repr(answer).replace("`", "'")
+    return f"`{text if len(text) <= _LONGEST_QUOTATION else text[: _LONGEST_QUOTATION - 1] + '…'}`"
+
+
+class Blank:
+    """One thing for the student to fill in.
+
+    Attributes:
+        prompt: the comment beside the blank.
+        mistakes: wrong answers, each with words that its feedback must contain.
+        text: Markdown that follows the problem's text in a notebook.
+    """
+
+    prompt: str
+    mistakes: Sequence[tuple[Any, str]] = ()
+    text = ""
+
+    def stub(self, problem_id: str) -> str:
+        """Return the code that stands in the blank at first."""
+        return "..."
+
+    def model(self) -> Any:
+        """Return a right answer."""
+        raise NotImplementedError
+
+    def judge(self, name: str, answer: Any) -> None:
+        """Raise CheckFailed or WrongFormError unless the answer is right, or NotImplementedError if it is a stub."""
+        raise NotImplementedError
+
+    def result(self, name: str, answer: Any) -> Result:
+        """Return the verdict on an answer, without raising it."""
+        if answer is ...:
+            return False
+        try:
+            self.judge(name, answer)
+        except NotImplementedError:
+            return False
+        except (CheckFailed, WrongFormError) as verdict:
+            return verdict
+        return True
+
+    def flaws(self, name: str) -> Iterator[str]:
+        """Yield a sentence if the model answer fails, or if a listed mistake does not get its feedback."""
+        if (result := self.result(name, self.model())) is not True:
+            yield f"the model answer for `{name}` does not pass: {result or 'it counts as unanswered'}"
+        for answer, words in self.mistakes:
+            result = self.result(name, answer)
+            if isinstance(result, bool) or " ".join(words.split()) not in " ".join(str(result).split()):
+                outcome = "passes" if result is True else f"gets: {result or 'no verdict'}"
+                yield f'the mistake {quote(answer)} in `{name}` should get "{words}", but {outcome}'
+
+
+class Judged(Blank):
+    """A blank that your own function judges, for measured data, a function, or a question with many right answers.
+
+    Args:
+        prompt: the comment beside the blank. It should show the form of the answer.
+        model: returns a right answer. Only `build --check` calls it.
+        judge: takes an answer, and returns None if it is right, or else a question about the mistake.
+        mistakes: wrong answers, each with words that this question must contain.
+        stub: the code in the blank, such as the name of a function that the problem's `starter` defines.
+    """
+
+    def __init__(
+        self,
+        prompt: str,
+        model: Callable[[], Any],
+        judge: Callable[[Any], str | None],
+        mistakes: Sequence[tuple[Any, str]] = (),
+        stub: str = "...",
+    ) -> None:
+        self.prompt, self.mistakes = prompt, mistakes
+        self._model, self._judge, self._stub = model, judge, stub
+
+    def stub(self, problem_id: str) -> str:
+        return self._stub
+
+    def model(self) -> Any:
+        return self._model()
+
+    def judge(self, name: str, answer: Any) -> None:
+        try:
+            question = self._judge(answer)
+        except (NotImplementedError, CheckFailed):
+            raise
+        except Exception as error:
+            if callable(answer):
+                raise stopped_answer(name, error) from None
+            raise WrongFormError(f"{quote(answer)} does not have the right form. Write {self.prompt}.") from None
+        if question:
+            raise wrong_answer(name, "this is not right yet.", question=question)
+
+
+class Problem:
+    """The key of a problem.
+
+    Args:
+        intro: Markdown that follows the problem's text in a notebook, but not in the book or on slides.
+        starter: code for the top of the answer cell, such as a function to complete.
+        afterwards: what to do once all blanks are right.
+        blanks: the things to fill in, by the names that they have in the answer cell.
+    """
+
+    def __init__(
+        self,
+        *,
+        intro: str = "",
+        starter: str = "",
+        afterwards: str = "Now compare your reasons with the solution.",
+        **blanks: Blank,
+    ) -> None:
+        if not blanks or not all(isinstance(blank, Blank) for blank in blanks.values()):
+            raise DslabError("a `Problem` needs blanks with names, as in Problem(hops=Value(...))")
+        self.blanks, self.afterwards = blanks, afterwards
+        self.starter = textwrap.dedent(starter).strip()
+        self.text = "\n\n".join(filter(None, [intro, *(blank.text for blank in blanks.values())]))
+
+    def answer_cell(self, problem_id: str) -> str:
+        """Return the code that students fill in. Prompts that do not fit beside their blanks stand above them."""
+        stubs = {f"    {name}={blank.stub(problem_id)},": blank.prompt for name, blank in self.blanks.items()}
+        width = max(map(len, stubs))
+        rows = [f"{stub:{width}}  # {prompt}" for stub, prompt in stubs.items()]
+        if max(map(len, rows)) > CELL_WIDTH:
+            rows = [f"{_comment(prompt)}\n{stub}" for stub, prompt in stubs.items()]
+        call = "\n".join(["problems.check(", f'    "{problem_id}",', *rows, ")"])
+        return "\n\n".join(filter(None, ["from dslab import problems", self.starter, call]))
+
+    def results(self, answers: Mapping[str, Any]) -> dict[str, Result]:
+        """Return the verdict on each blank, after one on each name that the problem does not have."""
+        advice = f"This problem has no such blank. Its blanks are {listed(f'`{name}`' for name in self.blanks)}."
+        unknown: dict[str, Result] = {name: WrongFormError(advice) for name in answers if name not in self.blanks}
+        return unknown | {name: blank.result(name, answers.get(name, ...)) for name, blank in self.blanks.items()}
+
+    def flaws(self, problem_id: str) -> Iterator[str]:
+        """Yield what is wrong with the problem itself: a right answer that fails, or another one that passes."""
+        stubs = ", ".join(f"{name}={blank.stub(problem_id)}" for name, blank in self.blanks.items())
+        scope: dict[str, Any] = {}
+        exec(f"from dslab import problems\n{self.starter}\nstubs = dict({stubs})", scope)
+        if any(result is not False for result in self.results(scope["stubs"]).values()):
+            yield "its untouched cell does not count as unanswered"
+        for name, blank in self.blanks.items():
+            yield from blank.flaws(name)
+        # If one blank's answer is right in all the others too, a student who writes it everywhere passes.
+        models = [blank.model() for blank in self.blanks.values()] if len(self.blanks) > 1 else []
+        for constant in (*_CONSTANTS, *models):
+            if all(blank.result(name, constant) is True for name, blank in self.blanks.items()):
+                yield f"writing {quote(constant)} in every blank passes: add a blank with another answer"
+                break
+
+
+def _comment(prompt: str) -> str:
+    return textwrap.fill(prompt, CELL_WIDTH, initial_indent="    # ", subsequent_indent="    # ")
