@@ -21,7 +21,8 @@ AFFECT_ALL = {"pyproject.toml", "requirements.txt", "tests/conftest.py"}
 # Building any notebook rewrites these, and the fast tests check them.
 GENERATED = {"notebooks/source/built.txt",
              "dslab/notebooks.sha256", "notebooks/data/outline.json", "notebooks/data/course.json",
-             "notebooks/data/cells.json", "notebooks/data/notes.json", "notebooks/glossary.md"}
+             "notebooks/data/cells.json", "notebooks/data/notes.json", "notebooks/data/problems.json",
+             "notebooks/glossary.md"}
 AFFECT_ALL_NOTEBOOKS = {"notebooks/source/course.toml", "notebooks/source/catalogue.toml"}
 # Tables of modules: only who asks for an entry uses it.
 TABLES = {"dslab/__init__.py", "dslab/moved.py", "dslab/commands/main.py"}

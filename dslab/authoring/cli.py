@@ -229,6 +229,8 @@ def _proved(source: Source, all_mutants: bool) -> str:
     left_out = unprovable(source)
     count = len(source.exercises) - len(left_out)
     proved = f"{count} exercise{'s' * (count != 1)} and {judged} mutants verified"
+    if questions := len(source.checked):
+        proved += f", as well as {questions} checked question{'s' * (questions != 1)}"
     proved += "".join(f"; {name} was not verified, because {title} is not installed"
                       for name, title in left_out.items())
     return proved + (f"; --all-mutants tests {left} more with a real service" if left else "")

@@ -74,6 +74,7 @@ class Part:
     path: Path
     opening: tuple[SourceCell, ...]
     cells: tuple[SourceCell, ...]
+    answer_keys: tuple[SourceCell, ...] = ()
 
     @property
     def file(self) -> Path:
@@ -197,7 +198,7 @@ def parts_of(source: Source) -> list[Part]:
         number = f"{int(source.name[:2])}.{place}"
         title = title_of(cells[0]).removeprefix(f"{number} ")
         section = re.sub(rf"^0?{int(source.name[:2])}[.:]? +", "", title_of(source.cells[0]))
-        parts.append(Part(number, title, section, source.path, source.parts[0], cells))
+        parts.append(Part(number, title, section, source.path, source.parts[0], cells, source.answer_keys))
     return parts
 
 

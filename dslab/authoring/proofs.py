@@ -95,6 +95,7 @@ def _text_of(notebook: NotebookNode) -> str:
 def leaks(source: Source, student: NotebookNode, beside: Beside = NOTHING) -> list[str]:
     """Lines and names that the handout and the files beside it must not have and have, one sentence each."""
     places = {"the handout": _text_of(student)}
+    places |= {f'the key "{key.name}", which students get': key.text for _, key in source.checked}
     places |= {f'the file "{name}"': data.decode("utf-8", "replace") for name, data in beside.files[: beside.given]}
     return [leak for place, text in places.items() for leak in _leaks_in(source, place, text)]
 

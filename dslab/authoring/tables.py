@@ -229,7 +229,7 @@ class _Page:
             ("lectures", f"the slides, but at least {rates['lectures']:g} h per week", lectures / 60),
             ("lessons", fixed.get("lesson", f"the text, labs and exercises of {count(len(parts), 'part')}"),
              sum(part.lesson for part in parts) / 60),
-            ("notes and problems" if "notes" in fixed else "notes", fixed.get("notes", "their text and proofs"),
+            ("notes and problems" if "notes" in fixed else "notes", fixed.get("notes", "their text, proofs and questions"),
              sum(part.notes for part in parts) / 60),
             ("expected problems", "their marks and length", sum(part.problems for part in parts) / 60),
             ("expected reading", "the page count", sum(part.papers for part in parts) / 60),

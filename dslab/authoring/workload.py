@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from dslab.authoring.cells import SourceCell
+from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.expected import PROBLEM, expected_problems, expected_reading, problem_number
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.parts import Part
+from dslab.authoring.questions import keys_in
 from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import Schedule, Work
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
+from dslab.problems import FalseLine, Problem, Run
 
 _UNREAD = re.compile(r"\]\([^)\s]*\)|</?\w[^<>\n]*>")  # the addresses of links, and HTML tags
 _LAB_TAGS = {"play", "predict", "experiment"}
@@ -37,10 +39,11 @@ def part_minutes(part: Part, schedule: Schedule) -> PartMinutes:
     cells = [cell for cell in part.cells if not {"notes", "problem"} & set(cell.tags)]
     exercises = sum(int(minutes) for cell in cells for _, minutes in cell.tasks)
     lesson = _study_minutes(cells, rates) + rates["exercise"] * exercises
-    notes = _study_minutes((cell for cell in part.cells if "notes" in cell.tags), rates)
+    keys = keys_in(Source(part.path, part.name, part.cells, answer_keys=part.answer_keys))
+    notes = _study_minutes((cell for cell in part.cells if "notes" in cell.tags), rates, keys)
     numbers = expected_problems(settings)
     expected = [cell for cell in part.cells if numbers is None or problem_number(cell) in numbers]
-    problems = _study_minutes((cell for cell in expected if "problem" in cell.tags), rates)
+    problems = _study_minutes((cell for cell in expected if "problem" in cell.tags), rates, keys)
     if "lesson" in fixed:
         lesson = 60 * fixed["lesson"]
     if "notes" in fixed and part.notes:
@@ -65,14 +68,31 @@ def minutes_beside_exercises(build: Work, schedule: Schedule) -> float:
     return _study_minutes(cells, schedule.minutes)
 
 
-def _study_minutes(cells: Iterable[SourceCell], rates: dict[str, float]) -> float:
-    """Add up the words, proofs, marks, written pages and labs of the cells that students get."""
+def _count_words(text: str) -> int:
+    return len(re.findall(r"\w\S*", _UNREAD.sub(" ", text)))
+
+
+def _key_minutes(cell: SourceCell, key: Problem | FalseLine, rates: dict[str, float]) -> float:
+    """Estimate what a key adds to its cell. A question counts as a prediction, unless its marks are counted already."""
+    if isinstance(key, FalseLine):
+        texts, labs = [key.run, key.first.reason, *(f"{line.label} {line.claim}" for line in key.lines)], 1
+    else:
+        texts = [key.text, *(blank.prompt for blank in key.blanks.values())]
+        labs = sum(isinstance(blank, Run) for blank in key.blanks.values()) + ("problem" not in cell.tags)
+    return rates["hundred_words"] * _count_words(" ".join(texts)) / 100 + rates["lab"] * labs
+
+
+def _study_minutes(cells: Iterable[SourceCell], rates: dict[str, float],
+                   keys: Mapping[str, Problem | FalseLine] | None = None) -> float:
+    """Add up the words, proofs, marks, questions, written pages and labs of the cells that students get."""
     minutes = 0.0
     for cell in cells:
         if set(BUILD_TAGS) & set(cell.tags):
             continue
+        if keys and cell.name in keys:
+            minutes += _key_minutes(cell, keys[cell.name], rates)
         if cell.kind == "markdown":
-            words = len(re.findall(r"\w\S*", _UNREAD.sub(" ", cell.text)))
+            words = _count_words(cell.text)
             marks = sum(int(marks or 0) for _, marks in PROBLEM.findall(cell.text))
             minutes += rates["hundred_words"] * words / 100 + rates["mark"] * marks
             minutes += rates["proof"] * cell.text.count("∎")

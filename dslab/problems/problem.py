@@ -64,6 +64,8 @@ class Blank:
             return False
         except (CheckFailed, WrongFormError) as verdict:
             return verdict
+        except (TypeError, ValueError):  # such as a number with thousands of digits
+            return WrongFormError(f"This answer cannot be read. Write {self.prompt}.")
         return True
 
     def flaws(self, name: str) -> Iterator[str]:

@@ -95,6 +95,14 @@ def test_a_part_without_marks_counts_all_problems_but_the_reserved_one(folder):
     assert minutes(folder) == pytest.approx((180, 4 + 3, 3 + 10, 10 + 9 * 2, 0))
 
 
+def test_checked_questions_add_their_words_and_a_lab_unless_they_have_marks(folder):
+    before = minutes(folder)
+    key = 'tags=["key"]\nfrom dslab.problems import *\nProblem(rings=Value("how many", 7, "Count them."))\n\n'
+    keys = "".join(f'# %% name="oak-{name}-key" {key}' for name in ("notes", "one", "two"))
+    write(folder, "01_trees/oak/lesson.py", f"{LESSON}\n{keys}")
+    assert [new - old for new, old in zip(minutes(folder), before, strict=True)] == [0, 0, 2 + 3, 2, 0]
+
+
 def test_a_week_holds_its_slides_unless_they_are_elective(folder):
     assert "per week | 4 |" in page(folder) and "busiest week has 180 minutes" in page(folder)
     edit(folder, "course.toml", "[[build]]", 'elective = ["oak"]\n[[build]]')

@@ -4,9 +4,9 @@ It counts the parts of the built notebooks 01 to 07. Required words are those of
 of the comments beside a problem's blanks, and of the lines and the explanation in a question on the first false line.
 Reading lists, optional problems, "Test yourself", pictures, addresses, tags and other code are left out.
 
-An activity is a cell that can say "wrong": an exercise, a prediction, the answer to an expected problem or to a question
-in the notes, or a question on the first false line. A lab's ticked steps do not count. A part's stretch is its longest
-text without an activity.
+An activity is a cell that can say "wrong": an exercise, a prediction, an expected problem, a question in the notes, or
+a question on the first false line. A lab's ticked steps do not count. A part's stretch is its longest text without an
+activity.
 
 Run: python tests/benchmarks/density.py [FOLDER] [--parts]
 """

@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from random import Random
 from typing import Any
 
+from dslab.authoring.questions import with_questions
 from dslab.commands.ready import version_at
 from dslab.exams import compose, written
 from dslab.exams.syllabus import Syllabus
@@ -55,6 +56,8 @@ def read_records() -> dict[str, Record]:
 def names_in_notebooks() -> set[str]:
     """Collect what the shipped notebooks use, with their solutions and hidden checks, and the modules beside them."""
     programs = [python_of(source) for source in shipped_sources()]
+    programs += [key.text for source in shipped_sources() for _, key in source.checked]
+    programs += [python_of(with_questions(source)) for source in shipped_sources() if source.checked]
     modules = [ROOT / "notebooks/workshops/questions/your_own_protocol.py"]
     modules += (ROOT / "notebooks/data").rglob("*.py")
     programs += [path.read_text("utf-8") for path in modules]

@@ -29,7 +29,7 @@ _COURSE_FILES = re.compile(
     r"[^/]+|binder/(postBuild|jupyter_server_config\.py|(apt|runtime|requirements)\.txt)"
     r"|\.devcontainer/(Dockerfile|devcontainer\.json)"
     r"|notebooks/((workshops/|data/projects/)?README\.md|glossary\.md|studying\.md"
-    r"|data/(cells|course|notes|outline)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
+    r"|data/(cells|course|notes|outline|problems)\.json|data/(chord|demers-rumours|pbs-table-4|raft-figure-16)\.csv"
     r"|data/projects/(auction\.py|(weak|fair|strong)/((claims|tests)\.toml|(design|marks)\.md|service\.py))"
     r"|data/projects/fair/failing-run\.json|workshops/questions/your_own_protocol\.py)"
 )
