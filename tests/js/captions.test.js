@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { brokenSubject, declaredCaption, fillDeclared } from "../../dslab/widgets/static/stage/captions.js";
-import { stackCompanions } from "../../dslab/widgets/static/stage/flights.js";
+import { pileUpWaiting, stackCompanions } from "../../dslab/widgets/static/stage/flights.js";
 
 const EXAMPLES = JSON.parse(readFileSync(new URL("../view/captions.json", import.meta.url), "utf8"));
 
@@ -49,4 +49,20 @@ test("in a crowd, messages stay on their links", () => {
   const flights = Array.from({ length: 20 }, (_, k) => ({ k, x: 100, y: 100, label: "x?", width: 40, way }));
   stackCompanions(flights, { messages: { from: () => "n1", to: () => "n2" } }, { height: 400 });
   assert.ok(flights.every(({ y }) => y === 100));
+});
+
+test("what waits at a paused client lies in one pile, whose first chip counts the others", () => {
+  const place = (x, y) => ({ x, y, scale: 1, room: { w: 100, rows: 1, side: 0 } });
+  const places = new Map(Object.entries({ n1: place(300, 50), c1: place(200, 300) }));
+  const layout = { places, nodes: new Map(), lands: [], footprint: { rows: 1 } };
+  const messages = { from: () => "n1", to: () => "c1" };
+  const pile = (status) => {
+    const flights = ["", "wake up", "closed", "late"].map((label, k) => ({ k, label, fraction: k < 3 ? 1 : 0.5 }));
+    const flying = pileUpWaiting(flights, { messages }, { frame: { nodes: new Map([["c1", { status }]]) }, layout });
+    return { flights, flying: flying.map(({ k }) => k) };
+  };
+  const { flights, flying } = pile("paused");
+  assert.deepEqual([flying, flights[1].label], [[3], "wake up +1"]);
+  assert.ok(flights.slice(0, 3).every(({ x, y }) => x === 200 && y === flights[1].y && y < 300));
+  assert.deepEqual(pile("up").flying, [0, 1, 2, 3]);
 });

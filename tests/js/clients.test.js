@@ -27,3 +27,9 @@ test("an earlier request is left out rather than shown with a cut result", () =>
   const rows = requestRows(operations, 190, 3).map(({ text, outcome }) => text + outcome.text);
   assert.deepEqual(rows, ["photo=party", "→ committed at 351"]);
 });
+
+test("a result that needs its whole row leaves the arrow behind the command", () => {
+  const operations = [{ client: "c3", command: "cart", status: "done", result: "bread milk" }];
+  const rows = (width) => requestRows(operations, width, 2).map(({ text, outcome }) => text + outcome.text);
+  assert.deepEqual([rows(82), rows(110)], [["cart →", "bread milk"], ["cart", "→ bread milk"]]);
+});

@@ -4,16 +4,17 @@
 import { s } from "../shared/format.js";
 import { messageLabel } from "./captions.js";
 import { CHIP_HEIGHT, messageWay } from "./flights.js";
-import { along, fix, headingAt, piecePath } from "./geometry.js";
+import { NODE, along, fix, headingAt, piecePath } from "./geometry.js";
 import { boldCaptionWidth, boxesMeet, rowAround } from "./labelboxes.js";
 import { messageTint, tintClasses } from "./tints.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 /** @import { Scene, Way } from "./types.js" */
 
-const LABEL_PLACES = [0.5, 0.35, 0.65]; // fractions of the way, best first
-const SHORTEST_ARROW = 62;
-const ROOMY_ARROW = 110; // a label would hide most of a shorter one
+const LABEL_PLACES = [0.5, 0.35, 0.65, 0.2, 0.8]; // fractions of the way, best first
+const SHORTEST_ARROW = 18;
+const SHORTEST_LABELLED = 62; // a label would hide all of a shorter one
+const ROOMY_ARROW = 110; // and most of one that is shorter than this
 const ROUND = { us: 30_000, messages: 60 }; // how far apart the messages of one round can be sent
 
 /** @param {Context} ctx */
@@ -38,15 +39,16 @@ export function createCauseLayer({ doc, store }) {
       const name = `Arrived: ${label}, from ${trace.messages.from(one)} to ${trace.messages.to(one)}`;
       return open ? [{ ...open, name }] : [];
     });
-    const way = ways.find(({ length }) => length > ROOMY_ARROW) ?? ways[0];
-    if (!way) return;
+    if (!ways.length) return;
     const w = boldCaptionWidth(label) + 10;
-    const places = LABEL_PLACES.map((fraction) => along(way, fraction));
-    const at = places.find(({ x, y }) => !scene.words.some((other) => boxesMeet(rowAround(x, y, w), other)));
-    if (!at) return;
+    const at = labelPlace(ways, w, scene);
+    const way = at?.way ?? ways[0];
 
     for (const layer of [el, tag]) layer.setAttribute("class", `ds-cause ${tintClasses(messageTint(trace, k))}`);
     el.append(...ways.map((one) => arrow(one, one === way ? "" : "is-thin")));
+    const tip = along(way, 1);
+    scene.words.push(rowAround(tip.x, tip.y, 12));
+    if (!at) return; // in a small picture, the arrows stand without a label
     tag.append(
       s(doc, "rect", {
         x: fix(at.x - w / 2),
@@ -58,8 +60,7 @@ export function createCauseLayer({ doc, store }) {
       }),
       s(doc, "text", { x: fix(at.x), y: fix(at.y + 4.5), "text-anchor": "middle", class: "ds-t12 ds-b" }, label),
     );
-    const tip = along(way, 1);
-    scene.words.push(rowAround(at.x, at.y, w), rowAround(tip.x, tip.y, 12));
+    scene.words.push(rowAround(at.x, at.y, w));
   }
 
   /** @type {(way: Way & { name: string }, klass: string) => Element} */
@@ -71,6 +72,24 @@ export function createCauseLayer({ doc, store }) {
   }
 
   return { el, tag, draw };
+}
+
+/**
+ * The best free place for a label of width `w` on one of the ways, if there is any.
+ * @param {Way[]} ways
+ * @param {number} w
+ * @param {Scene} scene
+ */
+function labelPlace(ways, w, { words, layout }) {
+  const discs = [...layout.places.values()].map(({ x, y, scale }) => {
+    const r = 0.8 * NODE.body * scale; // its corners are free
+    return { x: x - r, y: y - r, w: 2 * r, h: 2 * r };
+  });
+  const taken = [...words, ...discs];
+  return [ROOMY_ARROW, SHORTEST_LABELLED]
+    .flatMap((least) => ways.filter(({ length }) => length > least))
+    .flatMap((way) => LABEL_PLACES.map((fraction) => ({ way, ...along(way, fraction) })))
+    .find(({ x, y }) => !taken.some((other) => boxesMeet(rowAround(x, y, w), other)));
 }
 
 /**

@@ -48,6 +48,10 @@ export function requestRows(operations, width, most) {
   });
   return listedOperations(operations, wraps ? most - 1 : most).flatMap((operation) => {
     if (wraps && operation === present) {
+      // A result that needs its whole row leaves the arrow behind the command.
+      const [first, result] = [`${whole.command} →`, whole.outcome.replace(/^→ /, "")];
+      const isTight = boldCaptionWidth(whole.outcome) > width && boldCaptionWidth(result) <= width + 4 && captionWidth(first) <= width;
+      if (isTight && result !== whole.outcome) return [row(first, "", present.status), row("", result, present.status)];
       const { outcome } = clientListRow({ ...present, command: "" }, width);
       return [row(cutToWidth(whole.command, width), "", present.status), row("", cutToWidth(outcome, width, boldCaptionWidth), present.status)];
     }

@@ -163,3 +163,12 @@ export function captionRoom(point, others, footprint, stage) {
   }
   return { w: Math.max(0, 2 * half), rows, side: 0 };
 }
+
+/**
+ * The width of a caption that takes a second row, although its footprint has one. It may come close to a disc below.
+ * @type {(point: Point, others: Point[], footprint: Footprint, stage: {width: number, height: number}) => number}
+ */
+export function spareRowWidth(point, others, footprint, stage) {
+  if (footprint.rows !== 1 || footprint.hasLog) return 0;
+  return captionRoom(point, others, { ...footprint, rows: 2, head: NODE.body * footprint.scale - 4 }, stage).w;
+}

@@ -102,7 +102,7 @@ const valueRow = (text, klass) => ({ text, klass: `ds-node-value ${klass}`, widt
  * @param {boolean} isCrowd only what stands out has words
  * @returns {CaptionRow[]}
  */
-function serverRows(view, chosen, { w, rows: most }, isCrowd) {
+function serverRows(view, chosen, { w, rows: most, spare }, isCrowd) {
   const standsOut = Boolean(view.emblem || view.ring) || view.status !== "up";
   if (w < LEAST_CAPTION_WIDTH || (isCrowd && !standsOut)) return [];
   const letters = Math.floor(w / VALUE_CHAR);
@@ -110,6 +110,8 @@ function serverRows(view, chosen, { w, rows: most }, isCrowd) {
   const givesWay = chosen && !isCrowd && view.status === "up" && (most === 1 || [chosen[1], chosen.join(" ")].includes(view.captions[0]));
   const rows = givesWay ? [] : captionRows(view, w, most - (chosen ? 2 : 0) - values.length);
   if (isCrowd) return rows.filter(({ text }) => !text.endsWith("…"));
+  const wrapped = spare && rows[0]?.text.endsWith("…") ? captionRows(view, spare, 2) : [];
+  if (wrapped.length === 2) return wrapped;
   if (chosen && rows.length < most) {
     const lines = wholeValueLines(chosen, letters, most - rows.length) ?? [valueLine(chosen, letters)];
     rows.push(...lines.map((text) => valueRow(text, ["True", "yes"].includes(chosen[1]) ? "ds-beside ds-b" : "ds-beside")));

@@ -1,7 +1,7 @@
 // Where every node stands, for one size of the stage and one state of the network. Pure numbers in design pixels.
 
 import { dockPlaces, dockTiers } from "./dock.js";
-import { LOG_ROW, captionRoom, elbowRoom, footprintsFor, footprintsWithLogs } from "./footprints.js";
+import { LOG_ROW, captionRoom, elbowRoom, footprintsFor, footprintsWithLogs, spareRowWidth } from "./footprints.js";
 import { gridFormation, ringFormation, rowFormation, tierFormation } from "./formations.js";
 import { SVG_NODES, passesRound } from "./geometry.js";
 import { isChainMaster, isConsumer } from "./glyphs.js";
@@ -78,16 +78,16 @@ function layoutWith(spec, size, sides, home) {
   const all = [...points.values()];
   const widest = home || standsInGroups(spec) ? footprint.w + 12 : Infinity;
   if (dock.isColumn && dock.places.size === 1 && all.length === 1) dock.places.get(offshore[0]).y = all[0].y;
+  const coast = { ...stage, height: dock.sea.y + dock.sea.h + STAGE_EDGE };
   /** @type {Map<string, Place>} */
   const places = new Map();
   for (const id of everyone) {
     const point = points.get(id);
     const hasRoom = point && footprint.named && all.length <= MOST_CAPTIONED;
     const room = hasRoom ? captionRoom(point, all, footprint, stage) : { w: 0, rows: 0, side: 0 };
-    places.set(
-      id,
-      dock.places.get(id) ?? { ...point, scale: footprint.scale, room: { ...room, w: Math.min(room.w, widest) } },
-    );
+    const spare = hasRoom && !home && all.length <= FEW_SERVERS ? spareRowWidth(point, all, footprint, coast) : 0;
+    const own = { ...room, w: Math.min(room.w, widest), spare: Math.min(spare, widest) };
+    places.set(id, dock.places.get(id) ?? { ...point, scale: footprint.scale, room: own });
   }
   return {
     ...stage,

@@ -3,7 +3,7 @@
 
 import { s, setText } from "../shared/format.js";
 import { createMessageCanvas } from "./canvas.js";
-import { deathOf, flightOf, stackCompanions } from "./flights.js";
+import { deathOf, flightOf, pileUpWaiting, stackCompanions } from "./flights.js";
 import { SVG_MESSAGES, SVG_NODES } from "./geometry.js";
 import { ECONOMIES, mergeParallel } from "./guard.js";
 import { createSvgMessages } from "./svgmessages.js";
@@ -59,7 +59,7 @@ export function createMessageLayer(ctx, handlers) {
     setText(note, bulk && economy ? ECONOMIES[economy] : fast && flying.length < frame.flying.length ? "heartbeats hidden at this speed" : "");
     if (!bulk) {
       canvas.clear();
-      stackCompanions(all, store.trace, layout);
+      stackCompanions(store.calm ? pileUpWaiting(all, store.trace, scene) : all, store.trace, layout);
       svg.draw(scene, all, dropped, us);
       return;
     }

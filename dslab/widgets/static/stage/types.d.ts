@@ -124,6 +124,8 @@ export interface Room {
   rows: number;
   side: number;
   gap?: number;
+  /** The width of two rows, for a caption that would be cut in its only one. */
+  spare?: number;
 }
 
 export interface Place extends Point {
@@ -223,6 +225,8 @@ export interface Flight extends Point {
   twin: boolean;
   /** Somebody has chosen, held, delayed or copied it, or the sentence speaks of it. */
   standsOut: boolean;
+  /** It has reached a paused node, and lies in a pile there. */
+  waits?: boolean;
 }
 
 /** Nodes that can reach each other. */
