@@ -332,6 +332,37 @@ Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, st
 # The detector never uses $G$, so nobody needs to know the bounds. In the literature, $P$ denotes the perfect detectors
 # and $\Diamond P$ the eventually perfect ones.
 
+# %% [markdown] name="dead-problem-gaps" tags=["problem"]
+# **Problem 1 (4 marks).** The detector in the theorem starts with its initial timeout of 250 ms. Heartbeats arrive
+# after gaps of 100, 300, 300, 500, 400 and 100 ms. Then n1 crashes, and no more arrive. Which gaps cause a mistake? How
+# long after the last heartbeat does n2 suspect n1? Had n1 kept running, could n2 have been sure of making no further
+# mistakes?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first 300 ms gap causes a mistake, and the timeout becomes 350 ms. **(1)**
+# - The only other mistake occurs in the 500 ms gap, after which the timeout is 450 ms. **(1)**
+# - n2 suspects n1 450 ms after the last heartbeat. **(1)**
+# - No. Another gap of 500 ms, for example, would cause a third mistake. **(1)**
+#
+# </details>
+
+# %% name="dead-problem-gaps-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    mistakes=Value("a list of the gaps that cause a mistake, numbered from 1 to 6", {2, 4},
+                   "What is the timeout when each gap begins?",
+                   [([2, 3, 4, 5], "What happens to the timeout when the first mistake ends?"),
+                    ([2, 4, 5], "By how much has the timeout grown before the fifth gap?")], also=[{300, 500}]),
+    suspects_after=Value("the ms from the last heartbeat to the suspicion", 450,
+                         "How many times has R4 run by then?",
+                         [(250, "Does any rule shorten the timeout again?"),
+                          (550, "Does the timeout grow when a suspicion begins, or when it ends?")]),
+    sure=Value("whether n2 could have been sure: True or False", False,
+               "What does n2 know about the length of the next gap?"),
+)
+
 # %% [markdown] name="dead-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -347,6 +378,23 @@ Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, st
 # | R2 | n2 has no timer and waits for n1 to report its own crash. | step 2 |
 # | R3 | A suspicion is final, as it is for a backup that has taken over. | step 4 |
 # | R4 | The timeout stays at 250 ms, so every pause causes a mistake. | step 5 |
+
+# %% name="dead-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R3",
+    "Without R3, a suspicion is final. n1 pauses four times, for 380 ms each, and later crashes.",
+    Line("step 2", "After the crash, n2 eventually suspects n1 permanently.", "unjustified",
+         "The step cites R3 for what ends a suspicion. Now nothing does, so n2 still suspects n1 after the crash."),
+    Line("step 4", "Each mistake ends when a heartbeat follows it.", "first",
+         "A heartbeat arrives after the first pause, but n2 keeps suspecting n1. Switch off R3 in the lab below to "
+         "see this."),
+    Line("step 5", "The timeout has grown by 100 ms for each mistake that has ended.", "true",
+         "No mistake ever ends, so the step requires only the initial 250 ms."),
+    Line("step 6", "From some point on, n2 does not suspect n1 while it is running.", "later",
+         "n2 does suspect the running n1 for good, but this step rests on an earlier one."),
+)
 
 # %% [markdown] name="dead-without-task" tags=["notes"]
 # The label beside n2 in the next lab shows whom it suspects. Switch off an assumption or rule, press play, and watch
@@ -407,6 +455,60 @@ show_without(failover.theory.PROOF, "R4")
 # continue alone, because its silent backup may have taken over. Raft waits for a majority instead, so it can tolerate
 # one silent server out of three. PostgreSQL offers both kinds of replication and is asynchronous by default.
 
+# %% [markdown] name="dead-problem-modes" tags=["problem"]
+# **Problem 5 (4 marks).** A message takes 5 ms between client and primary, and 30 ms between primary and backup. How
+# long does a write take with each kind of replication? A team lets its synchronous primary confirm writes on its own
+# whenever the backup is silent for a second. What does the team gain? Give a run in which a confirmed write is lost.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - An asynchronous write takes $5 + 5 = 10$ ms. **(1)**
+# - A synchronous write takes $5 + 30 + 30 + 5 = 70$ ms. **(1)**
+# - A backup crash now blocks a write for only one second. **(1)**
+# - The link between the servers fails. The primary confirms a write on its own and then crashes. The backup has taken
+#   over without that write. **(1)**
+#
+# </details>
+
+# %% name="dead-problem-modes-key" tags=["key"]
+from dslab import Network, System, at
+from dslab.problems import Problem, Run, Value
+from dslab.protocols import failover
+from dslab.protocols.failover import synchronous
+
+
+class ImpatientPrimary(synchronous.WaitingPrimary):
+    """Confirms the waiting orders on its own once the backup has been silent for a second."""
+
+    def on_client_request(self, sender, m):
+        if not self.waiting:
+            self.set_timer("patience", after=1_000)
+        super().on_client_request(sender, m)
+
+    def on_patience_timeout(self):
+        self.on_stored("n2", synchronous.Stored(tuple(self.orders)))
+
+
+def impatient():
+    return System({"n1": ImpatientPrimary, "n2": synchronous.AcknowledgingBackup}, clients=2, client=failover.Customer,
+                  network=Network(failover.LATENCY, fifo=True), always=(failover.nothing_lost,),
+                  name="a primary that stops waiting")
+
+
+Problem(
+    intro="In the lab, n1 is the team's primary, and c2 sends it an order about once a second.",
+    asynchronous=Value("the ms that an asynchronous write takes", 10, "Which messages does the client wait for?",
+                       [(5, "When does the client learn that its write is confirmed?")]),
+    synchronous=Value("the ms that a synchronous write takes", 70, "Which messages does the client wait for?",
+                      [(40, "How does the primary learn that the backup has the write?"),
+                       (60, "How does the write reach the primary, and the confirmation the client?")]),
+    run=Run(impatient, synchronous.cluster, [at(200, "partition", groups=[["n2"]]), at(1_800, "crash", node="n1")],
+            "When does n1 confirm an order that n2 lacks, and what must then happen for that order to be lost?",
+            given=[order for order in failover.cases.ORDERS if order["client"] == "c2"],
+            mistakes=[([at(200, "partition", groups=[["n2"]]), at(800, "crash", node="n1")], "When does n1 confirm")],
+            commands=["x"], lab={"until": 5_000, "beside": "has", "request": "x"}),
+)
+
 # %% [markdown] name="dead-notes-repair" tags=["notes"]
 # #### How long a failover takes
 #
@@ -432,24 +534,9 @@ show_without(failover.theory.PROOF, "R4")
 #
 # Products differ in where they draw these lines. PostgreSQL calls a standby hot if it also serves reads.
 
-# %% [markdown] name="dead-problem-gaps" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** The detector in the theorem starts with its initial timeout of 250 ms. Heartbeats arrive
-# after gaps of 100, 300, 300, 500, 400 and 100 ms. Then n1 crashes, and no more arrive. Which gaps cause a mistake? How
-# long after the last heartbeat does n2 suspect n1? Had n1 kept running, could n2 have been sure of making no further
-# mistakes?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first 300 ms gap causes a mistake, and the timeout becomes 350 ms. **(1)**
-# - The only other mistake occurs in the 500 ms gap, after which the timeout is 450 ms. **(1)**
-# - n2 suspects n1 450 ms after the last heartbeat. **(1)**
-# - No. Another gap of 500 ms, for example, would cause a third mistake. **(1)**
-#
-# </details>
-
 # %% [markdown] name="dead-problem-synchronous" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Both processes start at time 0, never pause, and have exact clocks. n1 sends a heartbeat
 # immediately and then every 100 ms. Each heartbeat takes between 10 and 60 ms to arrive, and none is lost. Prove that a
 # fixed timeout of 160 ms yields a perfect detector. How long can a crash go undetected? Why does this not contradict
@@ -505,21 +592,6 @@ show_without(failover.theory.PROOF, "R4")
 # - From some point on, each ping is answered within a bounded time. Since pings are sent at bounded intervals, the gaps
 #   between replies are bounded too. **(1)**
 # - All pings so far, or their replies, may have been lost. Without a new ping, that mistake would never end. **(1)**
-#
-# </details>
-
-# %% [markdown] name="dead-problem-modes" tags=["problem"]
-# **Problem 5 (4 marks).** A message takes 5 ms between client and primary, and 30 ms between primary and backup. How
-# long does a write take with each kind of replication? A team lets its synchronous primary confirm writes on its own
-# whenever the backup is silent for a second. What does the team gain? Give a run in which a confirmed write is lost.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - An asynchronous write takes $5 + 5 = 10$ ms. **(1)**
-# - A synchronous write takes $5 + 30 + 30 + 5 = 70$ ms. **(1)**
-# - A backup crash now blocks a write for only one second. **(1)**
-# - The link between the servers fails. The primary confirms a write on its own and then crashes. The backup has taken
-#   over without that write. **(1)**
 #
 # </details>
 

@@ -471,6 +471,43 @@ Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, title="Your coo
 # the data first travels along a chain of replicas. If a record does not fit, the chunk is padded and the client tries
 # the next chunk.
 
+# %% [markdown] name="job-problem-appends" tags=["problem"]
+# **Problem 1 (5 marks).** An empty chunk has primary s1 and replicas s2 and s3. c1 appends x, but the message to s2 is
+# lost. Then c2 successfully appends y. c1 retries, and all replicas write x, but the reply to c1 is lost. Its third
+# attempt succeeds. Write down the contents of each replica. Read §2.7.2 of the GFS paper: how do readers handle gaps
+# and duplicates? If they keep the first copy of each record, do all readers see the same order?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - s1 and s3 hold x, y, x, x. **(1)**
+# - s2 holds a gap followed by y, x, x. **(1)**
+# - Each record carries a checksum, so readers can distinguish it from padding and fragments. **(1)**
+# - They recognise duplicates by a unique id in each record. **(1)**
+# - No. A reader of s1 sees x before y, whereas a reader of s2 sees y before x. The paper guarantees the same sequence
+#   only up to duplicates. **(1)**
+#
+# </details>
+
+# %% name="job-problem-appends-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    s1=Value('the contents of s1, with _ for a gap, like "y_xy"', "xyxx",
+             "What does the primary write for each attempt?",
+             [("xyx", "Can the primary tell that the third attempt repeats a record?"),
+              ("yxx", "Is a failed attempt undone?"), ("_yxx", "Is a failed attempt undone?")],
+             also=["x,y,x,x", list("xyxx")]),
+    s2=Value("the contents of s2", "_yxx", "Which messages reach s2, and which position does each name?",
+             [("yxx", "Who chooses the position of y?"),
+              ("xyxx", "Is a retry written at the position of the failed attempt?")], also=["_,y,x,x", list("_yxx")]),
+    duplicates=Choice("what readers recognise duplicates by", "record ids", {
+        "checksums": "What if a client really appends the same data twice?",
+        "positions": "Do two copies of a record share a position?",
+        "chunk versions": "Does a chunk's version change with each record?"}),
+    same_order=Value("whether all readers see the same order: True or False", False,
+                     "Which record does a reader of each replica find first?"),
+)
+
 # %% [markdown] name="job-notes-theorem" tags=["notes"]
 # #### The theorem
 #
@@ -522,12 +559,68 @@ Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, title="Your coo
 # | R4 | The coordinator declares the job finished while r2 is still running. | Theorem 4.6.1 |
 # | R10 | Workers append to the output file, which is first incomplete and later has every line twice. | step 5 |
 
+# %% name="job-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R10",
+    "Without R10, workers append their lines directly to the output file and rename nothing. One worker pauses during "
+    "a reduce task, which another worker then runs again. Later the first worker resumes.",
+    Line("step 2", "A reduce task computes its result from the pairs of every map task.", "true",
+         "Only the writing of the result has changed."),
+    Line("step 4", "Every file that is renamed to an output file holds the sequential result.", "unjustified",
+         "No file is renamed at all, so none violates this step."),
+    Line("step 5", "An output file is either absent or holds the sequential result.", "first",
+         "The file is incomplete as soon as its first line is written, even before any line is repeated. Switch off "
+         "R10 in the lab below to see this."),
+    Line("Theorem 4.6.1", "Once the job is finished, every output file holds the sequential result.", "later",
+         "The resumed worker does add its lines again, but a reader could see a wrong file long before that."),
+)
+
 # %% [markdown] name="job-without-task" tags=["notes"]
 # The next lab checks steps 1, 2 and 5 and the theorem after every event. Switch off an assumption or rule, press play,
 # and watch the first false line turn red. Switch it back on to see how MapReduce survives the same faults.
 
 # %% name="job-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(mapreduce.theory.PROOF, "R2")
+
+# %% [markdown] name="job-problem-random" tags=["problem"]
+# **Problem 2 (5 marks).** A job has one map task, which produces a single pair by choosing `("bee", 1)` or `("ant", 1)`
+# at random. The word "bee" belongs to r1, and "ant" to r2. Apart from this choice, the model and the rules hold. Give a
+# run whose output no sequential run can produce. Then prove, for this job, the weaker guarantee in §3.3 of the
+# MapReduce paper: each output file, taken on its own, matches that of some sequential run.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The map task chooses "bee", and r1 completes with "bee 1". The worker crashes before r2 has fetched from it. **(1)**
+# - The re-execution chooses "ant", so r2 writes "ant 1". A sequential run counts only one word. **(1)**
+# - Once the job is finished, an output file holds the entire result of one execution of its task (R4, R10 to R13,
+#   M4). **(1)**
+# - That execution used the pairs from one complete execution of the map task (R2, R8, R9). **(1)**
+# - Take the sequential run that makes the same choice. The reduce task is deterministic, so it writes this same
+#   file. **(1)**
+#
+# </details>
+
+# %% name="job-problem-random-key" tags=["key"]
+from dslab.problems import Choice, Problem, ProofLines
+
+Problem(
+    crash=Choice("the moment when the map worker crashes", "After r1 has fetched from it, but before r2 has.", {
+        "After it has chosen a pair, but before any reduce task has fetched.":
+            "From how many executions of the map task do the reduce tasks then get pairs?",
+        "After both reduce tasks have fetched, but before they have renamed.":
+            "Does anybody still need the map task's pairs?"}),
+    proof=ProofLines(
+        {"In a finished job, an output file holds the whole result of one execution of its task.": [],
+         "That execution used the pairs from one complete execution of the map task.": [1],
+         "Some sequential run makes the same choice as that map execution.": [2],
+         "The reduce task is deterministic, so it writes the same file in that sequential run.": [3]},
+        {"By step 1, all executions of the map task produce the same pairs.": "Which assumption does step 1 need?",
+         "By R2, both reduce tasks use the same execution of the map task.":
+             "Can `places` change between the starts of two reduce tasks?"}),
+    afterwards="Now write the run and the proof in your own words, and compare them with the solution.",
+)
 
 # %% [markdown] name="job-notes-limits" tags=["notes"]
 # #### What the theorem does not say
@@ -559,44 +652,9 @@ show_without(mapreduce.theory.PROOF, "R2")
 #
 # ![](replicas.svg)
 
-# %% [markdown] name="job-problem-appends" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** An empty chunk has primary s1 and replicas s2 and s3. c1 appends x, but the message to s2 is
-# lost. Then c2 successfully appends y. c1 retries, and all replicas write x, but the reply to c1 is lost. Its third
-# attempt succeeds. Write down the contents of each replica. Read §2.7.2 of the GFS paper: how do readers handle gaps
-# and duplicates? If they keep the first copy of each record, do all readers see the same order?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - s1 and s3 hold x, y, x, x. **(1)**
-# - s2 holds a gap followed by y, x, x. **(1)**
-# - Each record carries a checksum, so readers can distinguish it from padding and fragments. **(1)**
-# - They recognise duplicates by a unique id in each record. **(1)**
-# - No. A reader of s1 sees x before y, whereas a reader of s2 sees y before x. The paper guarantees the same sequence
-#   only up to duplicates. **(1)**
-#
-# </details>
-
-# %% [markdown] name="job-problem-random" tags=["problem"]
-# **Problem 2 (5 marks).** A job has one map task, which produces a single pair by choosing `("bee", 1)` or `("ant", 1)`
-# at random. The word "bee" belongs to r1, and "ant" to r2. Apart from this choice, the model and the rules hold. Give a
-# run whose output no sequential run can produce. Then prove, for this job, the weaker guarantee in §3.3 of the
-# MapReduce paper: each output file, taken on its own, matches that of some sequential run.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The map task chooses "bee", and r1 completes with "bee 1". The worker crashes before r2 has fetched from it. **(1)**
-# - The re-execution chooses "ant", so r2 writes "ant 1". A sequential run counts only one word. **(1)**
-# - Once the job is finished, an output file holds the entire result of one execution of its task (R4, R10 to R13,
-#   M4). **(1)**
-# - That execution used the pairs from one complete execution of the map task (R2, R8, R9). **(1)**
-# - Take the sequential run that makes the same choice. The reduce task is deterministic, so it writes this same
-#   file. **(1)**
-#
-# </details>
-
 # %% [markdown] name="job-problem-stragglers" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (5 marks).** A phase has 200 tasks, which start together on 200 workers. A task takes 10 s, or 1,000 s on
 # a straggler. Each worker is independently a straggler with probability 0.01. A team re-executes tasks only if their
 # worker stops answering pings, but stragglers do answer. How likely is the phase to take 1,000 s? Now suppose that

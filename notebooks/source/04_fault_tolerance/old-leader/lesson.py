@@ -348,6 +348,37 @@ print(late_writes.drifting_clocks(FencedStorage))
 # **Departures.** Chubby (§2.4) has no announcements, but its servers can check a token with the lock service. We omit
 # lease renewal, lease release, and retries by writers.
 
+# %% [markdown] name="lease-problem-arrivals" tags=["problem"]
+# **Problem 1 (4 marks).** Writes with tokens 7, 7, 9, 8, 9 reach a new storage server in that order. Tokens are not
+# announced. Which writes does it accept? Can any of these be late, and if so, how? What would go wrong if it tested
+# $k > h$ before raising $h$?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - It accepts all of them except the write with token 8, which arrives when $h = 9$. **(1)**
+# - Yes, any of them can be late. **(1)**
+# - For example, lease 7 may have ended before the storage sees a higher token. **(1)**
+# - Each lease would allow at most one write. No write would be lost, but the rightful holder would be
+#   refused. **(1)**
+#
+# </details>
+
+# %% name="lease-problem-arrivals-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    accepted=Value("a list of the accepted writes' tokens, in order", [7, 7, 9, 9],
+                   "What is h when each write arrives?",
+                   [([7, 9], "Is a token that equals h less than h?"),
+                    ([7, 7, 9], "Does a refused write change h?")]),
+    can_be_late=Value("whether an accepted write can be late: True or False", True,
+                      "How does the storage find out that a lease has ended?"),
+    with_strict_test=Value("the same list if the storage tested k > h", [7, 9],
+                           "Which tokens are higher than every token before them?",
+                           [([7, 9, 9], "What is h when the last write arrives?"),
+                            ([9], "What is h on a new storage server?")]),
+)
+
 # %% [markdown] name="lease-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -379,6 +410,44 @@ print(late_writes.drifting_clocks(FencedStorage))
 #
 # ![](announce.svg)
 
+# %% [markdown] name="lease-problem-counter" tags=["problem"]
+# **Problem 3 (5 marks).** Each writer acquires a lease, reads a counter from the storage, and writes back that value
+# plus 1. Only writes carry tokens, and M1 to M3 hold. The storage checks writes according to R6 and R7. Give a run in
+# which two writes are accepted but the counter increases by only 1. Why does this not contradict Theorem 4.2.1? Repair
+# the protocol without using R9, and show that your run can no longer occur.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - c1 has token 33, reads 0, and pauses. Its lease ends, and c2 gets token 34 and reads 0. **(1)**
+# - c1 writes 1, which is accepted because the storage has not seen 34. Then c2 writes 1. **(1)**
+# - The writes took effect in the order of their leases. The theorem says nothing about reads. **(1)**
+# - Have each read carry its token and raise $h$ in stable storage, in one atomic step. **(1)**
+# - If c1's write takes effect before c2's read, c2 reads 1. Otherwise $h \ge 34$, and c1's write is refused. **(1)**
+#
+# Another repair also earns the last two marks: each write names the value that was read, and takes effect only if the
+# counter still has that value.
+#
+# </details>
+
+# %% name="lease-problem-counter-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    intro="Let c1 have token 33, and c2 token 34. We write r1 and w1 for c1's read and write, and r2 and w2 for c2's.",
+    order=Value('the order in which the four reach the storage, like ["r2", "w2", "r1", "w1"]',
+                ["r1", "r2", "w1", "w2"], "Which value must both writers read, and in which order do both writes pass?",
+                [(["r1", "r2", "w2", "w1"], "What is h when c1's write arrives?"),
+                 (["r1", "w1", "r2", "w2"], "Which value does c2 read in this run?")],
+                also=[["r2", "r1", "w1", "w2"]]),
+    repair=Choice("the repair", "A read carries its token and raises $h$, as a write does.", {
+        "A read carries its token and is refused if that is below $h$, but leaves $h$ unchanged.":
+            "What is h when each of the two reads arrives?",
+        "A writer checks its lease again just before it sends its write.":
+            "What if c1 pauses right after that check?",
+        "The storage accepts a write only if its token is greater than $h$.":
+            "Which of the two writes would this test refuse?"}),
+)
+
 # %% [markdown] name="lease-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -393,6 +462,24 @@ print(late_writes.drifting_clocks(FencedStorage))
 # | R6 | The storage has seen token 34 but accepts 33. | step 3 |
 # | R7 | "c" passes the check and waits for a slow disk. Meanwhile, c2's write takes effect. | step 3 |
 # | R9 | The lease ends unannounced, and "c" then arrives before token 34. Theorem 4.2.1 still holds. | Theorem 4.2.2 |
+
+# %% name="lease-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "Without M2, the lock service restarts and forgets its counter while c1, which has token 33, is paused. Then c2 "
+    "acquires the lock and writes. Finally c1 wakes up, and its write is accepted.",
+    Line("step 1", "The storage's highest token never decreases.", "true",
+         "Only the lock service restarts. The storage keeps every token that it has seen."),
+    Line("step 3", "A write takes effect only if its token is at least the highest seen.", "true",
+         "Both writes carry the same token, so both pass the check correctly."),
+    Line("step 5", "An earlier lease has a lower token.", "first",
+         "c2 is also granted token 33, so the storage cannot tell the leases apart. Switch off M2 in the lab below "
+         "to see this."),
+    Line("Theorem 4.2.1", "Writes take effect in the order of their leases.", "later",
+         "c1 does overwrite c2's write, but something was already wrong when c2 acquired the lock."),
+)
 
 # %% [markdown] name="lease-without-task" tags=["notes"]
 # In the next lab, $h$ is the highest token in the storage's `seen` list. Switch off an assumption or rule, press play,
@@ -431,24 +518,9 @@ show_without(leases.theory.PROOF, "M3")
 # counter by consensus, so M2 still holds when a server fails. Raft's terms are also fencing tokens: followers reject a
 # leader whose term is stale.
 
-# %% [markdown] name="lease-problem-arrivals" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Writes with tokens 7, 7, 9, 8, 9 reach a new storage server in that order. Tokens are not
-# announced. Which writes does it accept? Can any of these be late, and if so, how? What would go wrong if it tested
-# $k > h$ before raising $h$?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It accepts all of them except the write with token 8, which arrives when $h = 9$. **(1)**
-# - Yes, any of them can be late. **(1)**
-# - For example, lease 7 may have ended before the storage sees a higher token. **(1)**
-# - Each lease would allow at most one write. Theorem 4.2.1 would still hold, but the rightful holder would be
-#   refused. **(1)**
-#
-# </details>
-
 # %% [markdown] name="lease-problem-drift" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** The storage does not check tokens. A lease lasts 10 s, by an exact clock, from the moment the
 # grant is sent. Every message takes 0.4 s. c1 sends its last write 8.4 s after the grant arrives, as measured by its
 # own clock, which runs at $r$ times the true speed. For which values of $r$ does the write arrive in time? Name two
@@ -464,25 +536,6 @@ show_without(leases.theory.PROOF, "M3")
 # A bound on the drift of the lock service's clock also earns one of the last two marks.
 #
 # The "A slow clock" chart uses these numbers: "c" is late at 90% and in time at 95%.
-#
-# </details>
-
-# %% [markdown] name="lease-problem-counter" tags=["problem"]
-# **Problem 3 (5 marks).** Each writer acquires a lease, reads a counter from the storage, and writes back that value
-# plus 1. Only writes carry tokens, and M1 to M3 hold. The storage checks writes according to R6 and R7. Give a run in
-# which two writes are accepted but the counter increases by only 1. Why does this not contradict Theorem 4.2.1? Repair
-# the protocol without using R9, and show that your run can no longer occur.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - c1 has token 33, reads 0, and pauses. Its lease ends, and c2 gets token 34 and reads 0. **(1)**
-# - c1 writes 1, which is accepted because the storage has not seen 34. Then c2 writes 1. **(1)**
-# - The writes took effect in the order of their leases. The theorem says nothing about reads. **(1)**
-# - Have each read carry its token and raise $h$ in stable storage, in one atomic step. **(1)**
-# - If c1's write takes effect before c2's read, c2 reads 1. Otherwise $h \ge 34$, and c1's write is refused. **(1)**
-#
-# Another repair also earns the last two marks: each write names the value that was read, and takes effect only if the
-# counter still has that value.
 #
 # </details>
 

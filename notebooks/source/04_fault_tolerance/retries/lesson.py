@@ -293,6 +293,38 @@ show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=1500)
 # In the lesson, $\lambda = 60$, $\mu = 100$, $k = 3$ and $T = 1$. Once the queue has stayed above 100 for two seconds,
 # 180 tries arrive every second. Since the server completes only 100 of them, the queue grows by 80 per second.
 
+# %% [markdown] name="storm-problem-rates" tags=["problem"]
+# **Problem 1 (4 marks).** Use the fluid model with $\mu = 100$ and $T = 1$. Each second, 30 new users arrive, and each
+# makes up to five tries. For the theorem to apply, what length must the queue exceed, and for how long? How fast does
+# it then grow? Find the largest number of tries for which even a very long queue shrinks. With five tries, below what
+# arrival rate of new users does such a queue shrink?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The queue must hold more than 100 requests for $(5 - 1) \cdot 1 = 4$ seconds. **(1)**
+# - It then grows by $5 \cdot 30 - 100 = 50$ requests per second. **(1)**
+# - Three tries produce 90 requests per second, so the queue shrinks, whereas four would produce 120. **(1)**
+# - There must be fewer than $100/5 = 20$ new users per second. **(1)**
+#
+# </details>
+
+# %% name="storm-problem-rates-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    length=Value("the number of requests that the queue must exceed", 100,
+                 "How many requests can the server complete within one timeout?"),
+    seconds=Value("for how many seconds", 4, "Which interval does A6 require?",
+                  [(5, "How long after a user's first try is the fifth one sent?")]),
+    growth=Value("the queue's growth in requests per second", 50, "How many tries arrive and leave each second?",
+                 [(150, "What does the server do in the meantime?"),
+                  (20, "Do the first tries join the queue too?")]),
+    tries=Value("the largest number of tries", 3, "How many tries per second can the server keep up with?",
+                [(2, "Does the first try count as a try?"), (4, "How many tries then arrive per second?")]),
+    users=Value("the new users per second below which the queue shrinks", 20,
+                "How many tries does each user send while the queue is long?", [(25, "Does the first try count too?")]),
+)
+
 # %% [markdown] name="storm-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -309,12 +341,72 @@ show_storm(retries.cases.slow_disk_with(wait_before_retry), fault=1500)
 # | A5 | The server skips requests that it cannot answer in time. | step 2 |
 # | A6 | The disk is slow for only one second, and the queue empties again. | step 1 |
 
+# %% name="storm-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A5",
+    "A slow disk has built up a long queue. From $t_0$ on, A5 no longer holds: the server skips requests that it "
+    "cannot answer in time, and the service recovers.",
+    Line("step 1", "The queue is long until it first falls to μT.", "true",
+         "The trigger (A6) ensures this up to t₀, and afterwards it holds by the choice of t₁."),
+    Line("step 2", "Every try that joins a long queue times out.", "first",
+         "A try no longer waits for all the requests ahead of it, so it can succeed even in a long queue. Switch off "
+         "A5 in the chart below to see this."),
+    Line("step 3", "Tries arrive at k times the rate of new users.", "later",
+         "Fewer tries do arrive, but why have some users stopped retrying?"),
+    Line("step 4", "The queue grows by at least kλ − μ per second.", "later",
+         "The queue does shrink, but an earlier step also relies on A5."),
+)
+
 # %% [markdown] name="storm-without-task" tags=["notes"]
 # Switch off an assumption, watch the chart from 7 s onwards, and see which line turns red first. Switch it back on to
 # see every line hold and the service stay down.
 
 # %% name="storm-without" tags=["notes"] fold="Chart: Drop an assumption"
 show_without(theory.PROOF, "A4")
+
+# %% [markdown] name="storm-problem-limit" tags=["problem"]
+# **Problem 3 (5 marks).** A service has $\lambda = 60$, $\mu = 100$, $k = 3$ and $T = 1$. Its clients retry
+# immediately, even after a refusal. The team limits the queue to 500 requests and argues: "A3 no longer holds, so we
+# will recover." A long fault then fills the queue. Judge the argument and the design, and choose a better limit.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The argument is invalid. If an assumption does not hold, the theorem says nothing, so it does not predict
+#   recovery. **(1)**
+# - A try that is admitted to the full queue waits about five seconds and times out. **(1)**
+# - All other tries are refused, so each user still makes three. The resulting 180 tries per second keep the queue
+#   full. **(1)**
+# - The queue stops growing, but the goodput stays at zero. **(1)**
+# - The limit must be below $\mu T = 100$, for example 50. Once the fault is over, every admitted try is then answered
+#   in time. **(1)**
+#
+# </details>
+
+# %% name="storm-problem-limit-key" tags=["key"]
+from dslab.problems import Choice, Judged, Problem, Value
+
+
+def judge_limit(limit):
+    if float(limit) < 1:
+        return "How many tries does the server then admit?"
+    if float(limit) >= 100:
+        return "How long does the last try in a full queue take to be answered, compared with the timeout?"
+
+
+Problem(
+    predicted=Choice("what the theorem predicts here", "nothing", {
+        "recovery": "Does the theorem say what happens when an assumption fails?",
+        "no recovery": "Do all of its assumptions hold?"}),
+    tries=Value("the tries sent per second just after the fault", 180, "What becomes of each of a user's tries?",
+                [(100, "Does a refused try count as sent?"), (60, "What does a client do after a refusal?")]),
+    goodput=Value("the goodput per second long after the fault", 0, "How long does an admitted try wait?",
+                  [(100, "Are the clients still waiting when these replies arrive?"),
+                   (60, "Does the queue ever get shorter?")]),
+    limit=Judged("a limit with which the service recovers, as a number", lambda: 50, judge_limit,
+                 [(100, "compared with the timeout"), (0, "admit")]),
+)
 
 # %% [markdown] name="storm-notes-limits" tags=["notes"]
 # #### What the theorem does not say
@@ -345,24 +437,9 @@ show_without(theory.PROOF, "A4")
 # During the 2015 outage, Amazon's engineers paused requests to the overloaded service (A1) so that they could add
 # capacity.
 
-# %% [markdown] name="storm-problem-rates" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Use the fluid model with $\mu = 100$ and $T = 1$. Each second, 30 new users arrive, and each
-# makes up to five tries. For the theorem to apply, what length must the queue exceed, and for how long? How fast does
-# it then grow? Find the largest number of tries for which even a very long queue shrinks. With five tries, below what
-# arrival rate of new users does such a queue shrink?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The queue must hold more than 100 requests for $(5 - 1) \cdot 1 = 4$ seconds. **(1)**
-# - It then grows by $5 \cdot 30 - 100 = 50$ requests per second. **(1)**
-# - Three tries produce 90 requests per second, so the queue shrinks, whereas four would produce 120. **(1)**
-# - There must be fewer than $100/5 = 20$ new users per second. **(1)**
-#
-# </details>
-
 # %% [markdown] name="storm-problem-budget" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** In the fluid model, suppose that a retry budget limits the retry rate to $b\lambda$ at all
 # times, and that the server completes $\mu$ requests per second whenever its queue is non-empty. A trigger has ended,
 # leaving $q_0$ requests in the queue. Prove that the service recovers if $(1 + b)\lambda < \mu$, no matter how many
@@ -376,24 +453,6 @@ show_without(theory.PROOF, "A4")
 # - Hence it is empty after at most $q_0/(\mu - (1 + b)\lambda)$ seconds. **(1)**
 # - It stays empty because the arrival rate is below the server's capacity, so no new try times out. **(1)**
 # - With the given numbers, this takes at most $340/34 = 10$ seconds. **(1)**
-#
-# </details>
-
-# %% [markdown] name="storm-problem-limit" tags=["problem"]
-# **Problem 3 (5 marks).** A service has $\lambda = 60$, $\mu = 100$, $k = 3$ and $T = 1$. Its clients retry
-# immediately, even after a refusal. The team limits the queue to 500 requests and argues: "A3 no longer holds, so we
-# will recover." A long fault then fills the queue. Judge the argument and the design, and choose a better limit.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The argument is invalid. If an assumption does not hold, the theorem says nothing, so it does not predict
-#   recovery. **(1)**
-# - A try that is admitted to the full queue waits about five seconds and times out. **(1)**
-# - All other tries are refused, so each user still makes three. The resulting 180 tries per second keep the queue
-#   full. **(1)**
-# - The queue stops growing, but the goodput stays at zero. **(1)**
-# - The limit must be below $\mu T = 100$, for example 50. Once the fault is over, every admitted try is then answered
-#   in time. **(1)**
 #
 # </details>
 
@@ -424,8 +483,92 @@ show_without(theory.PROOF, "A4")
 #
 # </details>
 
+# %% [markdown] name="storm-problem-measure" tags=["problem"]
+# **Problem 5 (4 marks).** Measure it yourself. How busy can the lesson's service be and still recover? Simulate 20
+# seconds with seed 1 for 10, 20, …, 80 new users per second, with the disk slow from 3 s to 5 s. Each user makes up to
+# three tries. Plot the goodput during the last five seconds against the rate of new users. Where does it collapse, and
+# above what rate does Theorem 4.5.1 apply?
+#
+# <details><summary>Solution and marks</summary>
+#
+# ```python
+# import matplotlib.pyplot as plt
+#
+# from dslab import problems
+# from dslab.protocols import retries
+#
+#
+# def final_goodput(users):
+#     service = retries.service(users=users, slow=(3_000, 5_000))
+#     tries = retries.runs.run(service, seed=1, until=20_000).requests
+#     return sum(one.fate == "useful" and one.ended >= 15_000 for one in tries) / 5
+#
+#
+# user_rates = range(10, 81, 10)
+# goodputs = [final_goodput(users) for users in user_rates]
+# plt.plot(user_rates, goodputs, marker="o")
+# plt.xlabel("new users per second")
+# plt.ylabel("useful replies per second")
+# plt.show()
+# problems.check("storm-problem-measure", goodputs=goodputs, collapse=40, predicted=100 / 3)
+# ```
+#
+# - The code counts only useful replies in the last five seconds, and the plot has labelled axes. **(1)**
+# - Up to 30 users per second, the service recovers, and the goodput is about equal to their rate. **(1)**
+# - From 40 users per second on, the goodput is zero, although the server could handle 100. **(1)**
+# - The theorem applies above $\mu/k \approx 33.3$ users per second. Just above this rate, so short a fault does not
+#   always build up a long enough queue, and with other seeds the service may recover at 40. **(1)**
+#
+# </details>
+
+# %% name="storm-problem-measure-key" tags=["key"]
+from dslab.problems import Judged, Problem, Value
+from dslab.protocols import retries
+
+RATES = range(10, 81, 10)
+
+
+def measure():
+    runs = [retries.runs.run(retries.service(users=users, slow=(3_000, 5_000)), seed=1, until=20_000)
+            for users in RATES]
+    return [sum(one.fate == "useful" and one.ended >= 15_000 for one in run.requests) / 5 for run in runs]
+
+
+def judge_goodputs(goodputs):
+    if len(goodputs) != len(RATES):
+        return "Is there one number for each of the eight rates?"
+    for users, given, right in zip(RATES, goodputs, measure()):
+        if not abs(given - right) <= 1:
+            return f"For {users} users, do you count only the useful replies of the last five seconds, per second?"
+
+
+Problem(
+    starter="""
+        import matplotlib.pyplot as plt
+
+        from dslab.protocols import retries
+
+
+        def final_goodput(users):
+            service = retries.service(users=users, slow=(3_000, 5_000))
+            tries = retries.runs.run(service, seed=1, until=20_000).requests
+            # Each try has a `fate`, such as "useful" or "late", and the time `ended`, in ms.
+            raise NotImplementedError
+
+
+        # Call your function for each rate, and draw the results with plt.plot.
+    """,
+    goodputs=Judged("a list of the eight goodputs, in replies per second", measure, judge_goodputs,
+                    [(list(RATES), "For 40 users"), ([10, 20, 30], "eight rates")]),
+    collapse=Value("the lowest of these rates at which the service stays down", 40,
+                   "Where does your curve first touch zero?", [(30, "Does the service recover at this rate?")]),
+    predicted=Value("the rate above which the theorem applies, to the nearest integer", 33.3,
+                    "Which inequality does the theorem require?",
+                    [(100, "How many tries does each user send while the queue is long?")], within=0.5),
+)
+
 # %% [markdown] name="storm-problem-cache" tags=["problem", "solution"]
-# **Problem 5 (6 marks): A cache and a database.** A service receives 1,000 requests per second, 90% of which are
+# **Problem 6 (6 marks): A cache and a database.** A service receives 1,000 requests per second, 90% of which are
 # answered by its cache. The rest go to a database that can handle 300 per second and takes them from an unbounded
 # queue, oldest first, without skipping any. A reply is cached only if it arrives within one second. Nobody retries. A
 # fault empties the cache and leaves the database's queue holding 600 requests that have already timed out. Treat the

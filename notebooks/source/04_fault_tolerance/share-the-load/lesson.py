@@ -546,7 +546,45 @@ try_out(configuration, pause="s2")
 # lesson, the three servers together could handle 220 requests per second, and only 90 arrive. But s3 receives 30 and
 # can handle only 20, so its queue grows by 10 per second, and each new request there waits behind the whole queue.
 # Since a third of the requests (far more than 1%) go to s3, p99 grows without bound.
+
+# %% [markdown] name="balance-problem-rates" tags=["problem"]
+# **Problem 1 (5 marks).** Three servers take exactly 10, 20 and 40 ms per request. Round robin distributes 120 evenly
+# spaced requests per second among them. Find the utilisation of each server. If a request reaches the slowest server
+# after 10 seconds, roughly how long does it wait? Above what rate does the theorem apply? How should the requests be
+# divided to make the utilisations equal?
 #
+# <details><summary>Solution and marks</summary>
+#
+# - Each server receives 40 requests per second, so the first two have utilisations of 40% and 80%. **(1)**
+# - The third can handle only 25 per second. It is always busy, and its queue grows by 15 per second. **(1)**
+# - After 10 seconds it holds about 150 requests, so a new one waits about $150/25 = 6$ seconds. **(1)**
+# - The theorem applies above $3 \cdot 25 = 75$ requests per second. **(1)**
+# - The shares must be proportional to the speeds, 4 : 2 : 1, or about 69, 34 and 17 requests per second. Each
+#   utilisation is then $120/175 \approx 69\%$. **(1)**
+#
+# </details>
+
+# %% name="balance-problem-rates-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    utilisations=Value("a list of the three, in per cent, fastest server first", [40, 80, 100],
+                       "How many requests does each server receive per second, and how long does each take?",
+                       [([40, 80, 160], "Can a server be busy for more than all of the time?"),
+                        ([0.4, 0.8, 1], "Which unit does the comment ask for?")]),
+    wait=Value("the wait, to the nearest second", 6, "How long is the queue by then, and how fast is it served?",
+               [(150, "How long does the server need for that many requests?"),
+                (16, "How many requests has the server completed in those 10 seconds?")], within=0.5),
+    rate=Value("the total requests per second above which the theorem applies", 75,
+               "At what total rate does the slowest server receive just what it can handle?",
+               [(25, "What share of all requests does the slowest server receive?"),
+                (175, "Does round robin let the fast servers take over the slow one's share?")]),
+    shares=Value("a list of each server's requests per second, rounded, for equal utilisations", [69, 34, 17],
+                 "How many requests can each server handle per second, and how do these speeds compare?",
+                 [([4, 2, 1], "What do these proportions make of 120 requests per second?")], within=0.9),
+)
+
+# %% [markdown] name="balance-notes-little" tags=["notes"]
 # #### Little's law
 #
 # **Sketch.** Consider an interval of length $t$ that begins and ends with an empty system, and during which $m$
@@ -572,6 +610,23 @@ try_out(configuration, pause="s2")
 # | A2 | s3 becomes twice as fast and can handle 40 requests per second. | step 2 |
 # | A3 | s3 refuses new requests while it holds five. Its queue stays short, but some clients get an error. | step 3 |
 # | A4 | The users send nothing while five requests are outstanding, so their rate falls below 90 per second. | step 5 |
+
+# %% name="balance-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A4",
+    "Without A4, the users, who would send 90 requests per second, send nothing while five are outstanding. The "
+    "balancer still uses round robin, yet the queue at the slow server s3 stays short.",
+    Line("step 1", "s3 has received at least a third of the requests, minus one.", "true",
+         "There are fewer requests, but s3 still gets one in every round."),
+    Line("step 3", "s3 holds every request that it has received but not completed.", "true",
+         "The users hold requests back before sending them. Nothing that reaches s3 is refused."),
+    Line("step 4", "s3's queue is at least its share minus what it can have completed.", "true",
+         "The bound follows from steps 1 to 3, none of which uses A4. It just no longer grows."),
+    Line("step 5", "Requests reach the servers at a long-run rate of 90 per second.", "first",
+         "Waiting for s3 slows the users down until s3 can keep up. Switch off A4 in the lab below to see this."),
+)
 
 # %% [markdown] name="balance-without-task" tags=["notes"]
 # The next lab simulates these runs with b1 as the balancer, and shows under each server how many requests it holds.
@@ -618,38 +673,6 @@ show_without(balancing.theory.PROOF, "A1")
 # for a second. A test with one outstanding request records a single slow reply, although 90 real users might have
 # arrived and waited. This coordinated omission can hide an overload and make the reported p99 too low.
 
-# %% [markdown] name="balance-problem-rates" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Three servers take exactly 10, 20 and 40 ms per request. Round robin distributes 120 evenly
-# spaced requests per second among them. Find the utilisation of each server. If a request reaches the slowest server
-# after 10 seconds, roughly how long does it wait? Above what rate does the theorem apply? How should the requests be
-# divided to make the utilisations equal?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Each server receives 40 requests per second, so the first two have utilisations of 40% and 80%. **(1)**
-# - The third can handle only 25 per second. It is always busy, and its queue grows by 15 per second. **(1)**
-# - After 10 seconds it holds about 150 requests, so a new one waits about $150/25 = 6$ seconds. **(1)**
-# - The theorem applies above $3 \cdot 25 = 75$ requests per second. **(1)**
-# - The shares must be proportional to the speeds, 4 : 2 : 1. Each utilisation is then $120/175 \approx 69\%$. **(1)**
-#
-# </details>
-
-# %% [markdown] name="balance-problem-fewest" tags=["problem"]
-# **Problem 2 (4 marks).** A balancer knows exactly how many unfinished requests each server holds. It always picks a
-# server with the fewest, and messages take no time. All queues start empty, and s1 never holds more than $m$ requests.
-# Prove that no server ever holds more than $m + 1$, even if it is paused forever. Does every request then get a reply?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Use induction on the events. Initially every count is 0, and completing a request only lowers a count. **(1)**
-# - A server is picked only if it holds no more requests than s1, which holds at most $m$. **(1)**
-# - With the new request it holds at most $m + 1$, and no other count changes. **(1)**
-# - Not always. A paused server may receive up to $m + 1$ requests, which are never answered. **(1)**
-#
-# </details>
-
 # %% [markdown] name="balance-problem-errors" tags=["problem"]
 # **Problem 3 (4 marks).** Three servers each take 50 ms per request, and 36 requests per second arrive at random times.
 # The balancer picks a server with the fewest unfinished requests, and its health checks do nothing but open a
@@ -667,6 +690,36 @@ show_without(balancing.theory.PROOF, "A1")
 #   the database. **(1)**
 #
 # Such a check carries a risk: if all servers share that database and it fails, they are all marked down.
+#
+# </details>
+
+# %% name="balance-problem-errors-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    failing=Choice("the share that fails, compared with a third", "higher", {
+        "lower": "What would tell the balancer to avoid s3?",
+        "the same": "How many unfinished requests does s3 usually hold, compared with the others?"}),
+    alarm=Value("whether the alarm goes off: True or False", False, "How long does a client wait for an error?"),
+    fix=Choice("the fix", "Mark a server down after several error replies.", {
+        "Run the same health checks ten times as often.": "Does s3 still accept connections?",
+        "Pick the less busy of two random servers instead.": "Which server wins when s3 is one of the two?",
+        "Mark a server down once its replies take longer than usual.": "How long do s3's replies take?"}),
+)
+
+# %% [markdown] name="balance-problem-fewest" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (4 marks).** A balancer knows exactly how many unfinished requests each server holds. It always picks a
+# server with the fewest, and messages take no time. All queues start empty, and s1 never holds more than $m$ requests.
+# Prove that no server ever holds more than $m + 1$, even if it is paused forever. Does every request then get a reply?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Use induction on the events. Initially every count is 0, and completing a request only lowers a count. **(1)**
+# - A server is picked only if it holds no more requests than s1, which holds at most $m$. **(1)**
+# - With the new request it holds at most $m + 1$, and no other count changes. **(1)**
+# - Not always. A paused server may receive up to $m + 1$ requests, which are never answered. **(1)**
 #
 # </details>
 

@@ -279,6 +279,46 @@ Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, until=2_500
 # the runs with and without that write are indistinguishable, yet linearizability requires a read to return different
 # answers in the two.
 
+# %% [markdown] name="shop-problem-sides" tags=["problem"]
+# **Problem 1 (5 marks).** A quorum store has five fixed replicas. A partition separates three of them from the other
+# two, and there are clients on each side. With R = W = 3, which sides can read, and which can write? Which can do so
+# with R = W = 2, and can a read then be stale? Now suppose that R = W = 3, that the partition lasts for one hour in 30
+# days, and that nothing else fails. How available is the store to the smaller side, in both senses of the word?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - With R = W = 3, the larger side can read and write, while the smaller side can do neither. **(1)**
+# - With R = W = 2, both sides can read and write. **(1)**
+# - Yes, on either side. A write that completes on one side is not seen by a later read on the other. **(1)**
+# - As a fraction of time, the availability is $719/720 \approx 99.86\%$. **(1)**
+# - The store lacks availability in the CAP sense, which must hold in every run, even if the partition never
+#   heals. **(1)**
+#
+# </details>
+
+# %% name="shop-problem-sides-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    with_three=Choice("the sides that can read and write with R = W = 3", "larger", {
+        "both": "How many replicas can a client on the smaller side reach?",
+        "smaller": "How many replicas can a client on the smaller side reach?",
+        "neither": "Does a request need replies from all five replicas?"}),
+    with_two=Choice("the same with R = W = 2", "both", {
+        "larger": "Does a quorum of two have to be a majority?",
+        "smaller": "What would stop a client that can reach three replicas?",
+        "neither": "How many replies does a request need?"}),
+    stale=Choice("the sides on which a read can then be stale", "both", {
+        "larger": "What does the smaller side know of the other side's writes?",
+        "smaller": "What does the larger side know of the other side's writes?",
+        "neither": "Must two groups of two out of five replicas overlap?"}),
+    uptime=Value("the smaller side's availability in per cent, to two decimals", 99.86,
+                 "For how many of the hours in 30 days does it get answers?",
+                 [(96.67, "Does the partition last for a day?")], within=0.005),
+    cap_available=Value("whether the store is available in the CAP sense: True or False", False,
+                        "In which runs must that guarantee hold, and for which servers?"),
+)
+
 # %% [markdown] name="shop-notes-assumptions" tags=["notes"]
 # #### Assumptions
 #
@@ -334,6 +374,23 @@ Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, until=2_500
 # | A2 | The store is linearizable because n3 holds the only replica, but the write cannot reach it. | step 1 |
 # | A3 | The quorum store with R = W = 1 answers both requests, but the read is stale. | step 5 |
 
+# %% name="shop-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    "Without A2, the store may keep its only replica at n3, which is in c3's group. During the partition, c1 sends a "
+    'write of 1. Then, 300 ms later, c3 reads and gets "empty".',
+    Line("step 1", "c3's read begins after c1's write has been answered.", "first",
+         "The write cannot reach n3, so it is never answered, and the read may return \"empty\". Switch off A2 in the "
+         "lab below to see this."),
+    Line("step 2", "The second group cannot learn of the write.", "true",
+         "The partition (A1) still keeps every message away from n3."),
+    Line("step 4", 'If the read is answered, the answer is "empty".', "true", "That is just what c3 gets."),
+    Line("step 5", "Linearizability requires the read to return 1.", "later",
+         'The answer "empty" is linearizable here. Which earlier line does this step rely on?'),
+)
+
 # %% [markdown] name="shop-without-task" tags=["notes"]
 # The next lab checks lines of the proof against the run with the write. Switch off an assumption, press play, and watch
 # the first false line turn red. Switch it back on to see Raft during the partition: every line holds, and c3 gets no
@@ -371,43 +428,6 @@ show_without(shop.theory.PROOF, "A3")
 # choice is thus often made per request rather than for a whole product. However, a read's guarantee also depends on how
 # the item is written. For example, a read from two of three replicas can miss a write that waited only for the third.
 
-# %% [markdown] name="shop-problem-sides" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** A quorum store has five fixed replicas. A partition separates three of them from the other
-# two, and there are clients on each side. With R = W = 3, which sides can read, and which can write? Which can do so
-# with R = W = 2, and can a read then be stale? Now suppose that R = W = 3, that the partition lasts for one hour in 30
-# days, and that nothing else fails. How available is the store to the smaller side, in both senses of the word?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - With R = W = 3, the larger side can read and write, while the smaller side can do neither. **(1)**
-# - With R = W = 2, both sides can read and write. **(1)**
-# - Yes. A write that completes on one side is not seen by a later read on the other. **(1)**
-# - As a fraction of time, the availability is $719/720 \approx 99.86\%$. **(1)**
-# - The store lacks availability in the CAP sense, which must hold in every run, even if the partition never
-#   heals. **(1)**
-#
-# </details>
-
-# %% [markdown] name="shop-problem-latency" tags=["problem"]
-# **Problem 2 (5 marks).** Two servers implement a linearizable register, and no message is lost. Each message between
-# them takes $d$ ms, but a client reaches its own server instantly. One server answers every write within $w$ ms, and
-# the other answers every read within $r$ ms. Prove that $w + r \ge d$. What does this imply for writes if $d = 40$ and
-# reads must be answered within 1 ms?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Suppose that $w + r < d$. Let a write of 1 to the empty register begin at time 0, so it is answered by time
-#   $w$. **(1)**
-# - Begin a read at the other server just after $w$, so that it is answered before $d$. **(1)**
-# - No message sent since time 0 has arrived by then, so the read gets the same answer as it would without the write:
-#   "empty". **(1)**
-# - But it began after the write was answered, so linearizability requires it to return 1, a contradiction. **(1)**
-# - The store cannot guarantee to answer writes in less than 39 ms, even though nothing fails. **(1)**
-#
-# </details>
-
 # %% [markdown] name="shop-problem-follower" tags=["problem"]
 # **Problem 3 (5 marks).** A team runs Raft on three servers. A follower answers a read from its own replica if it has
 # heard from a leader within the last second, and refuses otherwise. Last year, 99.99% of all requests succeeded, and
@@ -424,6 +444,69 @@ show_without(shop.theory.PROOF, "A3")
 # - It has neither C nor A, which the theorem allows. **(1)**
 # - The figure measures availability as a fraction, under last year's faults. It does not show that the answers were up
 #   to date. **(1)**
+#
+# </details>
+
+# %% name="shop-problem-follower-key" tags=["key"]
+from dslab import ClientReply, at, linearizable
+from dslab.problems import Choice, Problem, Run
+from dslab.protocols import raft
+from dslab.protocols.shop.cases import ELECT
+
+
+class TrustingServer(raft.Server):
+    """As a follower, answers reads from its own replica for a second after it has heard from a leader."""
+
+    heard = -1_000
+
+    def on_append_entries(self, sender, m):
+        if m.term >= self.term:
+            self.heard = self.now
+        super().on_append_entries(sender, m)
+
+    def on_client_request(self, sender, m):
+        if self.role != "leader" and m.command == "x" and self.now - self.heard < 1_000:
+            self.send(sender, ClientReply(m.number, True, self.store.get("x")))
+        else:
+            super().on_client_request(sender, m)
+
+
+WRITE = at(500, "request", client="c1", command="x=1", to="n1")
+READ = at(700, "request", client="c2", command="x", to="n3")
+
+Problem(
+    intro="In the lab, find the run that refutes the first claim. Clients may send the write `x=1` and the read `x`.",
+    run=Run(lambda: raft.cluster(3, clients=2, server=TrustingServer).expecting(linearizable()),
+            lambda: raft.cluster(3, clients=2).expecting(linearizable()),
+            [at(450, "partition", groups=[["n3"]]), WRITE, READ],
+            "Which server can miss a write that has been answered, and for how long does it still answer reads?",
+            given=[ELECT], mistakes=[([WRITE, READ], "Which server can miss")], commands=["x=1", "x"],
+            lab={"start": 400, "until": 3_000, "request": "x=1"}),
+    unavailable=Choice("the run that refutes the second claim",
+                       "A follower is cut off for good, and is later asked to read.", {
+        "The leader crashes, and a write is answered only after the next election.":
+            "Does availability in the CAP sense set a time limit?",
+        "There is none, because the theorem lets a store without C have A.":
+            "Does the theorem say what a store provides, or only what it cannot provide?"}),
+)
+
+# %% [markdown] name="shop-problem-latency" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (5 marks).** Two servers implement a linearizable register, and no message is lost. Each message between
+# them takes $d$ ms, but a client reaches its own server instantly. One server answers every write within $w$ ms, and
+# the other answers every read within $r$ ms. Prove that $w + r \ge d$. What does this imply for writes if $d = 40$ and
+# reads must be answered within 1 ms?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Suppose that $w + r < d$. Let a write of 1 to the empty register begin at time 0, so it is answered by time
+#   $w$. **(1)**
+# - Begin a read at the other server just after $w$, so that it is answered before $d$. **(1)**
+# - No message sent since time 0 has arrived by then, so the read gets the same answer as it would without the write:
+#   "empty". **(1)**
+# - But it began after the write was answered, so linearizability requires it to return 1, a contradiction. **(1)**
+# - The store cannot guarantee to answer writes in less than 39 ms, even though nothing fails. **(1)**
 #
 # </details>
 

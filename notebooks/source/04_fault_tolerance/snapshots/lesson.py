@@ -324,6 +324,46 @@ Lab(chandy_lamport.cluster(server=MyBank, **day), title="Your own banks")
 # their records. The paper does not speak of cuts, but refers to the events inside our cut as prerecording events. It
 # requires paths only from the initiators (§3.3). Theorem 4.7.2 is the result in its §4.
 
+# %% [markdown] name="money-problem-markers" tags=["problem"]
+# **Problem 2 (4 marks).** There are two processes, and only p starts a snapshot, at time 2. The table lists all
+# application events, but the markers' delays are unknown. Which events can be q's frontier event? What can the two
+# channels' records contain?
+#
+# | message | channel | sent | received |
+# |---|---|---|---|
+# | a | p to q | 1 | 4 |
+# | b | p to q | 3 | 9 |
+# | c | q to p | 5 | 8 |
+# | d | q to p | 7 | 10 |
+# | e | q to p | 11 | 12 |
+#
+# <details><summary>Solution and marks</summary>
+#
+# - p's marker travels between a and b (M3), so q records between times 4 and 9. **(1)**
+# - Its frontier event is the receipt of a, the send of c, or the send of d. **(1)**
+# - The record from p to q is empty, because q's first marker arrives on this channel. **(1)**
+# - In these three cases, the record from q to p contains nothing, c alone, or c and d, respectively. **(1)**
+#
+# </details>
+
+# %% name="money-problem-markers-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    frontier=Choice("q's possible frontier events", ["receive a", "send c", "send d"], {
+        "no event": "Can p's marker overtake a?",
+        "receive b": "Can b overtake p's marker?",
+        "send e": "By what time must p's marker have arrived?"},
+        "Between which two times can p's marker arrive, and what does q do in that interval?"),
+    p_to_q=Choice("the possible records from p to q", ["empty"], {
+        "only a": "Has q recorded its state when a arrives?",
+        "only b": "Does b arrive before or after the marker?"}, "On which channel does q's first marker arrive?"),
+    q_to_p=Choice("the possible records from q to p", ["empty", "only c", "c and d"], {
+        "only d": "Has p already recorded when c arrives?",
+        "c, d and e": "Can q send e before its marker?"},
+        "For each possible frontier event, what has q sent ahead of its marker?"),
+)
+
 # %% [markdown] name="money-notes-cuts" tags=["notes"]
 # #### Testing a cut
 #
@@ -421,6 +461,24 @@ Lab(chandy_lamport.cluster(server=MyBank, **day), title="Your own banks")
 # | R4 | Banks record their balances again at every marker. | step 1 |
 # | R5 | n3 records all channels until its last marker. | step 4 |
 # | R7 | n1 does not record the 20. | step 4 |
+
+# %% name="money-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "Without M2, a channel may lose messages. In the worked snapshot, the 20 that n2 sends to n1 is lost, but "
+    "everything else arrives.",
+    Line("Lemma 4.7.2", "Every process records and finishes.", "unjustified",
+         "The lemma needs M2 only for the markers, and all of them arrive."),
+    Line("step 2", "A message sent outside the cut is also received outside it.", "true",
+         "The 20 is sent inside the cut, and the 10 still arrives behind its marker."),
+    Line("step 3", "A message sent inside the cut cannot arrive after the marker.", "true",
+         "The 20 never arrives, so it does not arrive after the marker either."),
+    Line("step 4", "A channel's record holds exactly the messages in transit.", "first",
+         "The 20 is sent inside the cut and not received inside it, yet n1 never records it. Switch off M2 in the "
+         "lab below to see this."),
+)
 
 # %% [markdown] name="money-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -550,6 +608,46 @@ in_turn = ((20, "n1", "n2", 10), (145, "n2", "n1", 20), (270, "n1", "n2", 30), (
 Lab(chandy_lamport.cases.paying(2, server=SavingBank, payments=in_turn), tab="Space-time", start=500,
     title="The domino effect")
 
+# %% [markdown] name="money-problem-line" tags=["problem"]
+# **Problem 3 (5 marks).** Three processes take the following steps and then all crash. Find the recovery line. Which
+# message needs a saved copy? Would p and q have to roll back if only r crashed?
+#
+# | process | steps, in order |
+# |---|---|
+# | p | send a, save p1, receive c, save p2 |
+# | q | save q1, receive a, receive b, send c, save q2 |
+# | r | save r1, send b |
+#
+# ![](three.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - At p2, q2 and r1, b is an orphan message, so q rolls back to q1. **(1)**
+# - Now c is an orphan message, so p rolls back to p1. **(1)**
+# - No orphan message remains, so the recovery line is p1, q1, r1. **(1)**
+# - Message a is in transit at that line. Since p will not execute that send again, the message needs a saved
+#   copy. **(1)**
+# - Yes, and just as far, because their current states also depend on the send of b, which r has lost. **(1)**
+#
+# </details>
+
+# %% name="money-problem-line-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    line=Value('a list with one checkpoint per process, like ["p2", "q2", "r1"]', {"p1", "q1", "r1"},
+               "Starting from the latest checkpoints, which messages are orphans, and who must roll back?",
+               [(["p2", "q2", "r1"], "Does r1 include the send of b?"),
+                (["p2", "q1", "r1"], "Which send does q undo when it rolls back?")]),
+    saved=Choice("the message that needs a saved copy", "a", {
+        "b": "Is b sent before or after its sender's checkpoint on the line?",
+        "c": "Is c sent before or after its sender's checkpoint on the line?"}),
+    roll_back=Choice("who else rolls back if only r crashes", "p and q", {
+        "nobody": "Which send does r lose, and whose state depends on it?",
+        "only q": "What did q send after it received b?",
+        "only p": "Can q keep the receipt of b?"}),
+)
+
 # %% [markdown] name="money-notes-algorithm-graphs" tags=["notes", "algorithm"]
 # #### Algorithm: The recovery line from a graph
 #
@@ -634,7 +732,7 @@ Lab(chandy_lamport.cases.paying(2, server=SavingBank, payments=in_turn), tab="Sp
 # snapshot and rereads its inputs from the positions stored in it.
 
 # %% [markdown] name="money-problem-cuts" tags=["problem"]
-# #### Problems
+# #### More problems
 #
 # **Problem 1 (5 marks).** Process p has three events: a sends a message, b is local, and c receives the reply. Process
 # q has two: d receives the message, and e sends the reply. List all linearizations and count the consistent cuts.
@@ -651,51 +749,6 @@ Lab(chandy_lamport.cases.paying(2, server=SavingBank, payments=in_turn), tab="Sp
 # - Taking the maximum in each entry shows that the cut needs 2, 4 and 2 events. **(1)**
 # - Yes. No entry of (2, 0, 0) exceeds the corresponding entry of (2, 4, 2), so the first event happened before the
 #   third. **(1)**
-#
-# </details>
-
-# %% [markdown] name="money-problem-markers" tags=["problem"]
-# **Problem 2 (4 marks).** There are two processes, and only p starts a snapshot, at time 2. The table lists all
-# application events, but the markers' delays are unknown. Which events can be q's frontier event? What can the two
-# channels' records contain?
-#
-# | message | channel | sent | received |
-# |---|---|---|---|
-# | a | p to q | 1 | 4 |
-# | b | p to q | 3 | 9 |
-# | c | q to p | 5 | 8 |
-# | d | q to p | 7 | 10 |
-# | e | q to p | 11 | 12 |
-#
-# <details><summary>Solution and marks</summary>
-#
-# - p's marker travels between a and b (M3), so q records between times 4 and 9. **(1)**
-# - Its frontier event is the receipt of a, the send of c, or the send of d. **(1)**
-# - The record from p to q is empty, because q's first marker arrives on this channel. **(1)**
-# - In these three cases, the record from q to p contains nothing, c alone, or c and d, respectively. **(1)**
-#
-# </details>
-
-# %% [markdown] name="money-problem-line" tags=["problem"]
-# **Problem 3 (5 marks).** Three processes take the following steps and then all crash. Find the recovery line. Which
-# message needs a saved copy? Would p and q have to roll back if only r crashed?
-#
-# | process | steps, in order |
-# |---|---|
-# | p | send a, save p1, receive c, save p2 |
-# | q | save q1, receive a, receive b, send c, save q2 |
-# | r | save r1, send b |
-#
-# ![](three.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - At p2, q2 and r1, b is an orphan message, so q rolls back to q1. **(1)**
-# - Now c is an orphan message, so p rolls back to p1. **(1)**
-# - No orphan message remains, so the recovery line is p1, q1, r1. **(1)**
-# - Message a is in transit at that line. Since p will not execute that send again, the message needs a saved
-#   copy. **(1)**
-# - Yes, and just as far, because their current states also depend on the send of b, which r has lost. **(1)**
 #
 # </details>
 
