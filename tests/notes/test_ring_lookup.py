@@ -114,7 +114,7 @@ def test_loads_in_problem_3():
     assert round(60 * 10 / 9) == 67 < largest(placement.points([name for _, name in equal[1:]], 1_000)) < 75
 
 
-def test_fingers_at_powers_of_four_in_problem_4():
+def test_fingers_at_powers_of_four_in_problem_5():
     full = list(range(64))
     assert [len(route(full, 0, 48, base=base)) - 1 for base in (4, 2)] == [8, 5]
     assert all(4 * (key - 1 - route(full, 0, key, base=4)[1]) < 3 * (key - 1) for key in range(2, 64))

@@ -320,6 +320,43 @@ Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
 # **Departures.** Unlike Dynamo's (§4.4), our vectors have one counter per client and are never truncated. We use
 # neither sloppy quorums nor anti-entropy.
 
+# %% [markdown] name="siblings-problem-arrivals" tags=["problem"]
+# **Problem 1 (4 marks).** An initially empty replica receives the following writes, from left to right.
+#
+# | A | B | C | A again | D |
+# |---|---|---|---|---|
+# | `{"c1": 1}` | `{"c2": 1}` | `{"c1": 1, "c3": 1}` | `{"c1": 1}` | `{"c1": 2}` |
+#
+# Which writes does it hold after C, and which at the end? c2 then reads them all and writes with its own counter set
+# to 2. Give that write's vector, and say what the replica holds afterwards.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - After C it holds B and C, because C covers A. **(1)**
+# - It ignores the second A. Neither D nor C covers the other, so at the end it holds B, C and D. **(1)**
+# - The new vector is `{"c1": 2, "c2": 2, "c3": 1}`. **(1)**
+# - It covers all three siblings, so only the new write remains. **(1)**
+#
+# </details>
+
+# %% name="siblings-problem-arrivals-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    after_c=Value('the writes held after C, such as ["X", "Y"]', {"B", "C"}, "Which of the three vectors cover others?",
+                  [({"A", "B", "C"}, "Is C at least as large as A in every entry?"),
+                   ({"C"}, "What is C's counter for c2?")]),
+    at_end=Value("the writes held after D", {"B", "C", "D"}, "Does a sibling cover the second A, or D?",
+                 [({"B", "D"}, "What is D's counter for c3?"),
+                  ({"A", "B", "C", "D"}, "What does R4 do with the second A?")]),
+    vector=Value('the vector of the new write, such as {"c1": 7, "c2": 8}', {"c1": 2, "c2": 2, "c3": 1},
+                 "How does R6 compute the context?",
+                 [({"c1": 3, "c2": 2, "c3": 1}, "Does the context add up the siblings' counters?"),
+                  ({"c2": 2}, "What does a write copy from the read before it?"),
+                  ({"c1": 2, "c2": 2}, "Has c2 also read C?")]),
+    remaining=Value("how many writes the replica then holds", 1, "Which siblings does the new vector cover?"),
+)
+
 # %% [markdown] name="siblings-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -395,6 +432,23 @@ Lab(dynamo.variants.merging(keep, 3, clients=3, R=1, W=1),
 # | R4 | A late write is stored alongside one that has seen it. | Lemma 3.3.2 |
 # | R5 | A replica keeps only one of two conflicting writes. Replicas agree, but the milk is lost. | Lemma 3.3.2 |
 
+# %% name="siblings-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R3",
+    "c1 adds milk to an empty cart while c2 adds bread. Without R3, replicas compare the sums of the vectors. The sums "
+    "are equal, so each replica keeps only the write that reached it first.",
+    Line("Lemma 3.3.1", "One write covers another if and only if it has seen it.", "true",
+         "The vectors themselves are right, and neither covers the other. The replicas merely misread them."),
+    Line("Lemma 3.3.2", "A replica holds exactly the maximal writes that it has received.", "first",
+         "Both writes are maximal, but a replica holds only one. Switch off R3 in the lab below to see this."),
+    Line("Theorem 3.3.1", "A replica holds each received write, or one that has seen it.", "later",
+         "An item is lost, but this theorem rests on a line that has already failed."),
+    Line("Theorem 3.3.2", "Replicas that have received the same writes hold the same siblings.", "later",
+         "The replicas do differ, but this theorem rests on a line that has already failed."),
+)
+
 # %% [markdown] name="siblings-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
 # first false line turn red. Then switch it back on to see a similar run in which every line holds.
@@ -423,7 +477,43 @@ show_without(dynamo.theory.PROOF, "M3")
 # to one common order.
 #
 # ![](two-orders.svg)
+
+# %% [markdown] name="siblings-problem-causal" tags=["problem"]
+# **Problem 4 (4 marks).** The keys x and y are initially 0. Which of the following three histories are causally
+# consistent? Is the last one sequentially consistent? Justify each answer.
 #
+# - c1 writes `x=1`, writes `x=2`, and reads 1 from x.
+# - c1 writes `x=1`. c2 reads it and writes `y=1`. c3 reads 1 from y and then 0 from x.
+# - c1 writes `x=1` and reads 2 from x. c2 writes `x=2` and reads 1 from x.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first is not. Causal precedence determines the entire order, in which the read must return 2. **(1)**
+# - The second is not. By transitivity, `x=1` precedes c3's read of x, which therefore cannot return 0. **(1)**
+# - The third is. The writes are concurrent, so each client may put its own write first. **(1)**
+# - It is not sequentially consistent, because the two reads require the writes to be in opposite orders. **(1)**
+#
+# Sequential consistency implies causal consistency, so the first two are not sequentially consistent either.
+#
+# </details>
+
+# %% name="siblings-problem-causal-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    intro="For each history, say whether it is causally consistent, sequentially consistent, both or neither.",
+    first=Choice("the first history", "neither",
+                 {"causal only": "May c1 reorder its own two writes?",
+                  "both": "In program order, which write is the last before the read?"}),
+    second=Choice("the second history", "neither",
+                  {"causal only": "Does a chain of causes lead from `x=1` to c3's read of x?",
+                   "both": "Where would c3's read of x stand in a single legal order?"}),
+    third=Choice("the third history", "causal only",
+                 {"neither": "Does either write causally precede the other, and must the clients agree on their order?",
+                  "both": "Which order of the writes does each read require?"}),
+)
+
+# %% [markdown] name="siblings-notes-real" tags=["notes"]
 # #### In real systems
 #
 # Having one counter per client makes vectors long. Dynamo keeps one per server instead, and removes the oldest entry
@@ -433,28 +523,9 @@ show_without(dynamo.theory.PROOF, "M3")
 #
 # Real stores also run anti-entropy, so that a missed write propagates even if nobody reads its key (M4).
 
-# %% [markdown] name="siblings-problem-arrivals" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** An initially empty replica receives the following writes, from left to right.
-#
-# | A | B | C | A again | D |
-# |---|---|---|---|---|
-# | `{"c1": 1}` | `{"c2": 1}` | `{"c1": 1, "c3": 1}` | `{"c1": 1}` | `{"c1": 2}` |
-#
-# Which writes does it hold after C, and which at the end? c2 then reads them all and writes with its own counter set
-# to 2. Give that write's vector, and say what the replica holds afterwards.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - After C it holds B and C, because C covers A. **(1)**
-# - It ignores the second A. Neither D nor C covers the other, so at the end it holds B, C and D. **(1)**
-# - The new vector is `{"c1": 2, "c2": 2, "c3": 1}`. **(1)**
-# - It covers all three siblings, so only the new write remains. **(1)**
-#
-# </details>
-
 # %% [markdown] name="siblings-problem-merge" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Let $M(S)$ be the set of maximal writes in a finite set $S$. Two replicas merge their states
 # $X$ and $Y$ into $M(X \cup Y)$. Prove that $M(M(S) \cup T) = M(S \cup T)$. Conclude that merging is commutative,
 # associative and idempotent (that is, merging a state with itself changes nothing).
@@ -486,23 +557,6 @@ show_without(dynamo.theory.PROOF, "M3")
 # - Lemma 3.3.1 fails, because a write covers one that it has not seen. The team is therefore wrong. **(1)**
 #
 # Any other run in which shortening a vector loses an item also earns the first three marks.
-#
-# </details>
-
-# %% [markdown] name="siblings-problem-causal" tags=["problem"]
-# **Problem 4 (4 marks).** The keys x and y are initially 0. Which of the following three histories are causally
-# consistent? Is the last one sequentially consistent? Justify each answer.
-#
-# - c1 writes `x=1`, writes `x=2`, and reads 1 from x.
-# - c1 writes `x=1`. c2 reads it and writes `y=1`. c3 reads 1 from y and then 0 from x.
-# - c1 writes `x=1` and reads 2 from x. c2 writes `x=2` and reads 1 from x.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first is not. Causal precedence determines the entire order, in which the read must return 2. **(1)**
-# - The second is not. By transitivity, `x=1` precedes c3's read of x, which therefore cannot return 0. **(1)**
-# - The third is. The writes are concurrent, so each client may put its own write first. **(1)**
-# - It is not sequentially consistent, because the two reads require the writes to be in opposite orders. **(1)**
 #
 # </details>
 

@@ -253,6 +253,46 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 #
 # ![](order.svg)
 
+# %% [markdown] name="histories-problem-classify" tags=["problem"]
+# **Problem 1 (5 marks).** The value is initially 0. Is this history linearizable? Is it sequentially consistent? Does
+# it contain a stale read?
+#
+# | operation | client | request (ms) | reply (ms) |
+# |---|---|---|---|
+# | A writes 1 | c1 | 0 | 50 |
+# | B reads 1 | c2 | 10 | 20 |
+# | C reads 0 | c3 | 30 | 40 |
+#
+# Then consider each of two changes separately. In the first, c2 performs both reads. In the second, C begins at 15 ms.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The only legal order is C, A, B, but C began after the reply to B, so the history is not linearizable. **(1)**
+# - It is sequentially consistent, because each client has only one operation in that order. **(1)**
+# - Neither read is stale, since A is answered only after both have begun. Linearizability thus forbids more than just
+#   stale reads. **(1)**
+# - If c2 performs both reads, B must precede C, and the history is not even sequentially consistent. **(1)**
+# - If C begins at 15 ms, all three operations overlap, and the order C, A, B shows that the history is
+#   linearizable. **(1)**
+#
+# </details>
+
+# %% name="histories-problem-classify-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    as_given=Choice("which of the two guarantees hold", "sequential only",
+                    {"both": "Which order is legal, and does it put C after every operation that ended before C began?",
+                     "neither": "Does program order say anything about operations by different clients?"}),
+    stale=Value("whether a read is stale: True or False", False, "Had A been answered when C began?"),
+    same_client=Choice("which hold if c2 performs both reads", "neither",
+                       {"both": "Can a register return 1 and then 0 if nobody writes 0?",
+                        "sequential only": "In which order must c2's two reads now appear?"}),
+    earlier=Choice("which hold if C begins at 15 ms", "both",
+                   {"neither": "Which order of A, B and C is legal, and what would forbid it?",
+                    "sequential only": "Does any operation now end before another begins?"}),
+)
+
 # %% [markdown] name="histories-notes-assumptions" tags=["notes"]
 # #### Assumptions
 #
@@ -319,12 +359,61 @@ dslab.judge_puzzles("history-puzzles", my_answers, {"d": (1, 4)}, proofs=True, m
 # | A4 | c1 retries `x=1` and then writes `x=2`. The original request arrives late and is appended again. | step 2 |
 # | A5 | n1 restarts with an empty log. | step 1 |
 
+# %% name="histories-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A3",
+    "c1 writes `x=0` and then `x=1`, but the second entry is slow to reach n3. Later, c2 reads at n3. Without A3, n3 "
+    "answers from its own data and returns 0.",
+    Line("step 1", "Every follower's log is a prefix of the leader's.", "true",
+         "n3's log is shorter than the leader's, but it is still a prefix."),
+    Line("step 2", "Each operation has at most one entry, appended after it began.", "true",
+         "Each write has one entry, and the read has none."),
+    Line("step 3", "An answered operation has a point, which lies before its reply.", "first",
+         "The read is answered without an entry, so it has no point. Switch off A3 in the lab below to see this."),
+    Line("step 5", "Ordering the operations that have points gives a legal order.", "unjustified",
+         "That order contains only the two writes, so it is legal."),
+)
+
 # %% [markdown] name="histories-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
 # first false line of the proof turn red. Then switch it back on to see that the same faults do no harm.
 
 # %% name="histories-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(theory.PROOF, "A4")
+
+# %% [markdown] name="histories-problem-leader-reads" tags=["problem"]
+# **Problem 3 (4 marks).** To save log entries, a team sends all reads to the leader, which answers at once from the log
+# in its stable storage. Is the store still linearizable? Later, the team lets a majority elect a new leader whenever
+# the old one falls silent. Judge this design too.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - With a fixed leader, the store is linearizable. A read's point is the moment at which the leader consults its
+#   log. **(1)**
+# - This point lies between the request and the reply. At that moment, the log contains exactly the writes with earlier
+#   points, so the order is legal. **(1)**
+# - With elections, an old leader can be cut off without knowing it while the new leader acknowledges a write. **(1)**
+# - A later read at the old leader is stale. A1 no longer holds, and the design is not linearizable. **(1)**
+#
+# </details>
+
+# %% name="histories-problem-leader-reads-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    fixed=Choice(
+        "the fixed leader", "Linearizable: a read takes effect when the leader consults its log.",
+        {"Linearizable: a read takes effect when its client sends the request.":
+         "What does the read return if a write is appended while the request is in transit?",
+         "Not linearizable: a write can finish while a read's reply is in transit.":
+         "Those two operations overlap. In which orders may they take effect?"}),
+    elected=Choice(
+        "elected leaders", "Not linearizable: a replaced leader may keep answering.",
+        {"Not linearizable: reads get no reply during an election.": "Can a missing reply make a history illegal?",
+         "Linearizable: any two majorities have a replica in common.": "How many replicas does a read consult?"}),
+)
 
 # %% [markdown] name="histories-notes-limits" tags=["notes"]
 # #### What the theorem does not say
@@ -353,33 +442,9 @@ show_without(theory.PROOF, "A4")
 #
 # ![](three.svg)
 
-# %% [markdown] name="histories-problem-classify" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** The value is initially 0. Is this history linearizable? Is it sequentially consistent? Does
-# it contain a stale read?
-#
-# | operation | client | request (ms) | reply (ms) |
-# |---|---|---|---|
-# | A writes 1 | c1 | 0 | 50 |
-# | B reads 1 | c2 | 10 | 20 |
-# | C reads 0 | c3 | 30 | 40 |
-#
-# Then consider each of two changes separately. In the first, c2 performs both reads. In the second, C begins at 15 ms.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The only legal order is C, A, B, but C began after the reply to B, so the history is not linearizable. **(1)**
-# - It is sequentially consistent, because each client has only one operation in that order. **(1)**
-# - Neither read is stale, since A is answered only after both have begun. Linearizability thus forbids more than just
-#   stale reads. **(1)**
-# - If c2 performs both reads, B must precede C, and the history is not even sequentially consistent. **(1)**
-# - If C begins at 15 ms, all three operations overlap, and the order C, A, B shows that the history is
-#   linearizable. **(1)**
-#
-# </details>
-
 # %% [markdown] name="histories-problem-one-replica" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Drop A3, so that a replica answers a read at once from the writes in its own log. Each client
 # waits for each reply and sends all its requests to a single replica of its choice. Prove that every history is
 # sequentially consistent.
@@ -394,22 +459,6 @@ show_without(theory.PROOF, "A4")
 #   log only grows (A1, A5). **(1)**
 # - A client's write follows its earlier operations: it is appended after their replies, so it comes after all entries
 #   that any replica held at that time. **(1)**
-#
-# </details>
-
-# %% [markdown] name="histories-problem-leader-reads" tags=["problem"]
-# **Problem 3 (4 marks).** To save log entries, a team sends all reads to the leader, which answers at once from the log
-# in its stable storage. Is the store still linearizable? Later, the team lets a majority elect a new leader whenever
-# the old one falls silent. Judge this design too.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - With a fixed leader, the store is linearizable. A read's point is the moment at which the leader consults its
-#   log. **(1)**
-# - This point lies between the request and the reply. At that moment, the log contains exactly the writes with earlier
-#   points, so the order is legal. **(1)**
-# - With elections, an old leader can be cut off without knowing it while the new leader acknowledges a write. **(1)**
-# - A later read at the old leader is stale. A1 no longer holds, and the design is not linearizable. **(1)**
 #
 # </details>
 

@@ -354,6 +354,42 @@ Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", title
 # - **R5.** On `AskNext`, send `FindSuccessor` to `node`. This is one hop.
 # - **R6.** On `SuccessorIs`, end the lookup: `node` is the owner.
 
+# %% [markdown] name="placement-problem-fingers" tags=["problem"]
+# **Problem 1 (5 marks).** A Chord ring of 64 positions has servers at 1, 8, 14, 21, 32, 38, 42, 48, 51 and 56. Each
+# knows only its predecessor and its fingers. Give the finger table of server 32. Trace its lookup of key 20, and give
+# the distances to the key's predecessor. If a server then joins at 18, which positions get a new owner?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The positions are 33, 34, 36, 40, 48 and 0, so the fingers are 38, 38, 38, 42, 48 and 1. **(1)**
+# - The lookup hops to 1. That server's fingers are 8, 14, 21 and 38, so the next hop goes to 14. **(1)**
+# - The key lies between 14 and its successor 21, which is the owner. **(1)**
+# - The distances to 14 are 46, 13 and 0. **(1)**
+# - Positions 15 to 18 move from 21 to the new server. **(1)**
+#
+# </details>
+
+# %% name="placement-problem-fingers-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    fingers=Value("a list of the six fingers of 32, nearest first", [38, 38, 38, 42, 48, 1],
+                  "Which positions lie 1, 2, 4, 8, 16 and 32 ahead, and who owns each?",
+                  [([33, 34, 36, 40, 48, 0], "Those are positions. Which server owns each of them?"),
+                   ([38, 38, 38, 42, 51, 1], "Who owns a position at which there is a server?")]),
+    asked=Value("a list of the servers that 32 asks, in order", [1, 14],
+                "Which finger of each server is the last before the key?",
+                [(path, "Can the key's predecessor already name the owner?")
+                 for path in ([1, 14, 21], [32, 1, 14, 21])], also=[[32, 1, 14]]),
+    distances=Value("a list of the clockwise distances, at the start and after each hop", [46, 13, 0],
+                    "Which server is the key's predecessor, and how far ahead is it each time?",
+                    [([52, 19, 6], "Are you measuring to the key or to its predecessor?")]),
+    moved=Value("a list of all positions that get a new owner", {15, 16, 17, 18},
+                "For which positions is 18 now the first server at or after them?",
+                [({14, 15, 16, 17, 18}, "Who owns position 14?"),
+                 ({18, 19, 20}, "Does a key belong to the server before it or after it?")]),
+)
+
 # %% [markdown] name="placement-notes-join" tags=["notes"]
 # #### A worked run: a join and a crash
 #
@@ -505,6 +541,40 @@ Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", title
 # ![](join.svg)
 #
 # Removing a server undoes a join. Only the removed server's keys move, each to the next remaining point clockwise.
+
+# %% [markdown] name="placement-problem-neighbour" tags=["problem"]
+# **Problem 3 (4 marks).** Ten cache servers have one point each, evenly spaced. All keys are equally popular, and each
+# server runs at 60% of its capacity. The team says: "Our shares are exactly equal, so we don't need virtual nodes."
+# Judge how this design copes with the removal of a server. Assume that an overloaded server fails and is also removed.
+# What would the load be with many virtual nodes?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - All of the removed server's keys go to the next one, whose load rises to 120% of its capacity. **(1)**
+# - That server fails, and the next faces 180%. In this way, one failure brings down all ten. **(1)**
+# - With many random points per server, the removed server's keys go to many different servers. **(1)**
+# - Each of the remaining nine then runs at about $60\% \cdot 10/9 \approx 67\%$, so virtual nodes also spread the load
+#   after a failure. **(1)**
+#
+# </details>
+
+# %% name="placement-problem-neighbour-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    highest_load=Value("the highest load just after the removal, in per cent of capacity", 120,
+                       "Which servers get the removed server's keys?",
+                       [(67, "With one point per server, how many servers share the removed server's keys?")],
+                       within=0.5),
+    running=Value("how many servers are eventually left", 0, "What load does each next server face?",
+                  [(8, "Where do the keys of the overloaded server go?"), (9, "Can a server bear that load?")]),
+    virtual=Value("the load with many virtual nodes, to the nearest per cent", 67,
+                  "What is the total load, and how many servers share it?",
+                  [(66, "Among how many servers is the removed server's load divided?")], within=0.5),
+)
+
+# %% [markdown] name="placement-notes-hops" tags=["notes"]
+# #### How many hops a lookup takes
 #
 # **Theorem 3.4.2.** Under M1 to M5, every Chord lookup names the owner after at most $m$ hops. With probability at
 # least $1 - 1/n$, the random points form a ring in which no lookup needs more than $\lceil 3 \log_2 n \rceil$ hops.
@@ -550,6 +620,23 @@ Lab(chord.dht.ring(), seed=1, until=6_000, start=2_000, tab="Put and get", title
 # | M3 | Every finger points to the successor. The lookup is slow, but its answer is right. | step 4 |
 # | R4 | Each hop takes the first finger before the key instead of the last. | step 5 |
 
+# %% name="placement-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "n10 has just joined at 56, but n9, at 51, still considers n1 its successor, which violates M2. Now n2, at 8, "
+    "looks up key 54. Every finger that this lookup uses is correct.",
+    Line("step 4", "The longest finger that fits is not beyond the key's predecessor.", "true",
+         "This step needs only correct fingers."),
+    Line("step 5", "Each hop goes at least that far, but not beyond the key's predecessor.", "unjustified",
+         "The servers before n9 know their neighbours, so the lookup hops to n7 and then to n9, as before."),
+    Line("step 7", "After at most m hops, the lookup is at the key's predecessor.", "true",
+         "The lookup reaches n9 in two hops."),
+    Line("step 8", "The key's predecessor names the owner.", "first",
+         "n9 names n1, although n10 owns the key. Switch off M2 in the lab below to see this."),
+)
+
 # %% [markdown] name="placement-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
 # first false line turn red. Then switch it back on to see a similar run in which every line holds.
@@ -586,24 +673,9 @@ show_without(chord.theory.PROOF, "M3")
 # contrast, has millions of members, so no member can keep track of all the others. It uses Kademlia, which, like Chord,
 # reaches a key in a logarithmic number of hops.
 
-# %% [markdown] name="placement-problem-fingers" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** A Chord ring with $m = 6$ has servers at 1, 8, 14, 21, 32, 38, 42, 48, 51 and 56. Each knows
-# only its predecessor and its fingers. Give the finger table of server 32. Trace its lookup of key 20, and give the
-# distances to the key's predecessor. If a server then joins at 18, which positions get a new owner?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The positions are 33, 34, 36, 40, 48 and 0, so the fingers are 38, 38, 38, 42, 48 and 1. **(1)**
-# - The lookup hops to 1. That server's fingers are 8, 14, 21 and 38, so the next hop goes to 14. **(1)**
-# - The key lies between 14 and its successor 21, which is the owner. **(1)**
-# - The distances to 14 are 46, 13 and 0. **(1)**
-# - Positions 15 to 18 move from 21 to the new server. **(1)**
-#
-# </details>
-
 # %% [markdown] name="placement-problem-modulo" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Keys have hashes $h$ distributed uniformly from 0 to $n(n + 1) - 1$. Prove that changing from
 # $h \bmod n$ to $h \bmod (n + 1)$ moves a fraction $n/(n + 1)$ of the keys. Then prove that any rule that gives equal
 # shares moves at least $1/(n + 1)$ of them when a server joins $n$ others.
@@ -619,24 +691,108 @@ show_without(chord.theory.PROOF, "M3")
 #
 # </details>
 
-# %% [markdown] name="placement-problem-neighbour" tags=["problem"]
-# **Problem 3 (4 marks).** Ten cache servers have one point each, evenly spaced. All keys are equally popular, and each
-# server runs at 60% of its capacity. The team says: "Our shares are exactly equal, so we don't need virtual nodes."
-# Judge how this design copes with the removal of a server. Assume that an overloaded server fails and is also removed.
-# What would the load be with many virtual nodes?
+# %% [markdown] name="placement-problem-measure" tags=["problem"]
+# **Problem 4 (4 marks).** Measure it yourself. Space $n$ Chord servers evenly on a ring of 64 positions, each knowing
+# only its neighbours and its fingers. For $n$ = 4, 8, 16, 32 and 64, let n1 look up every server's position, including
+# its own, in the simulator. Plot the mean number of hops against $n$, with a logarithmic axis for $n$. Estimate the
+# mean for 1,024 servers on a larger ring. Why is it lower than $\log_2 n$?
 #
 # <details><summary>Solution and marks</summary>
 #
-# - All of the removed server's keys go to the next one, whose load rises to 120% of its capacity. **(1)**
-# - That server fails, and the next faces 180%. In this way, one failure brings down all ten. **(1)**
-# - With many random points per server, the removed server's keys go to many different servers. **(1)**
-# - Each of the remaining nine then runs at about $60\% \cdot 10/9 \approx 67\%$, so virtual nodes also spread the load
-#   after a failure. **(1)**
+# ```python
+# from dslab import problems
+#
+# import matplotlib.pyplot as plt
+# from dslab import at, simulate
+# from dslab.protocols import chord
+#
+# def lookup_path(n, key):
+#     """Return the servers that handle n1's lookup of a key, beginning with n1."""
+#     ring = chord.cluster(n, bits=6, positions=range(0, 64, 64 // n), list_length=1, period=None)
+#     run = simulate(ring, seed=1, until=500, schedule=[at(1, "request", command=f"#{key}", to="n1")])
+#     return run.state_at(len(run) - 1)["n1"]["lookups"]["1"]["path"]
+#
+# def mean_hops(n):
+#     return sum(len(lookup_path(n, key)) - 1 for key in range(0, 64, 64 // n)) / n
+#
+# means = {n: mean_hops(n) for n in (4, 8, 16, 32, 64)}
+# plt.plot(list(means), list(means.values()), marker="o")
+# plt.xscale("log", base=2)
+# plt.xlabel("servers")
+# plt.ylabel("mean number of hops")
+# plt.show()
+#
+# problems.check("placement-problem-measure", means=means, estimate=5)
+# ```
+#
+# - The means are about 0.5, 1.13, 1.75, 2.34 and 2.91. **(1)**
+# - The plot is nearly a straight line, which rises by a little over half a hop whenever $n$ doubles. **(1)**
+# - Four more doublings give about 5 hops for 1,024 servers. **(1)**
+# - Each hop clears the highest 1 in the binary form of the distance to the key's predecessor, counted in servers. On
+#   average, only about half of its $\log_2 n$ bits are 1. **(1)**
 #
 # </details>
 
+# %% name="placement-problem-measure-key" tags=["key"]
+from dslab import at, simulate
+from dslab.problems import Judged, Problem, Value
+from dslab.protocols import chord
+
+SIZES = (4, 8, 16, 32, 64)
+
+
+def measured(n):
+    """Return the simulator's mean number of hops on a ring of n servers."""
+    positions = range(0, 64, 64 // n)
+    ring = chord.cluster(n, bits=6, positions=positions, list_length=1, period=None)
+    runs = [simulate(ring, seed=1, until=500, schedule=[at(1, "request", command=f"#{key}", to="n1")])
+            for key in positions]
+    return sum(len(run.state_at(len(run) - 1)["n1"]["lookups"]["1"]["path"]) - 1 for run in runs) / n
+
+
+def counted(n):
+    """Return the same mean at once: a lookup takes one hop per 1 bit of the distance to the key's predecessor."""
+    return sum(distance.bit_count() for distance in range(n - 1)) / n
+
+
+def judge(means):
+    if missing := [n for n in SIZES if n not in means.keys()]:
+        return f"What is the mean for {missing[0]} servers?"
+    for n in SIZES:
+        if abs(means[n] - 1 - counted(n)) <= 0.06:
+            return "How many hops does a lookup take if n1 can answer it itself?"
+        if not abs(means[n] - counted(n)) <= 0.06:
+            return f"For {n} servers, do you average over the positions of all of them, including n1?"
+    return None
+
+
+Problem(
+    starter='''
+        import matplotlib.pyplot as plt
+        from dslab import at, simulate
+        from dslab.protocols import chord
+
+        def lookup_path(n, key):
+            """Return the servers that handle n1's lookup of a key, beginning with n1."""
+            ring = chord.cluster(n, bits=6, positions=range(0, 64, 64 // n), list_length=1, period=None)
+            run = simulate(ring, seed=1, until=500, schedule=[at(1, "request", command=f"#{key}", to="n1")])
+            return run.state_at(len(run) - 1)["n1"]["lookups"]["1"]["path"]
+
+        def mean_hops(n):
+            raise NotImplementedError
+
+        # Compute the means, and draw them with plt.plot and plt.xscale.
+    ''',
+    means=Judged("a dictionary from each n to its mean, such as {4: 1.25, 8: 2.5, ...}",
+                 lambda: {n: measured(n) for n in SIZES}, judge,
+                 [({n: counted(n) + 1 for n in SIZES}, "answer it itself"), ({4: 0.5}, "for 8 servers")]),
+    estimate=Value("the mean for 1,024 servers, to the nearest hop", 5,
+                   "How much does each doubling add, and how many doublings lead from 64 to 1,024?",
+                   [(10, "Does your curve rise by a whole hop whenever n doubles?")], within=0.5),
+)
+
 # %% [markdown] name="placement-problem-fours" tags=["problem", "solution"]
-# **Problem 4 (5 marks): A variant of Chord.** A Chord ring has $2^m$ positions, where $m$ is even. To halve the size of
+# **Problem 5 (5 marks): A variant of Chord.** A Chord ring has $2^m$ positions, where $m$ is even. To halve the size of
 # its table, each server keeps only the fingers that look ahead by 1, 4, 16, 64 and so on. All fingers are correct, and
 # each hop goes to the last finger before the key.
 #

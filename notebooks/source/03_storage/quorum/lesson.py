@@ -394,9 +394,31 @@ HistoryChart(run, title="Two reads during one write")
 #
 # So far, n1 has performed all the writes, so it could just count: v1, v2, v3. Now let every replica accept writes, and
 # suppose that a client writes at n3 after the first run, in which n3 missed v2.
+
+# %% [markdown] name="quorum-question-counting" tags=["notes"]
+# **Question.** n3 simply continues counting from its own version, and writes "mine". Which version does it choose, and
+# what does n2 hold after receiving this `Write`?
 #
-# If n3 continued counting from its own v1, it would reuse v2, and its write would not look newer. A replica can even be
-# many versions behind, so a write, too, must first query a majority.
+# <details><summary>Answer</summary>
+#
+# Counting from its own v1, n3 reuses v2. Its write does not look newer, so n2 keeps "new".
+#
+# </details>
+
+# %% name="quorum-question-counting-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    version=Value("the number of the version, such as 7 for v7", 2, "Which version does n3 hold?",
+                  [(3, "Has n3 heard of the write of \"new\"?")], also=["v2"]),
+    n2=Choice("the value on n2", "new", {"mine": "In the first run, why did n2 store the value that it received?",
+                                         "old": "What did n2 store in the first run?"}),
+)
+
+# %% [markdown] name="quorum-notes-ask-first" tags=["notes"]
+# #### A write asks first
+#
+# A replica's own copy can be many versions behind, so a write, too, must first query a majority.
 #
 # ![](second-writer.svg)
 #
@@ -505,6 +527,36 @@ HistoryChart(run, title="Two reads during one write")
 # - **R13.** Otherwise write the result back: begin the second round (R7), with the version unchanged. Reply only once
 #   `acks` contains $W$ replicas (R9).
 
+# %% [markdown] name="quorum-problem-sizes" tags=["problem"]
+# **Problem 1 (4 marks).** A store follows R3 to R9 under M1 to M4, with $N = 5$ and $W = 2$. What is the smallest
+# possible $R$? With this $R$, how many replicas may be down while writes still finish? A read receives the versions
+# `[3, "n5"]`, `[3, "n5"]`, `[4, "n1"]` and `[4, "n2"]`. Which one does it return? Find all pairs of $R$ and $W$ that
+# work while any two replicas are down.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - $R = 4$, since $R + 2 > 5$. **(1)**
+# - Only one may be down, because a write first needs $R = 4$ answers (R5). The usual $N - W = 3$ holds only for writes
+#   without a first round. **(1)**
+# - It returns `[4, "n2"]`. The name breaks the tie, and it does not matter how many answers agree. **(1)**
+# - Only $R = W = 3$ works. Neither may exceed 3, and their sum must be at least 6. **(1)**
+#
+# </details>
+
+# %% name="quorum-problem-sizes-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    smallest_r=Value("the smallest possible R", 4, "How many replicas can a finished write have missed?",
+                     [(3, "Can three replicas all lie outside a write quorum of two?")]),
+    may_be_down=Value("how many replicas may be down while writes finish", 1, "Which rounds does a write wait for?",
+                      [(3, "That covers the second round. What must a write do before it has a version?")]),
+    returned=Value('the version that the read returns, such as [1, "n1"]', [4, "n2"], "How does R6 choose?",
+                   [([3, "n5"], "Does R6 count how many answers agree?"), ([4, "n1"], "What breaks a tie?")]),
+    pairs=Value("all pairs (R, W), such as [(1, 5), (5, 1)]", {(3, 3)},
+                "How many replicas can answer, and what does M1 require of the sum?", also=[(3, 3)]),
+)
+
 # %% [markdown] name="quorum-notes-theorem" tags=["notes"]
 # #### Three details of the rules
 #
@@ -600,15 +652,37 @@ HistoryChart(run, title="Two reads during one write")
 # For this reason, a coordinator saves each client's last write in `requests` and reuses its version (R2). The client
 # must retry a write at the same coordinator, since no other has saved that version.
 #
-# **Two writes could get one version.** Suppose that n1 assigns `[2, "n1"]` to a write of 5. Only n2 stores this write,
-# because n1 crashes before handling the `Write` that it sent to itself. After the restart, another client asks n1 to
-# write 6, and n1 and n3 both answer with counter 1. If n1 had forgotten its `counter`, it would choose `[2, "n1"]`
-# again, and n2 would keep 5 while the others kept 6 under the same version. This is why `counter` is durable.
-#
 # **An old acknowledgement could count towards a new version.** Suppose that n1 crashes during a write-back. The client
 # retries its read, and this time n1 finds a higher version. A late `Stored` from the first write-back has the right
 # `operation`, but its sender may lack the higher version. This is why the coordinator counts a `Stored` only if the
 # `version` also matches (R9).
+#
+# **Two writes could get one version.** Suppose that n1 assigns `[2, "n1"]` to a write of 5. Only n2 stores this write,
+# because n1 crashes before handling the `Write` that it sent to itself. After the restart, another client asks n1 to
+# write 6, and n1 and n3 both answer with counter 1. Runs like this are the reason why `counter` is durable.
+
+# %% [markdown] name="quorum-question-counter" tags=["notes"]
+# **Question.** Which version does n1 choose for the write of 6? If it had forgotten its `counter`, which version would
+# it choose, and which value would n2 hold after receiving that `Write`?
+#
+# <details><summary>Answer</summary>
+#
+# Its `counter` is 2, so n1 chooses `[3, "n1"]` (R5). If n1 had forgotten its `counter`, it would choose `[2, "n1"]`
+# again, and n2 would keep 5 while the others kept 6 under the same version.
+#
+# </details>
+
+# %% name="quorum-question-counter-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    version=Value('the version that n1 chooses, such as [7, "n2"]', [3, "n1"], "Which numbers does R5 compare?",
+                  [([2, "n1"], "Besides the answers, what does R5 take into account?")]),
+    if_forgotten=Value("the version if n1 had forgotten its counter", [2, "n1"],
+                       "What is the highest counter that n1 then knows of?"),
+    n2=Value("the value that n2 would then hold", 5, "What does R8 do with the two versions?",
+             [(6, "Is the new version higher than the one that n2 holds?")]),
+)
 
 # %% [markdown] name="quorum-notes-algorithm-retries" tags=["notes", "algorithm"] code=["protocols/quorum/coordinator.py"]
 # #### Algorithm: Retries and restarts
@@ -687,6 +761,59 @@ HistoryChart(run, title="Two reads during one write")
 # - *Monotonic reads* is the guarantee that a client never reads a lower version of a key than it has read before.
 # - *Read your writes* is the guarantee that a client never reads a lower version of a key than it has written before.
 
+# %% [markdown] name="quorum-problem-write-back" tags=["problem"]
+# **Problem 2 (4 marks).** Take quorum replication with any $R + W > N$, and add a write-back: a read sends its result
+# to the replicas as a write would, and replies only after $W$ acknowledgements. Prove that no read returns a lower
+# version than a read that finished before it began. Where does your proof fail if the read replies first?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Suppose that the first read returns $v$. When it finishes, $W$ replicas hold at least $v$ (R9, R8). **(1)**
+# - They do so forever (step 1), and one of them is in the second read's quorum (step 3). **(1)**
+# - That replica answers after the first read has finished, so the second read returns at least $v$ (R6). **(1)**
+# - If the read replies first, the first statement fails: when the second read begins, $v$ may be on only one
+#   replica. **(1)**
+#
+# In the lab, let c2 read at n1. Once c2 has its reply, crash n1 and let c3 read at n2.
+#
+# </details>
+
+# %% name="quorum-problem-write-back-key" tags=["key"]
+from dslab import at
+from dslab.problems import Problem, ProofLines, Run
+from dslab.protocols import quorum
+
+
+def store(protocol):
+    return protocol.cluster(3, clients=3, latency=10, disk=0).expecting(quorum.properties.reads_never_go_back)
+
+
+# Retries and read repair are held back too, so that the student has plenty of time.
+slow_writes = [at(0, "delay_next", "n1", replica, 5000, type="Write", rank=rank)
+               for replica in ("n2", "n3") for rank in range(1, 9)]
+first_read = at(60, "request", client="c2", command="x", to="n1")
+second_read = at(130, "request", client="c3", command="x", to="n2")
+
+Problem(
+    intro="In the lab, reads reply first, and c1's write has reached only n1. Let c2 and c3 read `x`, and add faults, "
+          "so that the later read returns a lower version.",
+    proof=ProofLines(
+        {"Let the first read return $v$. When it finishes, $W$ replicas hold at least $v$ (R9, R8).": [],
+         "These replicas hold at least $v$ forever (step 1).": [1],
+         "One of these replicas is in the second read's quorum (step 3).": [1],
+         "That replica answers after the first read has finished, so its answer is at least $v$.": [2, 3],
+         "The second read takes the highest answer (R6), so it returns at least $v$.": [4]},
+        {"Any two read quorums have a replica in common (M1).": "Is that so for N = 5, R = 2 and W = 4?",
+         "The write of $v$ has finished, since a read has returned $v$.":
+         "Can a read find a version whose writer is still waiting for acknowledgements?"}),
+    run=Run(lambda: store(quorum), lambda: store(quorum.abd), [first_read, at(120, "crash", node="n1"), second_read],
+            "Which replica has the new version, and how can the second read's quorum avoid it?",
+            given=[*slow_writes, at(10, "request", command="x=new", to="n1")],
+            mistakes=[([first_read, second_read], "no property")], commands=["x"],
+            lab={"start": 50, "until": 600, "request": "x", "title": "Reads that reply first"}),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
 # %% [markdown] name="quorum-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -701,6 +828,22 @@ HistoryChart(run, title="Two reads during one write")
 # | R8 | The delayed write `x=3` reaches n2 after `x=5` and overwrites it. | step 1 |
 # | R9 | n4, which is not a replica, stands in during a partition. Of the replicas, only n3 has the write. | step 2 |
 # | R13 | c2's read returns 1 without a write-back, while only n1 holds it. Then c3 reads 0. | step 9 |
+
+# %% name="quorum-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R9",
+    "Let $N = 3$ and $R = W = 2$. A partition separates n3 and n4 from the replicas n1 and n2. Without R9, n3 finishes "
+    "a write by counting n4, which is not a replica. A later read hears from n1 and n2.",
+    Line("step 1", "A replica's version never decreases.", "true", "Nobody overwrites or forgets a newer version."),
+    Line("step 2", "Once a write finishes, W replicas hold at least its version.", "first",
+         "Two servers hold the write, but only one is a replica. Switch off R9 in the lab below to see this."),
+    Line("step 3", "Some replica is in both quorums.", "later",
+         "The quorums are disjoint, but the proof has already failed before the read begins."),
+    Line("step 5", "A later read returns at least the write's version.", "later",
+         "The read is stale, but the proof has already failed before it begins."),
+)
 
 # %% [markdown] name="quorum-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
@@ -743,40 +886,9 @@ show_without(quorum.theory.PROOF, "M2")
 #
 # ![](sloppy.svg)
 
-# %% [markdown] name="quorum-problem-sizes" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A store follows R1 to R11 under M1 to M4, with $N = 5$ and $W = 2$. What is the smallest
-# possible $R$? With this $R$, how many replicas may be down while writes still finish? A read receives the versions
-# `[3, "n5"]`, `[3, "n5"]`, `[4, "n1"]` and `[4, "n2"]`. Which one does it return? Find all pairs of $R$ and $W$ that
-# work while any two replicas are down.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - $R = 4$, since $R + 2 > 5$. **(1)**
-# - Only one may be down, because a write first needs $R = 4$ answers (R5). The usual $N - W = 3$ holds only for writes
-#   without a first round. **(1)**
-# - It returns `[4, "n2"]`. The name breaks the tie, and it does not matter how many answers agree. **(1)**
-# - Only $R = W = 3$ works. Neither may exceed 3, and their sum must be at least 6. **(1)**
-#
-# </details>
-
-# %% [markdown] name="quorum-problem-write-back" tags=["problem"]
-# **Problem 2 (4 marks).** Take quorum replication with any $R + W > N$, and add a write-back: a read sends its result
-# to the replicas as a write would, and replies only after $W$ acknowledgements. Prove that no read returns a lower
-# version than a read that finished before it began. Where does your proof fail if the read replies first?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Suppose that the first read returns $v$. When it finishes, $W$ replicas hold at least $v$ (R9, R8). **(1)**
-# - They do so forever (step 1), and one of them is in the second read's quorum (step 3). **(1)**
-# - That replica answers after the first read has finished, so the second read returns at least $v$ (R6). **(1)**
-# - If the read replies first, the first statement fails: when the second read begins, $v$ may be on only one
-#   replica. **(1)**
-#
-# </details>
-
 # %% [markdown] name="quorum-problem-failed" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (4 marks).** A shop uses $N = 3$ and $R = W = 2$, with read repair. If a write does not receive enough
 # acknowledgements in time, the shop displays "Your address was not changed". Give a run in which this message is false.
 # Does Theorem 3.2.1 rule out your run? What should the shop say instead?

@@ -360,6 +360,43 @@ Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.TWO_
 # **Departures.** In Spanner (§4.2.1), the client sends the writes to all groups, and `latest` is read when they arrive.
 # Our model has two groups and no aborts, and it logs locks and reads.
 
+# %% [markdown] name="spanner-problem-numbers" tags=["problem"]
+# **Problem 1 (5 marks).** Timestamps are whole milliseconds, and the error bound is 4 ms. A coordinator asks TrueTime
+# for `latest` only once a write has all its locks and votes. At that point its clock, which neither drifts nor jumps,
+# shows 1000, its $h$ is 1005, and the only prepare timestamp is 1009. What is the lowest possible commit timestamp, and
+# when does the commit wait end? At most how many writes of one key can the coordinator commit per second? Finally, read
+# §3 of the paper. Why does Spanner's error bound vary between 1 and 7 ms?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The timestamp must be at least 1004, greater than 1005, and at least 1009, so it is 1009. **(1)**
+# - The wait ends when `earliest` exceeds 1009, that is, when the clock has passed 1013. **(1)**
+# - Each write holds the key's lock for more than 8 ms, which allows at most 125 writes per second. The answer 111 is
+#   also correct, since integer timestamps are then at least 9 ms apart. **(1)**
+# - A machine polls the time servers every 30 seconds, and its drift bound allows 0.2 ms for each second since the last
+#   poll. This contributes 0 to 6 ms. **(1)**
+# - The communication delay to the time servers adds about 1 ms. **(1)**
+#
+# </details>
+
+# %% name="spanner-problem-numbers-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    timestamp=Value("the lowest commit timestamp", 1009, "Which three lower bounds do R5 and R6 impose?",
+                    [(1004, "What does R5 require besides `latest`?"), (1006, "What has the participant sent?"),
+                     (1010, "Must the commit timestamp exceed a prepare timestamp, or only reach it?")]),
+    wait_ends=Value("the reading that the clock must pass", 1013, "How far is `earliest` behind the clock?",
+                    [(1009, "Does R7 compare the timestamp with the clock itself?"),
+                     (1017, "Is `earliest` one or two error bounds behind the clock?")], also=[1014]),
+    writes=Value("the limit on writes of one key per second, as a whole number", 125,
+                 "If the timestamp is `latest`, for how long does a write hold its lock?",
+                 [(250, "How far apart are `latest` and `earliest`?"),
+                  (77, "Must every write wait as long as this one?"),
+                  (76, "Must every write wait as long as this one?")], also=[111, 124]),
+    afterwards="Now answer the question on the paper, and compare your reasons with the solution.",
+)
+
 # %% [markdown] name="spanner-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -430,6 +467,22 @@ Lab(spanner.questions.with_timestamps(database), schedule=spanner.questions.TWO_
 # | R7 | eu1 replies immediately, while its timestamp is still in the future. | step 2 |
 # | R10 | A read does not wait for a write that is in commit wait, and misses it. | Theorem 3.6.2 |
 
+# %% name="spanner-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M1",
+    "The error bound is 100 ms, but without M1, eu1's clock is 1000 ms ahead. Ada writes the album at eu1 and, once "
+    "she has the reply, writes the photo at us1. All other clocks are exact.",
+    Line("step 1", "A timestamp is at least the true time at which its transaction began.", "unjustified",
+         "A clock that is ahead only makes the timestamp higher. This step would fail if a clock were far behind."),
+    Line("step 2", "A write ends at a true time later than its timestamp.", "first",
+         "eu1's `earliest` is ahead of the true time, so its wait ends too soon. Switch off M1 in the lab below to see "
+         "this."),
+    Line("Theorem 3.6.1", "A transaction that begins after a write has ended has a higher timestamp.", "later",
+         "The photo does get the lower timestamp, but a step has already failed before that write begins."),
+)
+
 # %% [markdown] name="spanner-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
 # first false line turn red. Then switch it back on to see a similar run in which every line holds.
@@ -466,46 +519,6 @@ show_without(spanner.theory.PROOF, "R5")
 # next synchronized (§3). Commit wait usually overlaps with Paxos communication, since the coordinator can wait while
 # those messages are in transit (§4.2.1).
 
-# %% [markdown] name="spanner-problem-numbers" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Timestamps are whole milliseconds, and the error bound is 4 ms. A coordinator asks TrueTime
-# for `latest` only once a write has all its locks and votes. At that point its clock, which neither drifts nor jumps,
-# shows 1000, its $h$ is 1005, and the only prepare timestamp is 1009. What is the lowest possible commit timestamp, and
-# when does the commit wait end? At most how many writes of one key can the coordinator commit per second? Finally, read
-# §3 of the paper. Why does Spanner's error bound vary between 1 and 7 ms?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The timestamp must be at least 1004, greater than 1005, and at least 1009, so it is 1009. **(1)**
-# - The wait ends when `earliest` exceeds 1009, that is, when the clock has passed 1013. **(1)**
-# - Each write holds the key's lock for more than 8 ms, which allows at most 125 writes per second. The answer 111 is
-#   also correct, since integer timestamps are then at least 9 ms apart. **(1)**
-# - A machine polls the time servers every 30 seconds, and its drift bound allows 0.2 ms for each second since the last
-#   poll. This contributes 0 to 6 ms. **(1)**
-# - The communication delay to the time servers adds about 1 ms. **(1)**
-#
-# </details>
-
-# %% [markdown] name="spanner-problem-two-reads" tags=["problem"]
-# **Problem 2 (5 marks).** Assume M1 to M3 and all the rules. A read returns a version written with timestamp $s$, and
-# after it has ended, another read of that key begins. Prove that the second read returns this version or a newer one.
-# Now suppose that the coordinator applies a write immediately and delays only its reply. Does Theorem 3.6.1 still hold?
-# Does the statement you just proved?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The version was applied only after a server had seen `earliest` exceed $s$ (R7), so the true time had passed $s$
-#   before the first read ended (M1). **(1)**
-# - The second read's timestamp is at least the true time at which it began (step 1), and hence greater than
-#   $s$. **(1)**
-# - By Theorem 3.6.2, it returns this version or one with a higher timestamp. **(1)**
-# - Theorem 3.6.1 still holds, because step 2 needs only the delayed reply. **(1)**
-# - The statement fails. A client whose clock is ahead reads the new version early, and then one whose clock is behind
-#   reads below $s$ and gets the old version. **(1)**
-#
-# </details>
-
 # %% [markdown] name="spanner-problem-cheap-clocks" tags=["problem"]
 # **Problem 3 (5 marks).** A team runs our model on machines whose clocks are usually within 5 ms of the true time. A
 # few times a year, one of them is off by up to 250 ms. Judge 5 ms and 250 ms as choices of error bound. Which theorem
@@ -523,6 +536,44 @@ show_without(spanner.theory.PROOF, "R5")
 # - Spanner uses non-overlapping leases to keep a group's timestamps increasing across leaders. **(1)**
 # - These leases are measured with TrueTime, so a clock that violates the bound also threatens the counterpart of
 #   step 5. **(1)**
+#
+# </details>
+
+# %% name="spanner-problem-cheap-clocks-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    writes=Value("with 250 ms, the limit on writes of one key per second", 2, "For how long is the key locked?",
+                 [(4, "How many error bounds does a commit wait last?")], within=0.01),
+    risk=Choice("with 5 ms, what a reader risks", "a stale result",
+                {"an error message": "Which rule checks the clocks?",
+                 "half of a write": "Can two versions written by one transaction have different timestamps?"}),
+    survives=Choice("the theorem that survives", "3.6.2",
+                    {"3.6.1": "Which assumption do steps 1 and 2 cite?",
+                     "both": "Which steps cite M1?", "neither": "Does each of the two proofs cite M1?"}),
+    real=Choice("what else needs clocks in the real Spanner", "leader leases",
+                {"write locks": "Does a lock expire, or is it released?",
+                 "Paxos quorums": "Does the overlap of two majorities depend on time?"}),
+)
+
+# %% [markdown] name="spanner-problem-two-reads" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (5 marks).** Assume M1 to M3 and all the rules. A read returns a version written with timestamp $s$, and
+# after it has ended, another read of that key begins. Prove that the second read returns this version or a newer one.
+# Now suppose that the coordinator applies a write immediately and delays only its reply. Does Theorem 3.6.1 still hold?
+# Does the statement you just proved?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The version was applied only after a server had seen `earliest` exceed $s$ (R7), so the true time had passed $s$
+#   before the first read ended (M1). **(1)**
+# - The second read's timestamp is at least the true time at which it began (step 1), and hence greater than
+#   $s$. **(1)**
+# - By Theorem 3.6.2, it returns this version or one with a higher timestamp. **(1)**
+# - Theorem 3.6.1 still holds, because step 2 needs only the delayed reply. **(1)**
+# - The statement fails. A client whose clock is ahead reads the new version early, and then one whose clock is behind
+#   reads below $s$ and gets the old version. **(1)**
 #
 # </details>
 

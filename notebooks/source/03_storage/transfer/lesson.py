@@ -299,10 +299,30 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 #
 # ![](gives-up.svg)
 #
-# n3 must not commit on its own either. It would hear the same silence if n2 had voted no and the abort message had been
-# lost, and in that case committing would create money. All that a prepared participant can do is wait and ask for the
-# decision.
+# n3 must not commit on its own either, because the decision may have been to abort. All that a prepared participant can
+# do is wait and ask for the decision.
+
+# %% [markdown] name="transfer-question-silence" tags=["notes"]
+# **Question.** Suppose that n2 had voted no, and that the abort message to n3 had been lost. Could n3 tell that run
+# from this one? If n3 committed, how would the sum of the balances change?
 #
+# <details><summary>Answer</summary>
+#
+# No, n3 would hear the same silence. Committing would create 30 euros, because Ben would get money that Ada never paid.
+#
+# </details>
+
+# %% name="transfer-question-silence-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    can_tell=Value("whether n3 could tell the runs apart: True or False", False,
+                   "Which messages does n3 receive in each run?"),
+    change=Value("the change in euros, negative for a loss", 30, "What does each account do with its balance?",
+                 [(-30, "Which account commits, and does it pay or receive?"), (0, "Does n2 pay after voting no?")]),
+)
+
+# %% [markdown] name="transfer-notes-crash" tags=["notes"]
 # #### When the coordinator crashes
 #
 # While the coordinator is down, there is nobody to answer, so a working server has to wait for a failed one. This is
@@ -384,6 +404,45 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 #
 # **Departures.** A database runs many transactions, so it also needs locks, as well as a transaction ID in each
 # message. Our coordinator keeps its decision forever and resends it only when asked.
+
+# %% [markdown] name="transfer-problem-restart" tags=["problem"]
+# **Problem 1 (5 marks).** A coordinator has four participants. Each message takes 10 ms, disk writes take no time, and
+# nothing fails. How many messages does our protocol send, and for how long is a participant prepared? Now say what each
+# of the following servers must do after a restart:
+#
+# - a coordinator that has asked for votes but has not saved a decision;
+# - a coordinator that has saved a decision to commit;
+# - a participant whose saved state is prepared.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - It sends 12 messages: a request, a vote and a decision for each participant. **(1)**
+# - A participant is prepared for 20 ms, while its vote and then the decision are in transit. **(1)**
+# - The first coordinator aborts. This is safe because nobody can have learned of a commit (R4, M3). **(1)**
+# - The second stands by its commit and sends it to any participant that asks. **(1)**
+# - The participant stays prepared and keeps asking until it learns the decision. **(1)**
+#
+# </details>
+
+# %% name="transfer-problem-restart-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    messages=Value("the number of messages", 12, "Which messages does each participant receive or send?",
+                   [(16, "Does any rule acknowledge a decision?"), (8, "How do the participants learn the outcome?")]),
+    prepared_for=Value("how long a participant is prepared, in ms", 20, "Which rules begin and end that state?",
+                       [(30, "Is a participant prepared while `Prepare` is still in transit?"),
+                        (10, "What must reach the coordinator before it can decide?")]),
+    first=Choice("the first server", "abort",
+                 {"commit": "Does it still know who has voted yes?",
+                  "wait for votes": "Will a participant that has already voted do so again without being asked?"}),
+    second=Choice("the second server", "keep the commit",
+                  {"abort": "What may a participant already have done?",
+                   "repeat the vote": "Could a second vote be allowed to change the outcome?"}),
+    third=Choice("the third server", "keep asking",
+                 {"abort": "What may the coordinator have decided in the meantime?",
+                  "commit": "Does it know how the others have voted?"}),
+)
 
 # %% [markdown] name="transfer-notes-reasons" tags=["notes"]
 # #### Why each rule is there
@@ -485,6 +544,23 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 # | R7 | A duplicate prepare request arrives after the commit. n2 prepares again and pays twice. | step 1 |
 # | R10 | The decision to commit does not reach n3, which aborts after a timeout. | step 3 |
 
+# %% name="transfer-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R7",
+    "n1 is the coordinator, and n2 pays n3. Everybody commits, and then a duplicate `Prepare` reaches n2. Without R7, "
+    "n2 handles it like the first one. It asks for the decision and pays again.",
+    Line("step 1", "A server that has decided never changes its state again.", "first",
+         "n2 goes from `committed` back to `prepared`. Switch off R7 in the lab below to see this."),
+    Line("step 2", "If the coordinator commits, every participant has voted yes.", "true",
+         "Both participants voted yes before n1 committed."),
+    Line("step 3", "A prepared participant stays prepared until it adopts the coordinator's decision.", "unjustified",
+         "n2 is prepared twice, but each time it waits for n1's decision."),
+    Line("step 6", "No two servers decide differently.", "unjustified",
+         "Ada pays twice, yet every decision is a commit."),
+)
+
 # %% [markdown] name="transfer-without-task" tags=["notes"]
 # The next lab checks lines of the proof after every event. Switch off an assumption or rule, press play, and watch the
 # first false line turn red. Then switch it back on to see a similar run in which every line holds.
@@ -515,7 +591,44 @@ show_without(transfer.theory.PROOF, "M3")
 # Our version falls short of atomic commitment in two small ways. First, a participant that misses every message never
 # decides, although it has not voted and could safely abort. Second, the transaction can abort even though all
 # participants vote yes and nothing fails: it is enough for one vote to be slow and arrive after the timeout.
+
+# %% [markdown] name="transfer-problem-ask-others" tags=["problem"]
+# **Problem 2 (5 marks).** In *cooperative termination*, a prepared participant may also ask the other participants. A
+# participant that has decided replies with its decision, which the asking participant adopts. One that has not yet
+# voted aborts, saves this decision, and replies with it; from then on, it only ever votes no. Prove that no two servers
+# decide differently. When do the participants still block?
 #
+# <details><summary>Solution and marks</summary>
+#
+# - Suppose that the coordinator commits. Then all participants have voted yes, so none of them ever votes no or aborts
+#   before voting. **(1)**
+# - Now consider the first participant to abort. It must have adopted an earlier abort, but there is none. **(1)**
+# - Suppose that the coordinator never commits, and consider the first participant to commit. **(1)**
+# - It must have adopted an earlier commit, but there is none. Hence only one decision occurs in each case. **(1)**
+# - They still block if the coordinator is down and all reachable participants are prepared. **(1)**
+#
+# </details>
+
+# %% name="transfer-problem-ask-others-key" tags=["key"]
+from dslab.problems import Choice, Problem, ProofLines
+
+Problem(
+    proof=ProofLines(
+        {"If the coordinator commits, all have voted yes, so nobody aborts before voting or by voting no.": [],
+         "In that case, the first participant to abort would have to adopt an earlier abort, so none aborts.": [1],
+         "If the coordinator never commits, it never sends a commit.": [],
+         "In that case, the first participant to commit would have to adopt an earlier commit, so none commits.": [3],
+         "In either case, only one decision occurs.": [2, 4]},
+        {"A prepared participant adopts only decisions that the coordinator has made.":
+         "What does a participant that has not yet voted reply?",
+         "If all participants have voted yes, the coordinator commits.": "What happens if a vote is lost?"}),
+    blocked=Choice("with the coordinator down, they block if the reachable participants are", "all prepared",
+                   {"all new": "What may a participant do before it has voted?",
+                    "prepared and new": "What does the new participant reply when it is asked?"}),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
+# %% [markdown] name="transfer-notes-three-phase" tags=["notes"]
 # #### Why three-phase commit does not help
 #
 # Proposition 3.5.1 leaves open whether a different coordinator could avoid blocking. In Skeen's three-phase commit, a
@@ -598,45 +711,9 @@ show_without(transfer.theory.PROOF, "M3")
 # Consensus could choose commit, whereas in atomic commitment a single no must force an abort. Consensus does work after
 # the vote, provided that a server proposes commit only when it has a yes from every participant.
 
-# %% [markdown] name="transfer-problem-restart" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** A coordinator has four participants. Each message takes 10 ms, disk writes take no time, and
-# nothing fails. How many messages does our protocol send, and for how long is a participant prepared? Now say what each
-# of the following servers must do after a restart:
-#
-# - a coordinator that has asked for votes but has not saved a decision;
-# - a coordinator that has saved a decision to commit;
-# - a participant whose saved state is prepared.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It sends 12 messages: a request, a vote and a decision for each participant. **(1)**
-# - A participant is prepared for 20 ms, while its vote and then the decision are in transit. **(1)**
-# - The first coordinator aborts. This is safe because nobody can have learned of a commit (R4, M3). **(1)**
-# - The second stands by its commit and sends it to any participant that asks. **(1)**
-# - The participant stays prepared and keeps asking until it learns the decision. **(1)**
-#
-# </details>
-
-# %% [markdown] name="transfer-problem-ask-others" tags=["problem"]
-# **Problem 2 (5 marks).** In *cooperative termination*, a prepared participant may also ask the other participants. A
-# participant that has decided replies with its decision, which the asking participant adopts. One that has not yet
-# voted aborts, saves this decision, and replies with it; from then on, it only ever votes no. Prove that no two servers
-# decide differently. When do the participants still block?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Suppose that the coordinator commits. Then all participants have voted yes, so none of them ever votes no or aborts
-#   before voting. **(1)**
-# - Now consider the first participant to abort. It must have adopted an earlier abort, but there is none. **(1)**
-# - Suppose that the coordinator never commits, and consider the first participant to commit. **(1)**
-# - It must have adopted an earlier commit, but there is none. Hence only one decision occurs in each case. **(1)**
-# - They still block if the coordinator is down and all reachable participants are prepared. **(1)**
-#
-# </details>
-
 # %% [markdown] name="transfer-problem-standby" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (4 marks).** To avoid blocking, a team adds a second coordinator. If the first is silent for ten seconds,
 # the second asks all participants for their states. It commits if any of them has committed, and otherwise tells them
 # all to abort. Does Theorem 3.5.1 still hold? If not, give a run that violates it, the first step of the proof that
