@@ -364,6 +364,42 @@ for label, text in {"this login": id_token_for(nonce), "another login": id_token
 # ![](roles.svg)
 
 
+# %% [markdown] name="photos-problem-roles" tags=["problem"]
+# **Problem 1 (4 marks).** Ben lets a travel app on his phone add flights to his calendar at calendar.test. His account
+# is at accounts.test. Name the four roles. Can a secret embedded in the app authenticate it? Every night, the travel
+# company's server also fetches timetables from an airline's service. Which grant is appropriate for this? Ben also uses
+# his account to log in to the company's website. Which token tells the website who he is?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Ben is the resource owner, the app is the client, calendar.test is the resource server, and accounts.test is the
+#   authorization server. **(1)**
+# - No. Anyone can extract the secret from a copy of the app, so the app is a public client. **(1)**
+# - The client credentials grant is appropriate, because the server acts on its own behalf and can keep a
+#   secret. **(1)**
+# - An ID token does. The website must verify it and find its own client id and this login's nonce in it. **(1)**
+#
+# </details>
+
+# %% name="photos-problem-roles-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    client=Choice("the OAuth client", "the app",
+                  {"Ben": "Does Ben want access to the calendar, or does he grant it?",
+                   "calendar.test": "Does calendar.test ask for a token, or is it shown one?"}),
+    resource_server=Choice("the resource server", "calendar.test",
+                           {"accounts.test": "Where is the data that Ben grants access to?",
+                            "the app": "Does the app store the calendar, or ask for access to it?"}),
+    secret=Value("whether the embedded secret authenticates the app: True or False", False,
+                 "Who can obtain a copy of the app?"),
+    grant=Choice("the nightly grant", "client credentials",
+                 {"authorization code": "Which user would approve the request every night?"}),
+    token=Choice("what tells the website who Ben is", "ID token",
+                 {"access token": "Could another application that Ben uses present such a token too?",
+                  "client secret": "Whom does that authenticate, and to whom?"}),
+)
+
 # %% [markdown] name="photos-notes-algorithm" tags=["notes", "algorithm"]
 # #### Algorithm: The authorization code grant, with OpenID Connect
 #
@@ -456,6 +492,38 @@ for label, text in {"this login": id_token_for(nonce), "another login": id_token
 #
 # ![](nonce.svg)
 
+# %% [markdown] name="photos-problem-albums" tags=["problem"]
+# **Problem 3 (4 marks).** A new photo service deletes a photo when it receives `DELETE /users/NAME/photos/FILE`. It
+# checks the token's signature, audience and expiry, and requires the `photos:delete` scope. Mallory has an account and
+# an application of her own. How can she delete Ann's photos? Which rule is violated? Is this a failure of
+# authentication or of authorization? Fix the service.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - She grants her own application `photos:delete` and sends its token with Ann's name in the address. **(1)**
+# - R5 is violated: the service acts on the photos of someone other than the token's user. **(1)**
+# - Authorization fails. The service correctly identifies the token as Mallory's but allows too much. **(1)**
+# - It must also compare `NAME` with the token's subject, or take the name only from the token. **(1)**
+#
+# </details>
+
+# %% name="photos-problem-albums-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    subject=Choice("the user named in the token that Mallory sends", "Mallory",
+                   {"Ann": "Can Mallory get such a token without Ann's approval?"}),
+    rule=Choice("the violated rule", "R5",
+                {"R2": "Does login.test issue a code that its user has not approved?",
+                 "R4": "Does the token have a wider scope than its user approved?",
+                 "R6": "Does anybody log in to a client in this attack?"}),
+    failure=Choice("what fails", "authorization", {"authentication": "Is the service wrong about whose token it is?"}),
+    fix=Choice("the missing check", "`NAME` is the token's subject.",
+               {"The token was issued by login.test.": "Who issued Mallory's token?",
+                "The client is registered at login.test.": "Could Mallory's application get a token if it were not?",
+                "`FILE` is one of the photos of `NAME`.": "Whose name and photo does Mallory's request contain?"}),
+)
+
 # %% [markdown] name="photos-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -467,6 +535,23 @@ for label, text in {"this login": id_token_for(nonce), "another login": id_token
 # | R5 | In "Photos without the password", *Check the scope* is off. | A read-only token deletes cat.jpg. | step 1 |
 # | R6 | In "A token for logging in", the shop wants an access token. | Mallory is logged in as Ann. | step 5 |
 # | R7 | Under "In practice", `expected` has no nonce. | The other login's ID token is accepted. | step 6 |
+
+# %% name="photos-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R7",
+    "Without R7, Mallory starts a login at the shop and delivers an unused code from one of Ann's earlier logins "
+    "there. The shop redeems the code, and logs Mallory in as Ann.",
+    Line("step 5", "The shop holds a genuine ID token for Ann, with itself as audience.", "true",
+         "The code was issued for Ann and the shop, so the token passes every check of R6."),
+    Line("step 6", "The token contains the nonce of this login in this browser.", "first",
+         'It contains the nonce of Ann\'s login. To see this, remove the nonce from `expected` under "In practice".'),
+    Line("step 7", "Ann approved a request with the shop's client id and this login's nonce.", "later",
+         "She approved a different request, but this step only traces back what the token contains."),
+    Line("step 8", "Ann's approval came after this login began.", "later",
+         "Her approval is older, but the argument has lost its link to this login before that."),
+)
 
 # %% [markdown] name="photos-without-task" tags=["notes"]
 # Ann has two photos, beach.jpg and cat.jpg. In this cell, the shop knows her password and fills in login.test's forms
@@ -510,26 +595,9 @@ print("Ann's photos:", scene.api.photos["Ann"])
 # code and no ID token. The access token represents the client itself, with rights that were agreed in advance. Our
 # login.test does not support this grant.
 
-# %% [markdown] name="photos-problem-roles" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Ben lets a travel app on his phone add flights to his calendar at calendar.test. His account
-# is at accounts.test. Name the four roles. Can a secret embedded in the app authenticate it? Every night, the travel
-# company's server also fetches timetables from an airline's service. Which grant is appropriate for this? Ben also uses
-# his account to log in to the company's website. Which token tells the website who he is?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Ben is the resource owner, the app is the client, calendar.test is the resource server, and accounts.test is the
-#   authorization server. **(1)**
-# - No. Anyone can extract the secret from a copy of the app, so the app is a public client. **(1)**
-# - The client credentials grant is appropriate, because the server acts on its own behalf and can keep a
-#   secret. **(1)**
-# - An ID token does. The website must verify it and find its own client id and this login's nonce in it. **(1)**
-#
-# </details>
-
 # %% [markdown] name="photos-problem-cache" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** A photo service accepts opaque tokens. It receives 2,000 requests per second, which use 6,000
 # distinct tokens. It queries the authorization server about a token and caches the answer for 30 s. Answers arrive
 # instantly and name the user and the scope. At most how many queries per second does it send, on average over a long
@@ -542,21 +610,6 @@ print("Ann's photos:", scene.api.photos["Ann"])
 # - A request is accepted only on the basis of a positive answer that is less than 30 s old. **(1)**
 # - Every positive answer predates the revocation, so the token works for less than 30 s afterwards. **(1)**
 # - No. The proposition says that Ann granted the scope, not that she still wants to grant it. **(1)**
-#
-# </details>
-
-# %% [markdown] name="photos-problem-albums" tags=["problem"]
-# **Problem 3 (4 marks).** A new photo service deletes a photo when it receives `DELETE /users/NAME/photos/FILE`. It
-# checks the token's signature, audience and expiry, and requires the `photos:delete` scope. Mallory has an account and
-# an application of her own. How can she delete Ann's photos? Which rule is violated? Is this a failure of
-# authentication or of authorization? Fix the service.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - She grants her own application `photos:delete` and sends its token with Ann's name in the address. **(1)**
-# - R5 is violated: the service acts on the photos of someone other than the token's user. **(1)**
-# - Authorization fails. The service correctly identifies the token as Mallory's but allows too much. **(1)**
-# - It must also compare `NAME` with the token's subject, or take the name only from the token. **(1)**
 #
 # </details>
 

@@ -407,6 +407,49 @@ with TemporaryDirectory() as folder, requests.Session() as customer:
 # we call them all the session key. We omit algorithm negotiation, `EncryptedExtensions` and client certificates. The
 # details of R4 to R6 are specified in other standards. A real server may send data before the client's `Finished`.
 
+# %% [markdown] name="tls-problem-four" tags=["problem"]
+# **Problem 1 (4 marks).** On day 100, a client wants to reach shop.test. It trusts only the authority R and performs
+# all the checks. An attacker answers in the shop's place. For each of the following attempts, say what stops it, if
+# anything.
+#
+# 1. It presents a certificate for shop.test, valid for days 90 to 120 and signed by its own authority, which it also
+#    calls R.
+# 2. It presents its genuine certificate from R for shop.test.evil.test, valid for days 90 to 120.
+# 3. It presents a copy of the shop's current certificate, for which it has no key.
+# 4. It presents the shop's old certificate for days 30 to 60, whose key it has, after setting the client's clock to
+#    day 50.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first has no chain of trust (R4). The client verifies the signature with R's key, so using the same name does
+#   not help. **(1)**
+# - The second is for a different name (R5). **(1)**
+# - The third certificate passes, but the attacker cannot sign a handshake containing a hello of its own
+#   (R7). **(1)**
+# - Nothing stops the fourth, because R6 relies on an accurate clock (M3). **(1)**
+#
+# </details>
+
+# %% name="tls-problem-four-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+
+def stopped_by(attempt, right, **aimed):
+    questions = {"R4": "Whose private key has signed this certificate?",
+                 "R5": "Which name is in this certificate?",
+                 "R6": "What does the client's clock show, and what are the certificate's dates?",
+                 "R7": "Does the attacker have the private key of this certificate?"} | aimed
+    return Choice(f"attempt {attempt}", right, {rule: text for rule, text in questions.items() if rule != right})
+
+
+Problem(
+    intro="Give the rule that stops each attempt, if there is one.",
+    first=stopped_by(1, "R4", nothing="Does the client recognise an authority by its name or by its key?"),
+    second=stopped_by(2, "R5", nothing="Who owns shop.test.evil.test, and what did the user ask for?"),
+    third=stopped_by(3, "R7", nothing="What must the server send after its certificate?"),
+    fourth=stopped_by(4, "nothing"),
+)
+
 # %% [markdown] name="tls-notes-assumptions" tags=["notes"]
 # #### Why the client performs each check
 #
@@ -445,6 +488,41 @@ with TemporaryDirectory() as folder, requests.Session() as customer:
 #
 # ![](chain.svg)
 
+# %% [markdown] name="tls-problem-marks" tags=["problem"]
+# **Problem 3 (5 marks).** A team writes its own chain validation. It checks that the first certificate is a root and
+# that each later one is signed with the preceding key. It also checks all dates and the name in the last certificate.
+# All authorities are honest, and no key is stolen. Show how the owner of evil.test can read orders meant for shop.test.
+# Which step fails first, and what is the fix?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The attacker obtains a genuine certificate for evil.test. **(1)**
+# - With that certificate's private key, it signs a certificate that binds shop.test to a key of its own. **(1)**
+# - It sends both. All the signatures, the dates and the final name pass, and it can sign the handshake. **(1)**
+# - Step 1 fails: the list is not a chain of trust, because the certificate for evil.test is not an authority's. **(1)**
+# - The team must check that every certificate but the last is marked as an authority's. **(1)**
+#
+# </details>
+
+# %% name="tls-problem-marks-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    signer=Choice("whose private key signs the certificate for shop.test that the attacker sends", "evil.test",
+                  {"the root": "Would an honest authority certify the attacker's key for that name?",
+                   "shop.test": "Has any key been stolen?"}),
+    step=Value("the number of the first step that fails", 1, "Which is the first step that the attacker's list breaks?",
+               [(2, "Step 2 starts from a chain of trust. Does the attacker's list meet that definition?"),
+                (4, "Step 4 rests on earlier steps. Do they all hold for the attacker's list?")]),
+    fix=Choice("the missing check", "All certificates but the last are marked as an authority's.",
+               {"The last certificate in the list is marked as an authority's.":
+                    "Would the real shop's certificate pass this check?",
+                "No certificate in the list has been revoked by its issuer.":
+                    "Has anybody a reason to revoke the certificate for evil.test?",
+                "The server has the private key that belongs to the last certificate.":
+                    "Who chose the key in the attacker's last certificate?"}),
+)
+
 # %% [markdown] name="tls-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -459,6 +537,23 @@ with TemporaryDirectory() as folder, requests.Session() as customer:
 # | R4 | "An attacker in the network": the first client | The attacker's forged certificate passes. | step 1 |
 # | R5 | "Get the card number": *Check the name* off | The certificate for evil.test passes. | step 3 |
 # | R6 | The cell in these notes | The attacker has found the key of an expired certificate. | step 5 |
+
+# %% name="tls-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M1",
+    "Without M1, a trusted authority is tricked into issuing the attacker a certificate for shop.test. The attacker "
+    "presents it, and reads the card number.",
+    Line("step 2", "An authority has signed the server's certificate.", "unjustified",
+         "The step cites M1, but a real authority did sign this certificate."),
+    Line("step 3", "The server's certificate names shop.test.", "true",
+         "The client has compared the name, and it is the right one."),
+    Line("step 4", "The public key in that certificate is the shop's.", "first",
+         "The certificate is genuine but not truthful: the key is the attacker's. The cell below plays this run."),
+    Line("step 7", "The shop produced the signature on the handshake.", "later",
+         "The attacker produced it, but to see why it could, ask whose key the client used to verify it."),
+)
 
 # %% [markdown] name="tls-without-task" tags=["notes"]
 # In the next cell, the attacker answers in the shop's place, once with each key and certificate that it holds. The cell
@@ -517,31 +612,9 @@ for row in without:
 # check whether a certificate has been revoked. Certificates are therefore given short lifetimes, since even these
 # clients reject one that has expired.
 
-# %% [markdown] name="tls-problem-four" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** On day 100, a client wants to reach shop.test. It trusts only the authority R and performs
-# all the checks. An attacker answers in the shop's place. For each of the following attempts, say what stops it, if
-# anything.
-#
-# 1. It presents a certificate for shop.test, valid for days 90 to 120 and signed by its own authority, which it also
-#    calls R.
-# 2. It presents its genuine certificate from R for shop.test.evil.test, valid for days 90 to 120.
-# 3. It presents a copy of the shop's current certificate, for which it has no key.
-# 4. It presents the shop's old certificate for days 30 to 60, whose key it has, after setting the client's clock to
-#    day 50.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first has no chain of trust. The client verifies the signature with R's key, so using the same name does not
-#   help. **(1)**
-# - The second is for a different name. **(1)**
-# - The third certificate passes, but the attacker cannot sign a handshake containing a hello of its own. **(1)**
-# - Nothing stops the fourth, because R6 relies on an accurate clock (M3). **(1)**
-#
-# </details>
-
 # %% [markdown] name="tls-problem-pinning" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** The shop's own app has the shop's public key built in. It accepts a certificate if and only
 # if the certificate contains this key, ignoring the certificate's signature, name and dates. Which of M1 to M3 and R4
 # to R6 does the theorem still need, and in what form? Give the argument. What must the shop do if its key is stolen?
@@ -553,22 +626,6 @@ for row in without:
 # - The key comparison establishes step 4, and the stronger M2 establishes step 6. **(1)**
 # - Steps 7 to 9 use only step 6, the other rules and the guarantees, so they still hold. **(1)**
 # - The shop must replace the key in every installed app, since an old app trusts the thief forever. **(1)**
-#
-# </details>
-
-# %% [markdown] name="tls-problem-marks" tags=["problem"]
-# **Problem 3 (5 marks).** A team writes its own chain validation. It checks that the first certificate is a root and
-# that each later one is signed with the preceding key. It also checks all dates and the name in the last certificate.
-# All authorities are honest, and no key is stolen. Show how the owner of evil.test can read orders meant for shop.test.
-# Which step fails first, and what is the fix?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The attacker obtains a genuine certificate for evil.test. **(1)**
-# - With that certificate's private key, it signs a certificate that binds shop.test to a key of its own. **(1)**
-# - It sends both. All the signatures, the dates and the final name pass, and it can sign the handshake. **(1)**
-# - Step 1 fails: the list is not a chain of trust, because the certificate for evil.test is not an authority's. **(1)**
-# - The team must check that every certificate but the last is marked as an authority's. **(1)**
 #
 # </details>
 

@@ -299,6 +299,35 @@ show_note("TLS 1.2 with RSA, on this computer: " + recordings.pay_and_steal(serv
 #
 # ![](exchange.svg)
 
+# %% [markdown] name="recording-problem-numbers" tags=["problem"]
+# **Problem 1 (5 marks).** Take $p = 23$ and $g = 5$. The browser picks $a = 6$, and the shop picks $b = 9$. Compute
+# both key shares and the secret. Now suppose that nothing is signed, and an attacker replaces both shares with its own,
+# using the private number 3. Which secret does each end compute, and how does the attacker obtain these secrets?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The browser's share is 8, and the shop's is 11. **(1)**
+# - The secret is $11^6 \bmod 23 = 8^9 \bmod 23 = 9$. **(1)**
+# - The attacker's share is $5^3 \bmod 23 = 10$. **(1)**
+# - The browser computes $10^6 \bmod 23 = 6$, and the shop computes $10^9 \bmod 23 = 20$. **(1)**
+# - The attacker computes $8^3 \bmod 23 = 6$ and $11^3 \bmod 23 = 20$, so it is a man in the middle. **(1)**
+#
+# </details>
+
+# %% name="recording-problem-numbers-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    shares=Value("the key shares, as [browser's, shop's]", [8, 11], "What is g to the power of each number, modulo p?",
+                 [([11, 8], "Which end has picked a?")]),
+    secret=Value("the secret without an attacker", 9, "Which share does the browser raise to its private number?",
+                 [(19, "Does either end multiply the two shares, which the attacker could do too?")]),
+    browser=Value("the browser's secret under attack", 6, "Which share does the browser now receive?",
+                  [(16, "Does the browser receive the attacker's private number or its share?")]),
+    shop=Value("the shop's secret under attack", 20, "Which share does the shop now receive?",
+               [(6, "Both ends receive the same share. Do they raise it to the same power?")]),
+)
+
 # %% [markdown] name="recording-notes-algorithm" tags=["notes", "algorithm"]
 # #### Algorithm: Signed ephemeral Diffie–Hellman
 #
@@ -361,6 +390,41 @@ show_note("TLS 1.2 with RSA, on this computer: " + recordings.pay_and_steal(serv
 #
 # ![](theft.svg)
 
+# %% [markdown] name="recording-problem-reuse" tags=["problem"]
+# **Problem 3 (4 marks).** To save time, a shop picks its private number on day 1 and uses it for 30 days. It then
+# erases the number, picks another, and so on. Browsers still pick a new number for each handshake, and all nonces are
+# fresh. The shop's team says: "Each connection has its own key, so we have forward secrecy." On day 50, a thief copies
+# the shop's memory. The thief records all connections, both before and after that day. Which recordings can it decrypt,
+# and how? Judge the team's statement, and name the rules that the design breaks.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The thief combines the shop's number with a browser's recorded share to obtain that connection's secret. **(1)**
+# - The nonces are in the recording, so it also obtains the keys. It can decrypt the recordings from days 31 to 50 and
+#   those it makes up to day 60. **(1)**
+# - Days 1 to 30 remain secret, because the number used then was erased. **(1)**
+# - The keys do differ, but that is not enough. The number has become a long-term key, which violates R2 and R6. RFC
+#   9846 forbids such reuse of a key share. **(1)**
+#
+# </details>
+
+# %% name="recording-problem-reuse-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    first_day=Value("the first day whose recordings the thief can decrypt", 31,
+                    "Since when has the shop used the number that is in its memory on day 50?",
+                    [(1, "Is the number from day 1 still in the shop's memory on day 50?"),
+                     (50, "What else does the thief need for a connection of day 49, and is that in the recording?")]),
+    last_day=Value("the last such day", 60, "Until when does the shop use the stolen number?",
+                   [(50, "Which number does the shop use on day 51?")]),
+    rules=Choice("the broken rules", ["R2", "R6"],
+                 {"R1": "Is any nonce used twice?",
+                  "R3": "Does the shop use the certificate's key for anything but signing?",
+                  "R5": "Has anything changed in how the keys are derived?"},
+                 "What should the shop do with a private number when a handshake begins, and when a connection ends?"),
+)
+
 # %% [markdown] name="recording-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -373,6 +437,23 @@ show_note("TLS 1.2 with RSA, on this computer: " + recordings.pay_and_steal(serv
 # | M1 | The cell in these notes: `key_is_stolen=True` | The thief answers and signs its own key share. | step 2 |
 # | R2 | "Steal the key": `"TLS 1.2 with RSA"` | The stolen key decrypts the recorded secret. | step 1 |
 # | R6 | The cell in these notes: `secrets_are_logged=True` | The secret is in the browser's stolen log. | step 3 |
+
+# %% name="recording-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M1",
+    "Without M1, the attacker steals the certificate's key before Ann connects. It answers in the shop's place, and "
+    "reads her card number.",
+    Line("step 1", "The key exchange sends neither the browser's private number nor the secret.", "true",
+         "The browser follows R2 as before, and sends only its share."),
+    Line("step 2", "The share that the browser receives is the shop's.", "first",
+         "The thief signs a share of its own, and the browser's checks pass. The cell below plays this run."),
+    Line("step 4", "The certificate's key decrypts nothing.", "true",
+         "Even the thief uses this key only to sign."),
+    Line("step 5", "The attacker has only the two shares from which to compute the secret.", "later",
+         "It also has one of the private numbers, but an earlier step should have ruled that out."),
+)
 
 # %% [markdown] name="recording-without-task" tags=["notes"]
 # The next cell plays out rows M1 and R6 with real TLS. For R6, the browser writes its secrets to a log file, as
@@ -419,24 +500,9 @@ print("R6:", recordings.steal_the_files(secrets_are_logged=True))
 # decrypt the recorded data, so servers must replace that key often. Our shop sends such tickets too, but the thief in
 # the lesson takes only the certificate's key.
 
-# %% [markdown] name="recording-problem-numbers" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Take $p = 23$ and $g = 5$. The browser picks $a = 6$, and the shop picks $b = 9$. Compute
-# both key shares and the secret. Now suppose that nothing is signed, and an attacker replaces both shares with its own,
-# using the private number 3. Which secret does each end compute, and how does the attacker obtain these secrets?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The browser's share is 8, and the shop's is 11. **(1)**
-# - The secret is $11^6 \bmod 23 = 8^9 \bmod 23 = 9$. **(1)**
-# - The attacker's share is $5^3 \bmod 23 = 10$. **(1)**
-# - The browser computes $10^6 \bmod 23 = 6$, and the shop computes $10^9 \bmod 23 = 20$. **(1)**
-# - The attacker computes $8^3 \bmod 23 = 6$ and $11^3 \bmod 23 = 20$, so it is a man in the middle. **(1)**
-#
-# </details>
-
 # %% [markdown] name="recording-problem-replay" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** A browser sends a payment after a full handshake, and the attacker has no key. Show from R1,
 # G2 and G3 that the shop accepts this encrypted message at most once across all its connections. Which part of your
 # argument fails for 0-RTT data? Why can the shop still charge twice even without such data?
@@ -449,24 +515,6 @@ print("R6:", recordings.steal_the_files(secrets_are_logged=True))
 # - That connection therefore has different keys, and the shop rejects the message there (G2, G3). **(1)**
 # - The key for 0-RTT data does not depend on the shop's nonce, so it is the same in the second connection. **(1)**
 # - If the reply is lost, the browser's retry is a new message under a new key. **(1)**
-#
-# </details>
-
-# %% [markdown] name="recording-problem-reuse" tags=["problem"]
-# **Problem 3 (4 marks).** To save time, a shop picks its private number on day 1 and uses it for 30 days. It then
-# erases the number, picks another, and so on. Browsers still pick a new number for each handshake, and all nonces are
-# fresh. The shop's team says: "Each connection has its own key, so we have forward secrecy." On day 50, a thief copies
-# the shop's memory. The thief records all connections, both before and after that day. Which recordings can it decrypt,
-# and how? Judge the team's statement, and name the rules that the design breaks.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The thief combines the shop's number with a browser's recorded share to obtain that connection's secret. **(1)**
-# - The nonces are in the recording, so it also obtains the keys. It can decrypt the recordings from days 31 to 50 and
-#   those it makes up to day 60. **(1)**
-# - Days 1 to 30 remain secret, because the number used then was erased. **(1)**
-# - The keys do differ, but that is not enough. The number has become a long-term key, which violates R2 and R6. RFC
-#   9846 forbids such reuse of a key share. **(1)**
 #
 # </details>
 

@@ -584,6 +584,35 @@ print("Nobody attacks |", sites.ann.text)
 # **Departures.** RFC 9700, section 2.1, allows PKCE to replace the state if the client knows that the server supports
 # PKCE. We use both, and we use only the `S256` challenge method. For a public client, R7 and R8 involve no secret.
 
+# %% [markdown] name="code-problem-digits" tags=["problem"]
+# **Problem 1 (4 marks).** A phone app has no secret, and its verifier is a fixed, known string followed by six random
+# digits. Mallory sees the challenge in Ann's request and intercepts the code, which is valid for 60 s. She can compute
+# 100,000 hashes per second. How does she obtain tokens, and how long does that take at most? Does it help if the server
+# allows only one attempt per code? Why does G2 not apply?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - She hashes each possible verifier until one yields the challenge, and sends that one with the code. **(1)**
+# - There are 1,000,000 possible verifiers, so she needs at most 10 s, and the code is still valid. **(1)**
+# - No. She searches on her own computer and needs only one request. **(1)**
+# - G2 applies to a long random string. This verifier is long, but only about 20 bits of it are random. **(1)**
+#
+# </details>
+
+# %% name="code-problem-digits-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    seconds=Value("the longest time that Mallory needs, in seconds", 10, "How many verifiers are possible?",
+                  [(5, "Is that the average or the worst case?")]),
+    limit_helps=Value("whether one attempt per code stops her: True or False", False,
+                      "Does she need the server to tell whether a guess is right?"),
+    reason=Choice("why G2 does not apply", "Too little of the verifier is random.",
+                  {"Mallory has seen the challenge.": "What does G2 assume that an attacker is given?",
+                   "The app has no client secret.": "Does G2 say anything about clients?",
+                   "The verifier has too few characters.": "Would a longer fixed string slow her down?"}),
+)
+
 # %% [markdown] name="code-notes-argument" tags=["notes"]
 # #### What the verifier and the state prevent
 #
@@ -634,6 +663,40 @@ print("Nobody attacks |", sites.ann.text)
 #
 # ![](state.svg)
 
+# %% [markdown] name="code-problem-table" tags=["problem"]
+# **Problem 3 (4 marks).** A shop wants to avoid cookies before login. It keeps a single table for all browsers, which
+# maps each fresh random state to its fresh random verifier. On a callback, it removes the state's entry and sends that
+# verifier; an unknown state is rejected. Mallory intercepts Ann's entire callback before it reaches the shop. What can
+# she do? Is the shop safe from CSRF? Which rules does it violate? Fix it.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - She opens the callback in her own browser. The shop finds Ann's verifier and logs Mallory in as Ann. **(1)**
+# - No. Mallory makes Ann open the unused callback from Mallory's login, whose state and verifier both match. **(1)**
+# - It violates R1 and R2, and hence R5 and R7: neither value is bound to the browser that started the login. **(1)**
+# - Set a secret cookie when a login starts, and use an entry only for a callback that carries that cookie. **(1)**
+#
+# </details>
+
+# %% name="code-problem-table-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    outcome=Choice("what happens if Mallory opens Ann's callback", "Mallory is logged in as Ann.",
+                   {"The shop rejects the state.": "Is that state in the table, and does the table say whose it is?",
+                    "login.test rejects the verifier.": "Whose verifier does the shop find under that state?"}),
+    csrf_safe=Value("whether the shop is safe from CSRF: True or False", False,
+                    "What does the shop do if Ann opens the unused callback of Mallory's login?"),
+    rules=Choice("the violated rules", ["R1", "R2", "R5", "R7"],
+                 {"R4": "Has anything changed in what login.test stores?",
+                  "R10": "Does login.test accept a verifier with the wrong hash?"},
+                 "Which rules store something for one browser, and which rely on finding it there?"),
+    fix=Choice("the fix", "Tie each entry to a secret cookie, set when its login starts.",
+               {"Remove each entry from the table after one minute, even if it is unused.":
+                    "How long does Mallory need to open a callback?",
+                "Make the states and verifiers twice as long.": "Does Mallory have to guess anything?"}),
+)
+
 # %% [markdown] name="code-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -658,6 +721,23 @@ print("Nobody attacks |", sites.ann.text)
 # comparison (RFC 9700, section 4.5.2). Without R3 and R9, Mallory is logged in as Ann.
 #
 # ![](neighbour.svg)
+
+# %% name="code-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R1",
+    "Without R1, the shop picks a long random verifier $v$ when it is installed, and never replaces it. Mallory "
+    "delivers Ann's code from her own browser, and is logged in as Ann.",
+    Line("step 2", "Only Ann's login has a verifier that matches her challenge.", "first",
+         "Mallory's login has the same one. Turn off *A new verifier for each login* in the chart below to see this."),
+    Line("step 3", "Mallory learns at most the challenge, and cannot find the verifier.", "unjustified",
+         "Mallory never learns the verifier. She does not need to, because the shop sends it for her."),
+    Line("step 4", "login.test issues tokens only for a verifier that matches the code's challenge.", "true",
+         "login.test does compare them, and they match."),
+    Line("step 6", "The shop receives no tokens when Mallory's browser delivers the code.", "later",
+         "It does receive them, because a step that this one cites has failed."),
+)
 
 # %% [markdown] name="code-without-task" tags=["notes"]
 # In this chart, Mallory intercepts Ann's code, and the shop always sends a verifier. Ann's login has challenge 1, which
@@ -716,24 +796,9 @@ oauth.show_verifiers()
 # the verifier also travels to the browser that started the login. Step 3 then relies on Mallory being unable to read
 # Ann's cookie (G3).
 
-# %% [markdown] name="code-problem-digits" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A phone app has no secret, and its verifier is a fixed, known string followed by six random
-# digits. Mallory sees the challenge in Ann's request and intercepts the code, which is valid for 60 s. She can compute
-# 100,000 hashes per second. How does she obtain tokens, and how long does that take at most? Does it help if the server
-# allows only one attempt per code? Why does G2 not apply?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - She hashes each possible verifier until one yields the challenge, and sends that one with the code. **(1)**
-# - There are 1,000,000 possible verifiers, so she needs at most 10 s, and the code is still valid. **(1)**
-# - No. She searches on her own computer and needs only one request. **(1)**
-# - G2 applies to a long random string. This verifier is long, but only about 20 bits of it are random. **(1)**
-#
-# </details>
-
 # %% [markdown] name="code-problem-no-state" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** A shop does not check the state. It offers only login.test, and R1, R4, R7 and R10 hold. It
 # rejects a callback from a browser that has no open login, and otherwise always sends that login's verifier. The server
 # uses strict PKCE: it rejects a verifier for a code that has no challenge. Mallory has not seen the challenge of Ann's
@@ -747,21 +812,6 @@ oauth.show_verifiers()
 # - If the code has no challenge, strict PKCE rejects the verifier. There is no other case. **(1)**
 # - Without strict PKCE, Mallory obtains a code without a challenge, and the server ignores $v$. **(1)**
 # - If she has seen $H(v)$, she obtains a code of her own for this challenge, which $v$ then matches. **(1)**
-#
-# </details>
-
-# %% [markdown] name="code-problem-table" tags=["problem"]
-# **Problem 3 (4 marks).** A shop wants to avoid cookies before login. It keeps a single table for all browsers, which
-# maps each fresh random state to its fresh random verifier. On a callback, it removes the state's entry and sends that
-# verifier; an unknown state is rejected. Mallory intercepts Ann's entire callback before it reaches the shop. What can
-# she do? Is the shop safe from CSRF? Which rules does it violate? Fix it.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - She opens the callback in her own browser. The shop finds Ann's verifier and logs Mallory in as Ann. **(1)**
-# - No. Mallory makes Ann open the unused callback from Mallory's login, whose state and verifier both match. **(1)**
-# - It violates R1 and R2, and hence R5 and R7: neither value is bound to the browser that started the login. **(1)**
-# - Set a secret cookie when a login starts, and use an entry only for a callback that carries that cookie. **(1)**
 #
 # </details>
 

@@ -305,6 +305,41 @@ call_the_bank(tls=True)
 #     accept it for the user in sub
 # ```
 
+# %% [markdown] name="token-problem-arrivals" tags=["problem"]
+# **Problem 1 (4 marks).** Suppose that A1 to A4 hold and the bank's clock reads 1000. The login server has issued three
+# tokens for Ann. Token 1 has audience `["bank", "mail"]` and `exp` 1001. Token 2 has audience `"bank"` and `exp` 1000.
+# Token 3 was issued with audience `"photos"` and `exp` 2000, but Ann has changed `"photos"` to `"bank"`. Ann sends all
+# three, and the mail service also sends token 1. What does the bank do in each case, and why?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - It accepts token 1 from Ann: the bank is in the audience, and 1000 is earlier than 1001. **(1)**
+# - It rejects token 2, because 1000 is not earlier than `exp` (A4). **(1)**
+# - It rejects token 3, because the signature is no longer valid (A2). It does not matter that Ann herself made the
+#   change. **(1)**
+# - It accepts token 1 from the mail service, since no check depends on the sender. **(1)**
+#
+# </details>
+
+# %% name="token-problem-arrivals-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+
+def verdict(case, right, **aimed):
+    questions = {"A2": "Does this token differ from what the login server signed?",
+                 "A3": "Which names does the bank find in this token's audience?",
+                 "A4": "Is 1000 earlier than this token's `exp`?"} | aimed
+    return Choice(case, right, {option: text for option, text in questions.items() if option != right})
+
+
+Problem(
+    intro='For each case, write `"accepted"` or the assumption whose check rejects the token.',
+    token_1=verdict("token 1 from Ann", "accepted"),
+    token_2=verdict("token 2", "A4", accepted="Is a token still valid at the time `exp`?"),
+    token_3=verdict("token 3", "A2", accepted="Which parts of a token does the signature cover?"),
+    from_mail=verdict("token 1 from mail", "accepted", A3="Does the audience name the senders or the receivers?"),
+)
+
 # %% [markdown] name="token-notes-argument" tags=["notes"]
 # #### The argument
 #
@@ -335,6 +370,38 @@ call_the_bank(tls=True)
 # check that the key belongs to the issuer named in the token. Otherwise one issuer could sign tokens for another's
 # users.
 
+# %% [markdown] name="token-problem-newsletter" tags=["problem"]
+# **Problem 3 (4 marks).** The login server also sends out the bank's newsletter. Each email has an unsubscribe link
+# containing a token signed with the usual key. The token's `sub` is the reader, its audience is the bank, and it is
+# valid for a year. Assume that A1 to A5 hold. Ann forwards a newsletter to Eve. What can Eve do, and where does the
+# argument fail? Give a fix that does not change how the bank checks login tokens. Would a lifetime of one day fix the
+# problem?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Eve presents the link's token as a login token. It passes every check, so she gets into Ann's account. **(1)**
+# - G3 is false, and so is step 4: the key has signed a token for which nobody was authenticated. **(1)**
+# - Sign the links with a different key, or give them an audience of their own. **(1)**
+# - No. Eve would have less time, but the same attack would work. **(1)**
+#
+# </details>
+
+# %% name="token-problem-newsletter-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    guarantee=Choice("the false guarantee", "G3",
+                     {"G1": "Does Eve need a signature that the login server has not made?",
+                      "G2": "Does Eve change any part of the token?"}),
+    step=Value("the number of the first step that fails", 4, "What did Ann have to do to get this token?",
+               [(3, "Who signed the link's token?"), (5, "Whose name did the login server write into the audience?")]),
+    fixes=Choice("the fixes that work",
+                 ["Sign the links' tokens with a different key.", "Give the links' tokens an audience of their own."],
+                 {"Let the links' tokens expire after one day.": "What if Ann forwards the newsletter immediately?",
+                  'Add the claim "unsubscribe only" to the links\' tokens.': "Does any of the bank's checks read it?"},
+                 "Which of the bank's three checks can you make the link's token fail at any time?"),
+)
+
 # %% [markdown] name="token-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -348,6 +415,23 @@ call_the_bank(tls=True)
 # | A3 | In "A genuine token", *Check aud* is off. | The photo service gets into Ann's bank account. | step 5 |
 # | A4 | In these notes, the token is "expired", and *Check exp* is off. | It is accepted 60 s after `exp`. | step 6 |
 # | A5 | It goes to "the slow bank", with *Check exp* on. | That clock is 300 s behind, so the token passes. | step 7 |
+
+# %% name="token-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A1",
+    "Without A1, Eve has a copy of the login server's private key. She presents a token for admin, and the bank "
+    "accepts it.",
+    Line("step 1", "The signature is valid under the login server's public key.", "true",
+         "The bank has verified it, and a copy of a key signs just as well as the original."),
+    Line("step 2", "Someone with the private key signed exactly these claims.", "true",
+         "Eve has that key, so she did not have to forge a signature."),
+    Line("step 3", "The login server signed the token.", "first",
+         'Eve signed it, and no check can tell. Choose "with the stolen key" in the chart below to see this.'),
+    Line("step 4", "The login server has authenticated the token's subject.", "later",
+         "Nobody has logged in as admin, but this step relies on knowing where the claims came from."),
+)
 
 # %% [markdown] name="token-without-task" tags=["notes"]
 # So that every run looks the same, the lab derives its keys from names, which lets Eve steal the login server's key
@@ -401,25 +485,9 @@ show_token({"with Eve's key": bank.log_in("admin", audience="bank", key=visits.F
 # with that certificate. A thief who has copied only the token cannot complete the handshake, because she lacks the
 # certificate's private key.
 
-# %% [markdown] name="token-problem-arrivals" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Suppose that A1 to A4 hold and the bank's clock reads 1000. The login server has issued three
-# tokens for Ann. Token 1 has audience `["bank", "mail"]` and `exp` 1001. Token 2 has audience `"bank"` and `exp` 1000.
-# Token 3 was issued with audience `"photos"` and `exp` 2000, but Ann has changed `"photos"` to `"bank"`. Ann sends all
-# three, and the mail service also sends token 1. What does the bank do in each case, and why?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It accepts token 1 from Ann: the bank is in the audience, and 1000 is earlier than 1001. **(1)**
-# - It rejects token 2, because 1000 is not earlier than `exp`. **(1)**
-# - It rejects token 3, because the signature is no longer valid. It does not matter that Ann herself made the
-#   change. **(1)**
-# - It accepts token 1 from the mail service, since no check depends on the sender. **(1)**
-#
-# </details>
-
 # %% [markdown] name="token-problem-leeway" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** A token's `exp` is 300 s after it is issued, by the login server's clock. The bank's clock
 # differs from that clock by at most 20 s in either direction. The bank accepts a token as long as its clock reads less
 # than `exp` plus a leeway $w$. Find the smallest $w$ for which it never rejects an unexpired token, and prove that it
@@ -433,22 +501,6 @@ show_token({"with Eve's key": bank.log_in("admin", audience="bank", key=visits.F
 #   below 300. **(1)**
 # - The bank computes an age of at least $t - 20$ and accepts only if that is below 320, so $t < 340$. **(1)**
 # - A bank whose clock is 20 s behind does accept the token until then. The clock error counts twice. **(1)**
-#
-# </details>
-
-# %% [markdown] name="token-problem-newsletter" tags=["problem"]
-# **Problem 3 (4 marks).** The login server also sends out the bank's newsletter. Each email has an unsubscribe link
-# containing a token signed with the usual key. The token's `sub` is the reader, its audience is the bank, and it is
-# valid for a year. Assume that A1 to A5 hold. Ann forwards a newsletter to Eve. What can Eve do, and where does the
-# argument fail? Give a fix that does not change how the bank checks login tokens. Would a lifetime of one day fix the
-# problem?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Eve presents the link's token as a login token. It passes every check, so she gets into Ann's account. **(1)**
-# - G3 is false, and so is step 4: the key has signed a token for which nobody was authenticated. **(1)**
-# - Sign the links with a different key, or give them an audience of their own. **(1)**
-# - No. Eve would have less time, but the same attack would work. **(1)**
 #
 # </details>
 

@@ -398,6 +398,35 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 #
 # ![](expiry.svg)
 
+# %% [markdown] name="frees-problem-pause" tags=["problem"]
+# **Problem 1 (4 marks).** c1 holds the lock, with a timeout of 6 s. It sends heartbeats at 0 s, 2 s, 4 s and so on, and
+# immediately after a pause. Messages take no time, sessions expire exactly on time, and c2 acquires the lock as soon as
+# it is free. Both jobs are long, and c1 is paused from 5 s to 13 s. When does c2 get the lock? Which claim's conclusion
+# fails, and which still holds? How long must a pause last to end the session if it begins at the worst moment?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The last heartbeat arrives at 4 s, so c2 gets the lock at 10 s. **(1)**
+# - Mutual exclusion fails, because c1 is still in the middle of its job. The run violates A3. **(1)**
+# - Claim 6.1.1 holds, because c1's session ends before c2's `create`. **(1)**
+# - A pause of just over 4 s is enough if it begins right before a heartbeat is due. **(1)**
+#
+# </details>
+
+# %% name="frees-problem-pause-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    acquired=Value("when c2 gets the lock, in seconds", 10, "When does ZooKeeper last hear from c1?",
+                   [(11, "Does the timeout run from the start of the pause, which ZooKeeper cannot see?"),
+                    (13, "Does ZooKeeper need c1's help to end its session?")]),
+    fails=Choice("the claim whose conclusion fails", "6.1.2",
+                 {"6.1.1": "Is a session that has ended still a lock holder?", "6.1.3": "Has any client crashed?"}),
+    pause=Value("the seconds that a pause at the worst moment must exceed", 4,
+                "How long can c1 already have been silent when the pause begins?",
+                [(6, "Is that the worst moment, or the one just after a heartbeat?")]),
+)
+
 # %% [markdown] name="frees-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -445,24 +474,69 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 # only as long as the parent is never deleted. In addition, the parent must not be a container node or a TTL node, two
 # kinds that ZooKeeper may delete on its own when they have no children.
 
-# %% [markdown] name="frees-problem-pause" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** c1 holds the lock, with a timeout of 6 s. It sends heartbeats at 0 s, 2 s, 4 s and so on, and
-# immediately after a pause. Messages take no time, sessions expire exactly on time, and c2 acquires the lock as soon as
-# it is free. Both jobs are long, and c1 is paused from 5 s to 13 s. When does c2 get the lock? Which claim's conclusion
-# fails, and which still holds? How long must a pause last to end the session if it begins at the worst moment?
+# %% name="frees-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    "Without A2, c2 loses patience while c1 holds the lock. It calls `delete` and then `create`, although c1's "
+    "session is alive.",
+    Line("step 1", "Both sessions have performed a successful `create`.", "true",
+         "c2 acquires the lock through a `create`, just as c1 did."),
+    Line("step 2", "While the earlier session holds the lock, its node exists.", "first",
+         "c1 has neither released the lock nor ended, so it is still a holder, but its node is gone."),
+    Line("step 3", "The second `create` fails.", "later",
+         "It succeeds, but ZooKeeper is right to allow it. Ask what the tree contains at that moment."),
+    Line("Claim 6.1.1", "At most one session at a time holds the lock.", "later",
+         "Both sessions hold it, but the claim rests on steps that have already failed."),
+)
+
+# %% [markdown] name="frees-problem-token" tags=["problem"]
+# **Problem 4 (4 marks).** ZooKeeper numbers all writes in the order given by G1. A node's `czxid` is the number of its
+# `create` and can be included in the reply to that `create`. Write pseudocode for a client that acquires `/lock` and
+# sends its lines to a storage service that checks fencing tokens. Sessions may expire, but no reply is lost. Include
+# what the client does when a line is rejected and how it releases the lock. Why do your tokens increase? Why must the
+# client not simply read the `czxid` of `/lock` after its `create`?
 #
 # <details><summary>Solution and marks</summary>
 #
-# - The last heartbeat arrives at 4 s, so c2 gets the lock at 10 s. **(1)**
-# - Mutual exclusion fails, because c1 is still in the middle of its job. The run violates A3. **(1)**
-# - Claim 6.1.1 holds, because c1's session ends before c2's `create`. **(1)**
-# - A pause of just over 4 s is enough if it begins right before a heartbeat is due. **(1)**
+# ```text
+# repeat until it succeeds: reply := create /lock as an ephemeral node
+# token := the czxid in that reply
+# for each line:
+#     if the storage service rejects (line, token): leave the loop
+# delete /lock, once and only in the session that created it
+# ```
+#
+# - The client takes its token from its own successful `create` and sends it with every line. **(1)**
+# - It stops after a rejection and never deletes the node in a new session. **(1)**
+# - A later holder's `create` comes later in the order given by G1, so it has a higher number. **(1)**
+# - The client's session may expire before that read. In a new session, it would read the next holder's token, and the
+#   storage service would accept both writers. **(1)**
 #
 # </details>
 
+# %% name="frees-problem-token-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    intro="For the last question, let c1's `create` be write 7. Its session expires, and c2's `create` is write 12.",
+    rejected=Choice("what to do when a line is rejected", "Give up the rest of the job.",
+                    {"Send the line again with a higher token.": "Who holds the lock if the service rejects a token?",
+                     "Skip that line and send the next.": "Can the service ever accept this token again?"}),
+    release=Choice("how to release the lock", "Delete `/lock` once, in the original session.",
+                   {"Retry the `delete`, in a new session if necessary.":
+                        "Whose node may `/lock` be after the first session has ended?",
+                    "Delete `/lock` in the current session, if it exists.": "If it exists, must it be this client's?"}),
+    token=Value("the token that c1 gets if it reads the czxid only now", 12, "Which `create` made the current `/lock`?",
+                [(7, "What happened to c1's node when its session expired?")]),
+    accepted=Value('the clients whose lines are then accepted, as a set of names such as "c3"', {"c1", "c2"},
+                   "Can the storage service tell the two clients' tokens apart?"),
+)
+
 # %% [markdown] name="frees-problem-delete" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Every client satisfies A1 and A4. After its job, it deletes `/lock` in whichever session it
 # has at that point. Give a run in which two live sessions hold the lock. Now suppose that each client sends only one
 # `delete`, and only in the session that created the node. Prove that A2 holds even if sessions expire.
@@ -492,31 +566,6 @@ dslab.judge_lock("zk-lock", with_lock, "crash", clients=4)
 #   with the holder may answer its heartbeats, so that `SUSPENDED` comes too late (part 6.3). Either case shows that the
 #   storage service needs fencing. **(1)**
 # - The long timeout also has a cost: after a crash, everyone waits for up to about 40 s. **(1)**
-#
-# </details>
-
-# %% [markdown] name="frees-problem-token" tags=["problem"]
-# **Problem 4 (4 marks).** ZooKeeper numbers all writes in the order given by G1. A node's `czxid` is the number of its
-# `create` and can be included in the reply to that `create`. Write pseudocode for a client that acquires `/lock` and
-# sends its lines to a storage service that checks fencing tokens. Sessions may expire, but no reply is lost. Include
-# what the client does when a line is rejected and how it releases the lock. Why do your tokens increase? Why must the
-# client not simply read the `czxid` of `/lock` after its `create`?
-#
-# <details><summary>Solution and marks</summary>
-#
-# ```text
-# repeat until it succeeds: reply := create /lock as an ephemeral node
-# token := the czxid in that reply
-# for each line:
-#     if the storage service rejects (line, token): leave the loop
-# delete /lock, once and only in the session that created it
-# ```
-#
-# - The client takes its token from its own successful `create` and sends it with every line. **(1)**
-# - It stops after a rejection and never deletes the node in a new session. **(1)**
-# - A later holder's `create` comes later in the order given by G1, so it has a higher number. **(1)**
-# - The client's session may expire before that read. In a new session, it would read the next holder's token, and the
-#   storage service would accept both writers. **(1)**
 #
 # </details>
 

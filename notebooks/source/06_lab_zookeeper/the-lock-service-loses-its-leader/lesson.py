@@ -468,7 +468,46 @@ chart
 # - A *zxid* is the number of a write in ZooKeeper's log. It is a pair consisting of the leader's epoch and a counter,
 #   and zxids are compared by epoch first.
 # - *FIFO client order* means that the requests of one session are executed in the order in which they were sent.
+
+# %% [markdown] name="ensemble-problem-counter" tags=["problem"]
+# **Problem 2 (5 marks).** A counter in a znode starts at 0 with version 0, and the node is never deleted. A client
+# reads the value and version, then writes the value plus 1, conditional on that version. Nobody writes in any other
+# way. Prove that the counter equals the number of successful writes, even though reads may be stale. Now suppose that a
+# client loses a reply, retries its write, and gets `BadVersionError`. Can it conclude that its increment has not taken
+# effect?
 #
+# <details><summary>Solution and marks</summary>
+#
+# - We show by induction on the log that after $k$ successful writes, both the value and the version are $k$. This holds
+#   for 0. **(1)**
+# - A read returns the state after some prefix of the log (G2), so its value equals its version. **(1)**
+# - The next successful write specifies version $k$, so its client must have read the value $k$. The write sets both to
+#   $k + 1$. **(1)**
+# - A rejected write changes nothing, so a stale read costs only a retry. **(1)**
+# - No. Its own first attempt may have raised the version, in which case starting over would increment the counter
+#   twice. **(1)**
+#
+# </details>
+
+# %% name="ensemble-problem-counter-key" tags=["key"]
+from dslab.problems import Problem, ProofLines, Value
+
+Problem(
+    proof=ProofLines(
+        {"We show by induction on the log that $k$ successful writes leave both value and version at $k$.": [],
+         "Before the first write, both are 0.": [],
+         "A read reflects a prefix of the log (G2), so by the hypothesis its value equals its version.": [1],
+         "After $k$ successful writes, the next one to succeed specifies version $k$.": [],
+         "The client of that write thus read the value $k$, so the write sets both to $k + 1$.": [3, 4],
+         "Since rejected writes change nothing, this completes the induction.": [2, 5]},
+        {"Every read returns the latest value, since there is a single log (G1).": "May a server lag behind that log?",
+         "No other client writes between a client's read and its write.": "What would stop another client?"}),
+    conclude=Value("whether the client can conclude that its increment had no effect: True or False", False,
+                   "Whose write may have changed the version?"),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
+# %% [markdown] name="ensemble-notes-zab" tags=["notes"]
 # #### How ZAB works
 #
 # This is a sketch of how ZooKeeper maintains a single append-only log (G1). The leader assigns the next zxid to each
@@ -538,6 +577,35 @@ chart
 #
 # ![](fresh.svg)
 
+# %% [markdown] name="ensemble-problem-histories" tags=["problem"]
+# **Problem 1 (4 marks).** `/price` is initially 10. c1 sets it to 12 and then to 14, and receives both replies.
+# Afterwards, c2 reads it twice in one session. Which of these results can ZooKeeper return: (a) 10 and 12, (b) 14 and
+# 12, (c) 14 and 14? Which of the histories are linearizable? What can c2 read if it first creates a node?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - (a) is possible: c2's server is lagging and applies one write between the reads. **(1)**
+# - (b) is impossible by Claim 6.3.2, because no legal order respects the order of each client's own operations. **(1)**
+# - (c) is possible, and it is the only linearizable one. **(1)**
+# - By Claim 6.3.3, c2 can read only 14 after its own write. **(1)**
+#
+# </details>
+
+# %% name="ensemble-problem-histories-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    possible=Choice("the possible results", ["a", "c"],
+                    {"b": "Can one session see a write, and later a state from before that write?"},
+                    "How far behind may c2's server be, and may it catch up between the reads?"),
+    linearizable=Choice("the linearizable ones", ["c"],
+                        {"a": "Had both writes been answered before c2's first read began?",
+                         "b": "Which write was the last to be answered before c2's second read?"},
+                        "What would a single copy of `/price` return?"),
+    after_create=Value("the set of prices that c2 can read after its create", {14},
+                       "Where is c2's `create` in the log, and what has its server applied when it answers?"),
+)
+
 # %% [markdown] name="ensemble-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -595,43 +663,26 @@ chart
 # because a new parent starts counting from 0 again. The node's `czxid`, the zxid of its `create`, requires no such
 # condition.
 
-# %% [markdown] name="ensemble-problem-histories" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** `/price` is initially 10. c1 sets it to 12 and then to 14, and receives both replies.
-# Afterwards, c2 reads it twice in one session. Which of these results can ZooKeeper return: (a) 10 and 12, (b) 14 and
-# 12, (c) 14 and 14? Which of the histories are linearizable? What can c2 read if it first creates a node?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - (a) is possible: c2's server is lagging and applies one write between the reads. **(1)**
-# - (b) is impossible by Claim 6.3.2, because no legal order respects the order of each client's own operations. **(1)**
-# - (c) is possible, and it is the only linearizable one. **(1)**
-# - By Claim 6.3.3, c2 can read only 14 after its own write. **(1)**
-#
-# </details>
+# %% name="ensemble-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
 
-# %% [markdown] name="ensemble-problem-counter" tags=["problem"]
-# **Problem 2 (5 marks).** A counter in a znode starts at 0 with version 0, and the node is never deleted. A client
-# reads the value and version, then writes the value plus 1, conditional on that version. Nobody writes in any other
-# way. Prove that the counter equals the number of successful writes, even though reads may be stale. Now suppose that a
-# client loses a reply, retries its write, and gets `BadVersionError`. Can it conclude that its increment has not taken
-# effect?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - We show by induction on the log that after $k$ successful writes, both the value and the version are $k$. This holds
-#   for 0. **(1)**
-# - A read returns the state after some prefix of the log (G2), so its value equals its version. **(1)**
-# - The next successful write specifies version $k$, so its client must have read the value $k$. The write sets both to
-#   $k + 1$. **(1)**
-# - A rejected write changes nothing, so a stale read costs only a retry. **(1)**
-# - No. Its own first attempt may have raised the version, in which case starting over would increment the counter
-#   twice. **(1)**
-#
-# </details>
+FalseLine(
+    "A2",
+    "Without A2, a client has two sessions. After `/price` has changed from 10 to 12, the client reads 12 at the "
+    "leader, and then 10 at a slow follower.",
+    Line("step 2", "The order of the writes in the log respects real time.", "true",
+         "This step concerns only writes, which still form a single log."),
+    Line("step 3", "Each read returns the state at its position in the order.", "true",
+         "The read of 10 is placed before the write of 12, where 10 is the right answer."),
+    Line("step 4", "In that order, a read follows its client's earlier operations.", "first",
+         "The second read is placed before the first. G3 prevents this only within one session."),
+    Line("Claim 6.3.2", "The history is sequentially consistent.", "later",
+         "No legal order has this client read 12 and then 10, but a step has failed before the claim does."),
+)
 
 # %% [markdown] name="ensemble-problem-message" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (4 marks).** A program removes a user from the znode `/allowed` and receives the reply. It then notifies a
 # web server over HTTP. The web server reads `/allowed` in its own session and must not find the user there. Judge three
 # designs: before reading, the web server waits for a second, calls `sync`, or writes to some node. Find a fourth that

@@ -412,6 +412,39 @@ with ZooKeeperLab(chart=False) as lab:
 # **Departures.** These are the steps given in the ZooKeeper paper (§2.4). ZooKeeper's recipe also includes a unique id
 # in the node's name, in order to recover from a lost reply. We add this in part 6.3.
 
+# %% [markdown] name="line-problem-crashes" tags=["problem"]
+# **Problem 1 (4 marks).** c1, c2, c3 and c4 have the numbers 3, 4, 6 and 9, and all watches are set. First c3's session
+# ends after a crash, then c2's, and finally c1 releases the lock. The clients have time to react after each event. Who
+# is woken each time, and what does that client do? Now consider 20 clients and no crashes. How many wake-ups do they
+# need in a line, and how many if they all watch one node? Assume that they are all waiting from the start and set their
+# watches in time.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Node 6 disappears, so c4 is woken and watches node 4. **(1)**
+# - Node 4 disappears, so c4 is woken and watches node 3. **(1)**
+# - Node 3 is deleted, so c4 is woken and starts its job. **(1)**
+# - The line needs 19 wake-ups, whereas the single node needs $19 + 18 + \dots + 1 = 190$. **(1)**
+#
+# </details>
+
+# %% name="line-problem-crashes-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    intro="The first of the 20 clients gets the lock without being woken.",
+    woken=Value('who is woken by each of the three events, like ["c1", "c2", "c3"]', ["c4", "c4", "c4"],
+                "Which client that is still running watches the node that disappears?"),
+    watched=Value("the node that the woken client watches after each crash, as a list of two numbers", [4, 3],
+                  "Which lower nodes are left when it reads the list again?",
+                  [([3, 3], "Does R3 choose the lowest node?"), ([6, 4], "Are those nodes still in the new list?")]),
+    in_line=Value("the wake-ups of 20 clients in a line", 19, "How many clients does each release wake?",
+                  [(20, "Does the last release wake anybody?")]),
+    one_node=Value("their wake-ups if all watch one node", 190, "How many clients are still waiting at each release?",
+                   [(210, "How many clients are waiting when the first one releases the lock?"),
+                    (380, "Does a client that has finished its job keep watching?")]),
+)
+
 # %% [markdown] name="line-notes-argument" tags=["notes"]
 # #### Why a client reads the list again
 #
@@ -465,6 +498,45 @@ with ZooKeeperLab(chart=False) as lab:
 #
 # ![](shrinks.svg)
 
+# %% [markdown] name="line-problem-numbers" tags=["problem"]
+# **Problem 3 (5 marks).** A team decides to assign the numbers itself. A client reads the line and creates an ephemeral
+# node with the highest number plus 1, or 0 if the line is empty. If that node already exists, the client starts over.
+# All other rules are unchanged. The team claims that the lock is safe because the numbers are unique. Judge this
+# design.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - It is not safe. Suppose that c1 finds the line empty, chooses 0, and is then delayed. **(1)**
+# - c2 creates node 0, and c3 creates node 1. When c2 finishes, c3 starts its job. **(1)**
+# - Now c1 creates node 0, sees no lower node, and starts its job too. **(1)**
+# - Step 1 fails, because a lower node is created after a higher one. Unique numbers are not enough. **(1)**
+# - The number must be chosen in the same atomic step that creates the node, from a counter that never decreases.
+#   Sequential nodes do this. **(1)**
+#
+# </details>
+
+# %% name="line-problem-numbers-key" tags=["key"]
+from dslab.problems import Choice, Problem, ProofLines, Value
+
+Problem(
+    intro="Support your verdict with a run, whose events you put in order.",
+    run=ProofLines(
+        {"c1 finds the line empty, chooses 0, and is delayed.": [],
+         "c2 creates node 0.": [1],
+         "c3 reads the line and creates node 1.": [2],
+         "c2 finishes and deletes its node, so c3 starts its job.": [3],
+         "c1 creates node 0, reads the list, and starts its job.": [4]},
+        {"c1 creates node 0 while c2's node still exists.": "What does `create` do if the path exists?",
+         "c1 finds node 1 in its list and waits for c3.": "Which nodes does R2 make a client wait for?"}),
+    step=Value("the number of the first step that fails", 1, "In which order are the nodes created in your run?",
+               [(2, "Step 2 relies on lower nodes being gone permanently. Where is that shown?")]),
+    fix=Choice("the fix", "Draw the number from an increasing counter as part of the `create`.",
+               {"Read the line again just before the `create`, and start over if it has changed.":
+                    "Can a client be delayed after that read too?",
+                "Add the client's name to the number, to break ties.":
+                    "Do two nodes with the same number ever exist together in your run?"}),
+)
+
 # %% [markdown] name="line-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -507,25 +579,26 @@ with ZooKeeperLab(chart=False) as lab:
 # because only one write per version succeeds. A node that is deleted and recreated also restarts at version 0, so an
 # old version can match again.
 
-# %% [markdown] name="line-problem-crashes" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** c1, c2, c3 and c4 have the numbers 3, 4, 6 and 9, and all watches are set. First c3's session
-# ends after a crash, then c2's, and finally c1 releases the lock. The clients have time to react after each event. Who
-# is woken each time, and what does that client do? Now consider 20 clients and no crashes. How many wake-ups do they
-# need in a line, and how many if they all watch one node? Assume that they are all waiting from the start and set their
-# watches in time.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Node 6 disappears, so c4 is woken and watches node 4. **(1)**
-# - Node 4 disappears, so c4 is woken and watches node 3. **(1)**
-# - Node 3 is deleted, so c4 is woken and starts its job. **(1)**
-# - The line needs 19 wake-ups, whereas the single node needs $19 + 18 + \dots + 1 = 190$. **(1)**
-#
-# </details>
+# %% name="line-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R1",
+    "Without R1, the clients create sequential nodes that are not ephemeral. c2 crashes while it waits between c1 and "
+    "c3, and c3 never gets the lock.",
+    Line("step 1", "Every lower-numbered node was created before the client's own.", "unjustified",
+         "The step cites R1, but it needs only that the nodes are sequential, which they still are."),
+    Line("step 3", "No two clients in line watch the same node.", "true",
+         "Each client still watches the closest lower node."),
+    Line("step 4", "No client sleeps forever waiting for a node that is gone.", "true",
+         "c3 does sleep forever, but the node that it watches is not gone."),
+    Line("step 6", "Every node eventually disappears.", "first",
+         "c2's node outlasts its session, and nobody else deletes it, so c3's watch never fires."),
+)
 
 # %% [markdown] name="line-problem-bound" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Exactly $n$ clients join the line, and any of them may crash. Prove that at most $n - 1$
 # wake-ups reach clients that are still in line. Can a single client receive all of them?
 #
@@ -536,23 +609,6 @@ with ZooKeeperLab(chart=False) as lab:
 # - Nobody watches the highest node (R3), which leaves at most $n - 1$ wake-ups. **(1)**
 # - Yes. Let all the clients ahead of the last one crash one at a time, starting with the nearest. The last client is
 #   woken each time. **(1)**
-#
-# </details>
-
-# %% [markdown] name="line-problem-numbers" tags=["problem"]
-# **Problem 3 (5 marks).** A team decides to assign the numbers itself. A client reads the line and creates an ephemeral
-# node with the highest number plus 1, or 0 if the line is empty. If that node already exists, the client starts over.
-# All other rules are unchanged. The team claims that the lock is safe because the numbers are unique. Judge this
-# design.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It is not safe. Suppose that c1 finds the line empty, chooses 0, and is then delayed. **(1)**
-# - c2 creates node 0, and c3 creates node 1. When c2 finishes, c3 starts its job. **(1)**
-# - Now c1 creates node 0, sees no lower node, and starts its job too. **(1)**
-# - Step 1 fails, because a lower node is created after a higher one. Unique numbers are not enough. **(1)**
-# - The number must be chosen in the same atomic step that creates the node, from a counter that never decreases.
-#   Sequential nodes do this. **(1)**
 #
 # </details>
 

@@ -294,6 +294,37 @@ lessons.show_keys(key_of)
 # - *Retention* is the time or size limit up to which Kafka keeps a topic's messages, whether or not anybody has read
 #   them.
 
+# %% [markdown] name="order-problem-modulo" tags=["problem"]
+# **Problem 1 (4 marks).** A key's partition is its hash modulo the number of partitions. Four keys hash to 12, 7, 22
+# and 25, and their topic grows from three partitions to four. Where does each key go before and after the change, and
+# which keys may have their messages reordered? If hashes are evenly distributed, what fraction of all keys stay in the
+# same partition? What fraction stay if the topic grows from three partitions to six?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Before the change, they go to 0, 1, 1 and 1. Afterwards, they go to 0, 3, 2 and 1. **(1)**
+# - The keys with hashes 7 and 22 move, so their new messages may be read before their old ones. **(1)**
+# - Of the twelve remainders modulo 12, only 0, 1 and 2 keep their partition, so a quarter of the keys stay. **(1)**
+# - Of the six remainders modulo 6, again 0, 1 and 2 keep their partition, so half of the keys stay. **(1)**
+#
+# </details>
+
+# %% name="order-problem-modulo-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    before=Value("the four keys' partitions before the change, as a list", [0, 1, 1, 1],
+                 "What is the remainder of each hash when you divide it by the number of partitions?"),
+    after=Value("their partitions afterwards", [0, 3, 2, 1], "By which number are the hashes divided now?"),
+    reordered=Value("the set of hashes whose messages may be reordered", {7, 22},
+                    "Which keys have old and new messages in different partitions?",
+                    [({7}, "Is only a move to the new partition a danger?")]),
+    stay_with_four=Value("the fraction of keys that stay with four partitions", 1 / 4,
+                         "Which of the hashes 0 to 11 have the same remainder before and after?",
+                         [(3 / 4, "Do keys move only to the new partition? Try the hashes 0 to 11.")]),
+    stay_with_six=Value("the fraction that stay with six", 1 / 2, "Which of the hashes 0 to 5 keep their partition?"),
+)
+
 # %% [markdown] name="order-notes-argument" tags=["notes"]
 # #### Assumptions
 #
@@ -359,6 +390,23 @@ lessons.show_keys(key_of)
 # In row A4, "placed" is never acknowledged under its number, so the claim's premise also fails. If it is resent with a
 # new number, it ends up after "cancelled".
 
+# %% name="order-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    'Without A2, the topic grows from three partitions to four after Ann\'s "placed" is acknowledged. The consumer '
+    'reads her "cancelled" first.',
+    Line("step 1", "The partitioner is given the same key for both messages.", "true",
+         "Both messages have Ann's key, and so the same hash."),
+    Line("step 2", "Both messages go to the same partition.", "first",
+         'The same hash is now taken modulo 4. Add the partition in the cell under "Break it" to see this.'),
+    Line("step 3", "No message is stored twice.", "true",
+         "The producer is still idempotent, and each message is stored once."),
+    Line("step 5", 'A consumer that reads in offset order receives "placed" first.', "later",
+         "The consumer does read in offset order, but an earlier step was needed to make the offsets comparable."),
+)
+
 # %% [markdown] name="order-without-task" tags=["notes"]
 # Below, p1's first request is held up in the network, and its connection breaks. p1 resends "placed" and then sends
 # "cancelled". Only then does the first request arrive, and the lab does not show it until that moment. Run the cell.
@@ -410,7 +458,85 @@ overtake(last=0)
 #
 # The claim covers nothing after `poll` returns. If a consumer hands "placed" to one thread and "cancelled" to another,
 # the second thread may finish first.
+
+# %% [markdown] name="order-problem-pseudocode" tags=["problem"]
+# **Problem 4 (4 marks).** A topic may grow, and its producer is not idempotent, so a key's messages can reach the
+# single consumer in any order and more than once. The producing program writes a counter into each message: 0, 1, 2 and
+# so on, separately for each key. Nothing crashes. Write pseudocode for a consumer that handles each key's messages once
+# and in order. What happens if the producer gives up on a message?
 #
+# <details><summary>Solution and marks</summary>
+#
+# ```text
+# initially, next[k] is 0 for each key k, and waiting is empty
+# when message m arrives with key k and counter n:
+#     if n >= next[k]: waiting[k, n] = m
+#     while waiting has an entry for (k, next[k]):
+#         remove that message, and handle it
+#         increment next[k]
+# ```
+#
+# - The consumer tracks the next counter for each key and ignores lower ones. **(1)**
+# - It buffers a message that arrives early, without handling it yet. **(1)**
+# - It uses a loop, since one arrival can release several messages. **(1)**
+# - If that message was never stored, all later messages with its key wait forever. Other keys are unaffected. **(1)**
+#
+# </details>
+
+# %% name="order-problem-pseudocode-key" tags=["key"]
+from dslab.problems import Choice, Judged, Problem
+
+
+def model(arrivals):
+    handled, expected, waiting = [], {}, set()
+    for key, counter in arrivals:
+        waiting.add((key, counter))
+        while (key, expected.get(key, 0)) in waiting:
+            handled.append((key, expected.get(key, 0)))
+            expected[key] = expected.get(key, 0) + 1
+    return handled
+
+
+CASES = [
+    ([("ann", 0), ("ann", 1)], "Which counter does each key start with?"),
+    ([("ann", 0), ("ann", 1), ("ann", 0)], "How can you recognise a message that you have already handled?"),
+    ([("ann", 1), ("ann", 0)], "What should happen to a message that arrives early?"),
+    ([("ann", 2), ("ann", 1), ("ann", 2), ("ann", 0)], "How many waiting messages can one arrival release?"),
+    ([("ann", 1), ("lea", 0), ("lea", 1), ("ann", 0)], "Does each key have its own counter and waiting messages?"),
+    ([("ann", 0), ("ann", 2), ("lea", 1), ("lea", 0)], "Which messages can you handle while one may still arrive?"),
+]
+
+
+def by_key(messages):
+    return sorted(map(tuple, messages), key=lambda message: message[0])  # the order across keys is free
+
+
+def judge(consumer):
+    for arrivals, question in CASES:
+        handled = consumer(list(arrivals))
+        if not isinstance(handled, list) or not all(isinstance(pair, tuple | list) for pair in handled):
+            return "Does your function return a list of (key, counter) pairs?"
+        if by_key(handled) != by_key(model(arrivals)):
+            return f"Given `{arrivals}`, it handles `{handled}`. {question}"
+    return None
+
+
+Problem(
+    starter="""
+        def put_in_order(arrivals):
+            # Take the (key, counter) pairs that have arrived so far, one at a time.
+            # Return a list of the pairs that you handle, in that order.
+            raise NotImplementedError
+    """,
+    consumer=Judged("your consumer, in Python", lambda: model, judge, stub="put_in_order",
+                    mistakes=[(list, "already handled"), (lambda arrivals: list(dict.fromkeys(arrivals)), "early"),
+                              (lambda arrivals: sorted(set(arrivals)), "may still arrive")]),
+    blocked=Choice("which later messages wait forever if one is never stored", "those of its key",
+                   {"those of any key": "Does one key's counter depend on another's?",
+                    "none of them": "Can the consumer tell a lost message from a slow one?"}),
+)
+
+# %% [markdown] name="order-notes-real" tags=["notes"]
 # #### In real systems
 #
 # The partitioner runs in the producer, and client libraries use different hash functions. By default, librdkafka uses
@@ -421,24 +547,9 @@ overtake(last=0)
 # applies to each key. A very busy key overloads its partition, and adding partitions does not help, because all
 # messages with that key still go to one partition.
 
-# %% [markdown] name="order-problem-modulo" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A key's partition is its hash modulo the number of partitions. Four keys hash to 12, 7, 22
-# and 25, and their topic grows from three partitions to four. Where does each key go before and after the change, and
-# which keys may have their messages reordered? If hashes are evenly distributed, what fraction of all keys stay in the
-# same partition? What fraction stay if the topic grows from three partitions to six?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Before the change, they go to 0, 1, 1 and 1. Afterwards, they go to 0, 3, 2 and 1. **(1)**
-# - The keys with hashes 7 and 22 move, so their new messages may be read before their old ones. **(1)**
-# - Of the twelve remainders modulo 12, only 0, 1 and 2 keep their partition, so a quarter of the keys stay. **(1)**
-# - Of the six remainders modulo 6, again 0, 1 and 2 keep their partition, so half of the keys stay. **(1)**
-#
-# </details>
-
 # %% [markdown] name="order-problem-waiting" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Suppose that A1 and A2 hold, but the producer is not idempotent. Instead, the program calls
 # `produce` for $m_2$ only after $m_1$ has been acknowledged. Prove that $m_1$ first appears in the log before $m_2$
 # does. If each message has a unique id, how can a consumer get each one once and in order? Why is it not enough to
@@ -471,30 +582,6 @@ overtake(last=0)
 # - Each reply now waits for a round trip to the brokers. **(1)**
 # - If the report indicates failure, "placed" may or may not be stored, so the server can't tell Ann that her order has
 #   failed. **(1)**
-#
-# </details>
-
-# %% [markdown] name="order-problem-pseudocode" tags=["problem"]
-# **Problem 4 (4 marks).** A topic may grow, and its producer is not idempotent, so a key's messages can reach the
-# single consumer in any order and more than once. The producing program writes a counter into each message: 0, 1, 2 and
-# so on, separately for each key. Nothing crashes. Write pseudocode for a consumer that handles each key's messages once
-# and in order. What happens if the producer gives up on a message?
-#
-# <details><summary>Solution and marks</summary>
-#
-# ```text
-# initially, next[k] is 0 for each key k, and waiting is empty
-# when message m arrives with key k and counter n:
-#     if n >= next[k]: waiting[k, n] = m
-#     while waiting has an entry for (k, next[k]):
-#         remove that message, and handle it
-#         increment next[k]
-# ```
-#
-# - The consumer tracks the next counter for each key and ignores lower ones. **(1)**
-# - It buffers a message that arrives early, without handling it yet. **(1)**
-# - It uses a loop, since one arrival can release several messages. **(1)**
-# - If that message was never stored, all later messages with its key wait forever. Other keys are unaffected. **(1)**
 #
 # </details>
 

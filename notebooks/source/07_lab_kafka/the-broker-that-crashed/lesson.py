@@ -630,7 +630,40 @@ repeat_for_real(model)
 # agreed and could then elect that follower.
 #
 # ![](fetch.svg)
+
+# %% [markdown] name="broker-problem-mark" tags=["problem"]
+# **Problem 1 (4 marks).** The leader b1 holds offsets 0 to 8, b2 holds 0 to 6, and b3 holds 0 to 3. Only b1 and b2 are
+# in sync, and $m = 2$. How high can the high-water mark be? Which messages could have been acknowledged with
+# `acks="all"`, and which with `acks=1`? Now suppose that b1 crashes. Which messages are lost if b2 takes over? What if
+# b2 also crashes and b3 wins an unclean election?
 #
+# <details><summary>Solution and marks</summary>
+#
+# - The mark is at most 7, because b2 lacks offset 7. **(1)**
+# - With `acks="all"`, offsets 0 to 6 could have been acknowledged, and with `acks=1`, offsets 0 to 8. **(1)**
+# - If b2 takes over, 7 and 8 are lost. No consumer has read them, and neither was acknowledged with
+#   `acks="all"`. **(1)**
+# - If b3 takes over, 4 to 8 are lost, although 4 to 6 may have been acknowledged and read. **(1)**
+#
+# </details>
+
+# %% name="broker-problem-mark-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    mark=Value("the highest possible high-water mark", 7, "Where do the logs of the in-sync replicas end?",
+               [(6, "Is the mark the last offset that they all have, or the one after it?"),
+                (4, "Does the leader wait for a follower that is not in sync?")]),
+    acks_all=Value('the highest offset that may be acknowledged with acks="all"', 6,
+                   "Which messages can the mark have passed?", [(7, "Does b2 have that message?")]),
+    acks_one=Value("the highest with acks=1", 8, "Whose copy does the leader wait for with this setting?"),
+    lost_with_b2=Value("the set of offsets that are lost if b2 takes over", {7, 8}, "Which messages does b2 lack?"),
+    lost_with_b3=Value("the set of all offsets that are lost if b3 does", {4, 5, 6, 7, 8},
+                       "Which of b1's messages does b3 lack?",
+                       [({4, 5, 6}, "Does b3 have the messages above the mark?")]),
+)
+
+# %% [markdown] name="broker-notes-claims" tags=["notes"]
 # #### The claims
 #
 # Let $x$ be a message that a leader acknowledges.
@@ -675,7 +708,26 @@ repeat_for_real(model)
 # | A1 | the model with `acks=1` | b1 acknowledges orders before its followers have them. | step 1 |
 # | A2 | `outdated_copy` with `unclean=False` | Only b1 has 4 to 6, and there is no leader while it is down. | step 2 |
 # | A3 | `outdated_copy` with `unclean=True` | b2 becomes leader without 4 to 6, so they are lost. | step 6 |
-#
+
+# %% name="broker-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    "Without A2, a topic has two replicas and $m = 1$. After b2 drops out of the ISR, b1 acknowledges $x$ and crashes. "
+    "Elections are clean, and b1 restarts later.",
+    Line("step 1", "When the mark passes `x`, all in-sync replicas have it.", "true",
+         "b1 is the only in-sync replica, and it has the message."),
+    Line("step 2", "If any one broker is destroyed at that moment, another has `x`.", "first",
+         "Only b1 has it, so the message survives only because b1 keeps its disk. Run `outdated_copy` with "
+         "`unclean=False` to see this."),
+    Line("step 3", "When the mark passes `x`, all eligible replicas have it.", "true",
+         "b2 is no longer eligible, because the mark has advanced without it."),
+    Line("step 6", "Every new leader has `x`.", "true",
+         "The partition has no leader until b1 comes back with its log."),
+)
+
+# %% [markdown] name="broker-notes-limits" tags=["notes"]
 # #### What the claims do not say
 #
 # The claims do not say that there will be a later leader. If all the replicas that Kafka considers for a clean election
@@ -692,50 +744,6 @@ repeat_for_real(model)
 # topic, a Kafka transaction provides this step. Readers of the results must then use `read_committed`, or they will
 # also receive messages from aborted transactions. Our client uses this setting by default, but the Java consumer does
 # not.
-#
-# #### In real systems
-#
-# Raft waits for any majority, whereas Kafka waits for all in-sync replicas, so one slow follower delays every
-# acknowledgement until it drops out of the ISR. In return, an election need not compare logs, since every in-sync
-# replica has every message below the high-water mark. This works only if there is a single agreed ISR, so Kafka still
-# needs consensus on which replicas are in sync and which one is the leader. Its controllers run KRaft for this purpose
-# and have replaced ZooKeeper in that role.
-
-# %% [markdown] name="broker-problem-mark" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** The leader b1 holds offsets 0 to 8, b2 holds 0 to 6, and b3 holds 0 to 3. Only b1 and b2 are
-# in sync, and $m = 2$. How high can the high-water mark be? Which messages could have been acknowledged with
-# `acks="all"`, and which with `acks=1`? Now suppose that b1 crashes. Which messages are lost if b2 takes over? What if
-# b2 also crashes and b3 wins an unclean election?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The mark is at most 7, because b2 lacks offset 7. **(1)**
-# - With `acks="all"`, offsets 0 to 6 could have been acknowledged, and with `acks=1`, offsets 0 to 8. **(1)**
-# - If b2 takes over, 7 and 8 are lost. No consumer has read them, and neither was acknowledged with
-#   `acks="all"`. **(1)**
-# - If b3 takes over, 4 to 8 are lost, although 4 to 6 may have been acknowledged and read. **(1)**
-#
-# </details>
-
-# %% [markdown] name="broker-problem-factor" tags=["problem"]
-# **Problem 2 (4 marks).** A topic has replication factor $r$ and uses `acks="all"`. Any $f$ brokers may be destroyed
-# along with their disks, while the controllers keep working. Each acknowledged message must survive on some remaining
-# broker, and new writes must still be possible. Prove that this requires $r \ge 2f + 1$. Which $m$ works for the
-# smallest such $r$?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - All but $m$ replicas may have dropped out, so a message can be acknowledged while only $m$ have it. **(1)**
-# - If $m \le f$, all of these can be destroyed, so we need $m \ge f + 1$. **(1)**
-# - New writes need $m$ in-sync replicas among the $r - f$ that remain, so $r - f \ge m$. **(1)**
-# - Together, these give $r \ge m + f \ge 2f + 1$. With $r = 2f + 1$, only $m = f + 1$ works. **(1)**
-#
-# Kafka's "Design" says that $f + 1$ replicas tolerate $f$ failures. That figure assumes that all $f + 1$ were in sync
-# when the message was acknowledged, and it does not guarantee that writes continue with the same protection.
-#
-# </details>
 
 # %% [markdown] name="broker-problem-default" tags=["problem"]
 # **Problem 3 (4 marks).** A team uses a replication factor of 3 and `acks="all"`, with $m = 1$ and no unclean
@@ -751,6 +759,50 @@ repeat_for_real(model)
 #   writes. **(1)**
 # - With $m = 2$, an acknowledged message survives the loss of one disk, and writes continue with one broker
 #   down. **(1)**
+#
+# </details>
+
+# %% name="broker-problem-default-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    copies=Value("the fewest brokers that have an acknowledged message with m = 1", 1, "How small can the ISR become?",
+                 [(3, 'Does "all" mean all replicas?')]),
+    applies=Value("whether Claim 7.3.2 covers a lost disk: True or False", False,
+                  "What does the system model assume about a broker that restarts?"),
+    down=Value("how many brokers may be down while writes continue with m = 3", 0,
+               "What does the leader do if the ISR has fewer than m members?",
+               [(1, "Does the leader need a majority, or m in-sync replicas?")]),
+    best=Value("the m with which messages survive one lost disk and writes continue", 2,
+               "How many copies must a message have, and how many replicas remain when one is down?"),
+)
+
+# %% [markdown] name="broker-notes-real" tags=["notes"]
+# #### In real systems
+#
+# Raft waits for any majority, whereas Kafka waits for all in-sync replicas, so one slow follower delays every
+# acknowledgement until it drops out of the ISR. In return, an election need not compare logs, since every in-sync
+# replica has every message below the high-water mark. This works only if there is a single agreed ISR, so Kafka still
+# needs consensus on which replicas are in sync and which one is the leader. Its controllers run KRaft for this purpose
+# and have replaced ZooKeeper in that role.
+
+# %% [markdown] name="broker-problem-factor" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (4 marks).** A topic has replication factor $r$ and uses `acks="all"`. Any $f$ brokers may be destroyed
+# along with their disks, while the controllers keep working. Each acknowledged message must survive on some remaining
+# broker, and new writes must still be possible. Prove that this requires $r \ge 2f + 1$. Which $m$ works for the
+# smallest such $r$?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - All but $m$ replicas may have dropped out, so a message can be acknowledged while only $m$ have it. **(1)**
+# - If $m \le f$, all of these can be destroyed, so we need $m \ge f + 1$. **(1)**
+# - New writes need $m$ in-sync replicas among the $r - f$ that remain, so $r - f \ge m$. **(1)**
+# - Together, these give $r \ge m + f \ge 2f + 1$. With $r = 2f + 1$, only $m = f + 1$ works. **(1)**
+#
+# Kafka's "Design" says that $f + 1$ replicas tolerate $f$ failures. That figure assumes that all $f + 1$ were in sync
+# when the message was acknowledged, and it does not guarantee that writes continue with the same protection.
 #
 # </details>
 

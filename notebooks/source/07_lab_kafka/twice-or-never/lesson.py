@@ -414,6 +414,40 @@ dslab.judge_count("count-once", count_orders, "again", seed=11, then=[
 #   takes effect once or not at all.
 # - With *exactly-once processing*, each message takes effect once, although it may be read several times.
 
+# %% [markdown] name="twice-problem-batches" tags=["problem"]
+# **Problem 1 (4 marks).** A partition contains offsets 0 to 11. A consumer takes five messages at a time, ships them in
+# order, and then commits synchronously. It crashes just after shipping offset 7. What are the committed offset and the
+# lag? Which messages does its successor repeat? Answer the same questions for a consumer that commits each batch before
+# shipping it, and name the messages that are lost.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The committed offset is 5, and the lag is $12 - 5 = 7$. **(1)**
+# - The successor ships 5, 6 and 7 again. **(1)**
+# - If the commit comes first, the committed offset is 10, and the lag is 2. **(1)**
+# - Nothing is repeated, but 8 and 9 are never shipped. **(1)**
+#
+# </details>
+
+# %% name="twice-problem-batches-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    committed=Value("the committed offset", 5, "Which batches has the consumer finished?",
+                    [(4, "Is the committed offset the last message handled or the next one to read?"),
+                     (8, "Does this consumer commit after every message?")]),
+    lag=Value("the lag", 7, "What is the end offset, and what is subtracted from it?",
+              [(6, "Is the end offset that of the last message, or the one after it?"),
+               (4, "Does Kafka know which messages have been shipped?")]),
+    repeated=Value("the set of offsets that are shipped again", {5, 6, 7},
+                   "Where does the successor start, and what had been shipped from there on?"),
+    committed_early=Value("the committed offset if each commit comes first", 10,
+                          "Which batch had the consumer begun to ship?",
+                          [(9, "Is the committed offset the last message of the batch or the next one to read?")]),
+    lost=Value("the set of offsets that are then never shipped", {8, 9},
+               "What lies between the last shipped message and the successor's start?"),
+)
+
 # %% [markdown] name="twice-notes-limit" tags=["notes"]
 # #### Why no ordering of the steps is enough
 #
@@ -491,6 +525,38 @@ dslab.judge_count("count-once", count_orders, "again", seed=11, then=[
 #
 # ![](once.svg)
 
+# %% [markdown] name="twice-problem-paused" tags=["problem"]
+# **Problem 3 (5 marks).** A consumer reads $d$ and compares it with the offset. Then, in one atomic step, it increments
+# a count and sets $d$. The team argues that no two consumers can interfere, since Kafka assigns each partition to one
+# member and also refuses commits from any member that it has removed. Judge this design and repair it.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - c1 gets offset 4, reads $d = 4$, and pauses. After a rebalance, c2 counts offsets 4 and 5, so $d = 6$. **(1)**
+# - c1 wakes up, counts offset 4 again, and sets $d$ back to 5. **(1)**
+# - Kafka refuses c1's commit, but the database has already changed. **(1)**
+# - Have the atomic step itself compare the offset with $d$ and do nothing if the offset is lower. **(1)**
+# - Then $d$ never decreases, and step 1 holds for any number of consumers. c1's late step has no effect. **(1)**
+#
+# </details>
+
+# %% name="twice-problem-paused-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    intro="Try this run: c1 gets offset 4, reads $d = 4$, and pauses. After a rebalance, c2 handles offsets 4 and 5. "
+          "Then c1 wakes up and continues.",
+    counted=Value("how many times offset 4 is counted", 2, "What is c1's next step when it wakes up?",
+                  [(1, "Does c1 talk to Kafka, or read d again, before it writes to the database?")]),
+    d=Value("the value of d at the end", 5, "Who writes d last, and for which offset?",
+            [(6, "Does anything in the atomic step keep d from decreasing?"),
+             (7, "Is d incremented, or set from the message's offset?")]),
+    repair=Choice("the repair", "Compare the offset with $d$ inside the atomic step.",
+                  {"Read and compare $d$ again just before the atomic step.": "What if c1 pauses after that read?",
+                   "Check that the partition is still assigned, and then write.": "How long does that stay true?",
+                   "Commit first, and write only if Kafka accepts the commit.": "What if c1 crashes in between?"}),
+)
+
 # %% [markdown] name="twice-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -539,24 +605,26 @@ dslab.judge_count("count-once", count_orders, "again", seed=11, then=[
 # The client also sends heartbeats in the background, so they continue even if the program hangs. For this reason, a
 # member is also removed from its group if it does not call `poll` for five minutes (`max.poll.interval.ms`).
 
-# %% [markdown] name="twice-problem-batches" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A partition contains offsets 0 to 11. A consumer takes five messages at a time, ships them in
-# order, and then commits synchronously. It crashes just after shipping offset 7. What are the committed offset and the
-# lag? Which messages does its successor repeat? Answer the same questions for a consumer that commits each batch before
-# shipping it, and name the messages that are lost.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The committed offset is 5, and the lag is $12 - 5 = 7$. **(1)**
-# - The successor ships 5, 6 and 7 again. **(1)**
-# - If the commit comes first, the committed offset is 10, and the lag is 2. **(1)**
-# - Nothing is repeated, but 8 and 9 are never shipped. **(1)**
-#
-# </details>
+# %% name="twice-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R2",
+    "Without R2, the consumer keeps a single $d$ for two partitions. It counts offsets 0 to 2 of one partition, and "
+    "then receives offset 0 of the other. Consider that second partition.",
+    Line("step 1", "No message takes effect twice.", "unjustified",
+         "The step cites R2, but the shared number never decreases either, so it still keeps out every repetition."),
+    Line("step 2", "No committed offset is higher than `d`.", "true",
+         "The consumer commits 1 for this partition, while `d` is 3."),
+    Line("step 3", "When a message arrives, all earlier ones are below `d`.", "true",
+         "A number that is too high only makes this easier to satisfy."),
+    Line("step 4", "All messages below `d` have taken effect.", "first",
+         "The other partition has raised `d` to 3, so offset 0 is skipped although it was never counted."),
+)
 
 # %% [markdown] name="twice-problem-addresses" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Each message in a partition sets a customer's address, and the database does not keep a
 # number $d$. A consumer commits only after storing a message, and waits for each commit. Each consumer starts at the
 # latest commit, and no commit from a crashed consumer arrives later. Prove that once the last consumer has read
@@ -572,21 +640,6 @@ dslab.judge_count("count-once", count_orders, "again", seed=11, then=[
 # - From then on, this consumer and all later ones store only higher offsets, none of which belongs to this
 #   customer. **(1)**
 # - Yes. After a crash, the successor may store an older address again before it reaches the newer one. **(1)**
-#
-# </details>
-
-# %% [markdown] name="twice-problem-paused" tags=["problem"]
-# **Problem 3 (5 marks).** A consumer reads $d$ and compares it with the offset. Then, in one atomic step, it increments
-# a count and sets $d$. The team argues that no two consumers can interfere, since Kafka assigns each partition to one
-# member and also refuses commits from any member that it has removed. Judge this design and repair it.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - c1 gets offset 4, reads $d = 4$, and pauses. After a rebalance, c2 counts offsets 4 and 5, so $d = 6$. **(1)**
-# - c1 wakes up, counts offset 4 again, and sets $d$ back to 5. **(1)**
-# - Kafka refuses c1's commit, but the database has already changed. **(1)**
-# - Have the atomic step itself compare the offset with $d$ and do nothing if the offset is lower. **(1)**
-# - Then $d$ never decreases, and step 1 holds for any number of consumers. c1's late step has no effect. **(1)**
 #
 # </details>
 
