@@ -716,14 +716,14 @@ FalseLine(
     "A2",
     "Without A2, a topic has two replicas and $m = 1$. After b2 drops out of the ISR, b1 acknowledges $x$ and crashes. "
     "Elections are clean, and b1 restarts later.",
-    Line("step 1", "When the mark passes `x`, all in-sync replicas have it.", "true",
+    Line("step 1", "When the mark passes $x$, all in-sync replicas have it.", "true",
          "b1 is the only in-sync replica, and it has the message."),
-    Line("step 2", "If any one broker is destroyed at that moment, another has `x`.", "first",
+    Line("step 2", "If any one broker is destroyed at that moment, another has $x$.", "first",
          "Only b1 has it, so the message survives only because b1 keeps its disk. Run `outdated_copy` with "
          "`unclean=False` to see this."),
-    Line("step 3", "When the mark passes `x`, all eligible replicas have it.", "true",
+    Line("step 3", "When the mark passes $x$, all eligible replicas have it.", "true",
          "b2 is no longer eligible, because the mark has advanced without it."),
-    Line("step 6", "Every new leader has `x`.", "true",
+    Line("step 6", "Every new leader has $x$.", "true",
          "The partition has no leader until b1 comes back with its log."),
 )
 

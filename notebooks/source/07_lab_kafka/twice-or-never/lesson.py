@@ -614,12 +614,12 @@ FalseLine(
     "then receives offset 0 of the other. Consider that second partition.",
     Line("step 1", "No message takes effect twice.", "unjustified",
          "The step cites R2, but the shared number never decreases either, so it still keeps out every repetition."),
-    Line("step 2", "No committed offset is higher than `d`.", "true",
-         "The consumer commits 1 for this partition, while `d` is 3."),
-    Line("step 3", "When a message arrives, all earlier ones are below `d`.", "true",
+    Line("step 2", "No committed offset is higher than $d$.", "true",
+         "The consumer commits 1 for this partition, while $d$ is 3."),
+    Line("step 3", "When a message arrives, all earlier ones are below $d$.", "true",
          "A number that is too high only makes this easier to satisfy."),
-    Line("step 4", "All messages below `d` have taken effect.", "first",
-         "The other partition has raised `d` to 3, so offset 0 is skipped although it was never counted."),
+    Line("step 4", "All messages below $d$ have taken effect.", "first",
+         "The other partition has raised $d$ to 3, so offset 0 is skipped although it was never counted."),
 )
 
 # %% [markdown] name="twice-problem-addresses" tags=["problem"]
