@@ -287,6 +287,35 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring"
 # **Departures.** We include the announcement in the algorithm and count its messages. Our code also runs R1 when a
 # client sends a request to a server that knows of no leader.
 
+# %% [markdown] name="election-problem-count" tags=["problem"]
+# **Problem 1 (4 marks).** Five servers have identifiers 3, 5, 1, 4, 2, listed in the direction that messages travel.
+# Nothing fails, and every message takes the same time. How many messages does the election take if all servers start at
+# once? How many does it take if only the server with identifier 1 starts? Include the announcement.
+#
+# ![](five.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - If all servers start, identifiers 3, 1 and 2 are stopped after one message each. **(1)**
+# - Identifier 4 takes three messages, and 5 takes five. With five more for the announcement, the total is 16. **(1)**
+# - If only 1 starts, it is replaced by 4 after one message. After three more, 4 is replaced by 5. **(1)**
+# - Identifier 5 and the announcement take five messages each, so the total is 14. **(1)**
+#
+# </details>
+
+# %% name="election-problem-count-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    all_start=Value("the number of messages if all start", 16, "How far does each identifier travel?",
+                    [(11, "How do the other servers learn who has won?"),
+                     (20, "Does every identifier pass through all the lower servers in this ring?")]),
+    one_starts=Value("the number of messages if only 1 starts", 14,
+                     "Which identifier does each message carry, and where is it replaced?",
+                     [(9, "How do the other servers learn who has won?"),
+                      (10, "How many messages are sent before 5 enters the ring?")]),
+)
+
 # %% [markdown] name="election-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -339,6 +368,41 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring"
 # delayed lower identifier can then cause the server to send its own identifier again, which starts another election
 # with the same winner.
 
+# %% [markdown] name="election-problem-one-starter" tags=["problem"]
+# **Problem 2 (4 marks).** Assume M1 to M4, and suppose that exactly one server starts, and only once. Prove that the
+# election takes at most $3n - 1$ messages. When does it take exactly that many?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Each message triggers at most one new message (R2 to R6), so only one is in transit at any time. **(1)**
+# - After at most $n - 1$ messages, the server with the highest identifier has either started the election or received a
+#   message. **(1)**
+# - Its identifier then takes $n$ messages to come back (steps 5 and 6), and the announcement takes $n$ more. **(1)**
+# - The total is $3n - 1$ if and only if that server's successor is the one that starts. **(1)**
+#
+# </details>
+
+# %% name="election-problem-one-starter-key" tags=["key"]
+from dslab.problems import Choice, Problem, ProofLines
+
+Problem(
+    proof=ProofLines(
+        {"Each message triggers at most one more, so all messages form a single chain.": [],
+         "Within $n - 1$ messages, the chain reaches the highest server, $m$, unless $m$ started it.": [1],
+         "From there, $m$'s identifier takes $n$ messages to come back.": [2],
+         "The announcement that follows takes $n$ messages and ends the chain.": [3],
+         "Adding up the three stages gives at most $3n - 1$ messages.": [2, 3, 4]},
+        {"Each server sends at most one `Election`.":
+             "What does a server do if it has sent its own identifier and then receives a higher one?",
+         "The starter's identifier takes $n$ messages to come back.": "What if the starter is not the highest?"}),
+    worst_case=Choice(
+        "the starter that causes exactly 3n - 1 messages", "the server just after the highest",
+        {"the server just before the highest": "How many messages does it then take to reach the highest?",
+         "the server with the lowest identifier": "Where in the ring may that server be?",
+         "the server with the highest identifier": "How long is the first stage then?"}),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
 # %% [markdown] name="election-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -355,6 +419,23 @@ Lab(ring.steps.passing(pass_on, 5, latency=10, clients=0), title="Your own ring"
 # | R3 | n1 receives the highest identifier but sends its own instead. | step 6 |
 # | R4 | Every identifier is passed on, so 2 and 4 both come back. | step 3 |
 # | R5 | Only n1 starts. n2 drops n1's identifier and sends nothing. | step 4 |
+
+# %% name="election-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R3",
+    "Without R3, a server that receives a higher identifier sends its own instead. Five servers have the identifiers "
+    "1 to 5, in ring order, and only 5 starts.",
+    Line("step 3", "No server passes on an identifier lower than its own.", "true",
+         "Each server sends only its own identifier, and R4 still makes 5 drop the 4 that reaches it."),
+    Line("step 4", "Every server sends an identifier.", "unjustified",
+         "The step cites R3, but each server still sends something: its own identifier."),
+    Line("step 6", "The highest identifier comes back to its owner.", "first",
+         "The very next server replaces 5 with 1. Switch off R3 in the lab below to see this."),
+    Line("Theorem 2.1.2", "The highest server becomes the leader, and every server learns this.", "later",
+         "Nobody is elected, but the theorem rests on a step that has already failed."),
+)
 
 # %% [markdown] name="election-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -395,39 +476,9 @@ show_without(ring.theory.PROOF, "M2")
 # ZooKeeper's servers also need a majority. They prefer the server with the most recent data, so that the new leader has
 # all acknowledged changes, and use the highest identifier only to break ties.
 
-# %% [markdown] name="election-problem-count" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Five servers have identifiers 3, 5, 1, 4, 2, listed in the direction that messages travel.
-# Nothing fails, and every message takes the same time. How many messages does the election take if all servers start at
-# once? How many does it take if only the server with identifier 1 starts? Include the announcement.
-#
-# ![](five.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - If all servers start, identifiers 3, 1 and 2 are stopped after one message each. **(1)**
-# - Identifier 4 takes three messages, and 5 takes five. With five more for the announcement, the total is 16. **(1)**
-# - If only 1 starts, it is replaced by 4 after one message. After three more, 4 is replaced by 5. **(1)**
-# - Identifier 5 and the announcement take five messages each, so the total is 14. **(1)**
-#
-# </details>
-
-# %% [markdown] name="election-problem-one-starter" tags=["problem"]
-# **Problem 2 (4 marks).** Assume M1 to M4, and suppose that exactly one server starts, and only once. Prove that the
-# election takes at most $3n - 1$ messages. When does it take exactly that many?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Each message triggers at most one new message (R2 to R6), so only one is in transit at any time. **(1)**
-# - After at most $n - 1$ messages, the server with the highest identifier has either started the election or received a
-#   message. **(1)**
-# - Its identifier then takes $n$ messages to come back (steps 5 and 6), and the announcement takes $n$ more. **(1)**
-# - The total is $3n - 1$ if and only if that server's successor is the one that starts. **(1)**
-#
-# </details>
-
 # %% [markdown] name="election-problem-random" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (4 marks).** Five servers in a ring each draw a random identifier from 0 to 100. Their programmer claims:
 # "Duplicate identifiers are rare, and they cause harm only if they are the highest." Judge both claims and propose a
 # fix.
@@ -469,8 +520,105 @@ show_without(ring.theory.PROOF, "M2")
 #
 # </details>
 
+# %% [markdown] name="election-problem-measure" tags=["problem"]
+# **Problem 5 (4 marks).** Measure it yourself. Proposition 2.1.1 covers the worst ring, but what does a typical one
+# cost? For $n$ = 4, 8, 16 and 32, simulate 20 rings with the identifiers in random order, and average the number of
+# messages, including the announcement. All servers start at once, and every message takes 10 ms. Plot the messages per
+# server against $n$, on a logarithmic $n$ axis. How does the total grow, and why?
+#
+# <details><summary>Solution and marks</summary>
+#
+# ```python
+# import random
+#
+# import matplotlib.pyplot as plt
+#
+# from dslab import problems, simulate
+# from dslab.protocols import ring
+#
+# def count_messages(n):
+#     numbers = random.sample(range(1, n + 1), n)
+#     system = ring.cluster(n, numbers=numbers, latency=10, clients=0)
+#     return len(simulate(system, seed=1, until=1000).messages)
+#
+# random.seed(1)
+# sizes = [4, 8, 16, 32]
+# averages = [sum(count_messages(n) for _ in range(20)) / 20 for n in sizes]
+#
+# plt.plot(sizes, [total / n for n, total in zip(sizes, averages)], "o-")
+# plt.xscale("log", base=2)
+# plt.xlabel("servers")
+# plt.ylabel("messages per server")
+# plt.show()
+#
+# problems.check("election-problem-measure", averages=averages, growth="n log n")
+# ```
+#
+# - The averages are about 12, 30, 70 and 162 messages. **(1)**
+# - The plot is close to a straight line: doubling $n$ adds about 0.7 messages per server. **(1)**
+# - The total therefore grows like $n \log n$, far more slowly than the worst case. **(1)**
+# - An identifier is sent a $k$-th time only if it is the highest of $k$ consecutive ones, which has probability $1/k$.
+#   On average, it thus takes $1 + 1/2 + \dots + 1/n$ messages, which grows like $\ln n$. **(1)**
+#
+# </details>
+
+# %% name="election-problem-measure-key" tags=["key"]
+from random import Random
+
+from dslab import simulate
+from dslab.problems import Choice, Judged, Problem
+from dslab.protocols import ring
+
+SIZES = [4, 8, 16, 32]
+RINGS = 20
+TOLERANCE = 0.15  # about six standard deviations of an average over 20 rings
+
+def measure():
+    random = Random(1)
+
+    def count_messages(n):
+        system = ring.cluster(n, numbers=random.sample(range(1, n + 1), n), latency=10, clients=0)
+        return len(simulate(system, seed=1, until=1000).messages)
+
+    return [sum(count_messages(n) for _ in range(RINGS)) / RINGS for n in SIZES]
+
+def judge(averages):
+    for n, average in zip(SIZES, averages, strict=True):
+        expected = n + sum(n / k for k in range(1, n + 1))  # the simulator's average over all orders
+        if average < (1 - TOLERANCE) * expected:
+            return f"For {n} servers, {average:g} is too low. Do you count all messages of 20 shuffled rings?"
+        if average > (1 + TOLERANCE) * expected:
+            return f"For {n} servers, {average:g} is too high. Do you average over 20 shuffled rings?"
+    return None
+
+Problem(
+    starter='''
+        import random
+
+        import matplotlib.pyplot as plt
+
+        from dslab import simulate
+        from dslab.protocols import ring
+
+        def count_messages(n):
+            """Return the number of messages in one election among n servers in random order."""
+            # ring.cluster(3, numbers=[2, 3, 1], latency=10, clients=0) is a system in which all start.
+            # simulate(system, seed=1, until=1000).messages lists the messages of a run.
+            raise NotImplementedError
+
+        # Compute the four averages, and draw them with plt.plot and plt.xscale("log").
+    ''',
+    averages=Judged("the average totals for 4, 8, 16 and 32 servers, as a list", measure, judge,
+                    [([11, 23, 47, 95], "too low"), ([8.3, 21.7, 54.1, 129.9], "too low"),
+                     ([14, 44, 152, 560], "too high")]),
+    growth=Choice("how the total grows", "n log n",
+                  {"n": "Would the messages per server then increase?",
+                   "log n": "Does your plot show the total, or the messages per server?",
+                   "n squared": "Do the messages per server double when n doubles?"}),
+)
+
 # %% [markdown] name="election-problem-timer" tags=["problem", "solution"]
-# **Problem 5 (5 marks): An election among three servers.** Three servers have identifiers 1, 2 and 3, and one of them
+# **Problem 6 (5 marks): An election among three servers.** Three servers have identifiers 1, 2 and 3, and one of them
 # starts an election. When a server starts the election or first receives an identifier, it sends its own to the other
 # two. It then waits for a time $T$ and elects the highest identifier it knows. Messages take at most 10 ms, steps take
 # no time, clocks are exact, and nothing fails.

@@ -295,6 +295,77 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 #
 # ![](size.svg)
 
+# %% [markdown] name="liars-problem-sizes" tags=["problem"]
+# **Problem 1 (4 marks).** A service has nine servers. How many Byzantine servers can it tolerate? For that $f$, give
+# every quorum size that ensures both safety and liveness. Why is the well-known size $2f + 1$ wrong here? How many
+# matching replies does a client need?
+#
+# ![](nine.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - It tolerates $f = 2$, since $9 > 3f$ fails for $f = 3$. **(1)**
+# - Safety requires $2q - 9 > 2$ and liveness requires $q \le 7$, so the possible sizes are 6 and 7. **(1)**
+# - Two quorums of five may share just one server, which may be Byzantine. The size $2f + 1$ is safe only for
+#   $n \le 3f + 1$. **(1)**
+# - The client needs $f + 1 = 3$ matching replies. **(1)**
+#
+# </details>
+
+# %% name="liars-problem-sizes-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    f=Value("the most Byzantine servers that it tolerates", 2, "Which bound does Proposition 2.5.1 set?",
+            [(3, "Is the inequality in Proposition 2.5.1 strict?"),
+             (4, "Is a correct majority enough when servers can lie?")]),
+    sizes=Value("every suitable quorum size, as a list", {6, 7},
+                "Which lower bound does safety set, and which upper bound does liveness set?",
+                [({5, 6, 7}, "Must two quorums of the smallest of these sizes share a correct server?"),
+                 ({6, 7, 8, 9}, "What if the Byzantine servers stay silent?")]),
+    overlap=Value("the fewest servers that two quorums of size 2f + 1 share", 1,
+                  "How many places do two such quorums have, and how many servers are there to fill them?"),
+    replies=Value("the matching replies that a client needs", 3, "How many matching replies could all be lies?",
+                  [(5, "Does the client need a correct majority of the replies, or just one correct server?")]),
+)
+
+# %% [markdown] name="liars-problem-mixed" tags=["problem"]
+# **Problem 2 (4 marks).** Up to $f$ servers are Byzantine, and up to $c$ others may crash but never lie. The remaining
+# servers must form a quorum on their own, and any two quorums must share a server that does not lie. Prove that a
+# suitable quorum size exists if and only if $n > 3f + 2c$.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - A server that only crashes never names two requests, so safety still requires $2q - n > f$. **(1)**
+# - Up to $f + c$ servers may be silent, so liveness requires $q \le n - f - c$. **(1)**
+# - Combining the two gives $n + f < 2n - 2f - 2c$, and hence $n > 3f + 2c$. **(1)**
+# - Conversely, if this holds, $q = n - f - c$ meets both requirements. **(1)**
+#
+# For example, with $n = 12$, $f = 1$ and $c = 2$, the suitable sizes are 7, 8 and 9.
+#
+# </details>
+
+# %% name="liars-problem-mixed-key" tags=["key"]
+from dslab.problems import Problem, ProofLines, Value
+
+Problem(
+    proof=ProofLines(
+        {"Two quorums must share a server that does not lie, so safety means $2q - n > f$.": [],
+         "Any faulty server may be silent, so liveness means $q \\le n - f - c$.": [],
+         "A size that meets both bounds satisfies $n + f < 2q \\le 2n - 2f - 2c$.": [1, 2],
+         "Comparing the two ends of this chain gives $n > 3f + 2c$.": [3],
+         "If $n > 3f + 2c$, then $q = n - f - c$ meets both bounds.": [1, 2]},
+        {"A shared server may also crash, so safety means $2q - n > f + c$.":
+             "Can a server that only crashes name two different requests?",
+         "Only Byzantine servers withhold messages, so liveness means $q \\le n - f$.":
+             "Can a quorum count on a server that has crashed?"}),
+    sizes=Value("every suitable size for n = 12, f = 1 and c = 2, as a list", {7, 8, 9},
+                "What do your two bounds give for these numbers?",
+                [({8, 9}, "Must the server that two quorums share also stay up?"),
+                 ({7, 8, 9, 10, 11}, "How many servers may be silent?")]),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
 # %% [markdown] name="liars-notes-algorithm" tags=["notes", "algorithm"] code=["protocols/pbft/protocol.py", "protocols/pbft/requests.py", "protocols/pbft/client.py"]
 # #### Algorithm: PBFT within a view
 #
@@ -377,10 +448,6 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # 4. All three servers repeat the rounds for number 1, because n4 needs a quorum for it, but n2 and n3 do not execute
 #    `x=1` again.
 #
-# If certificates for the same number disagree, the higher view wins, just as the higher ballot does in Paxos. If only
-# numbers 1 and 3 have certificates, the gap would block number 3, so number 2 is filled with a null request, which does
-# nothing.
-#
 # #### Why two rounds are not enough
 #
 # Suppose that a server executed a request as soon as it was prepared, without waiting for `Commit` (R10).
@@ -439,6 +506,35 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # **Departures.** The paper (§4) uses n = 3f + 1 and q = 2f + 1, and resends fewer messages. It does not specify which
 # request the timer waits for next. Our code does not check signatures, so a simulated Byzantine server must not be told
 # to forge one (M4).
+
+# %% [markdown] name="liars-question-new-view" tags=["notes"]
+# **Question.** The primary of view 2 has a quorum of reports. One holds certificates from view 0, for `x=1` as number 1
+# and `z=3` as number 3. Another holds one from view 1, for `y=2` as number 1. There are no others. What does the primary
+# propose for numbers 1 to 3?
+#
+# <details><summary>Answer</summary>
+#
+# It proposes `y=2`, the null request and `z=3` (R16). If certificates for the same number disagree, the higher view
+# wins, just as the higher ballot does in Paxos. A gap would block number 3, so number 2 is filled with a null request,
+# which does nothing.
+#
+# </details>
+
+# %% name="liars-question-new-view-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    first=Choice("number 1", "y=2",
+                 {"x=1": "Which certificate wins when two disagree?",
+                  "z=3": "For which number is its certificate?",
+                  "null": "Could one of the certified requests have been executed?"}),
+    second=Choice("number 2", "null",
+                  dict.fromkeys(["x=1", "y=2", "z=3"], "Does any report hold a certificate for this number?")),
+    third=Choice("number 3", "z=3",
+                 {**dict.fromkeys(["x=1", "y=2"], "For which number is its certificate?"),
+                  "null": "Are views compared per number, or for whole reports?"}),
+    afterwards="Now compare your reasons with the answer.",
+)
 
 # %% [markdown] name="liars-notes-together" tags=["notes"]
 # #### What these rules leave out
@@ -543,6 +639,24 @@ for waits_for, client in [("one reply", pbft.variants.BelievesFirst), ("two equa
 # | R13 | The primary crashes after `x=1` has been executed, and the reports omit all certificates. | step 4 |
 # | R17 | The new primary, n2, is Byzantine and drops `x=1`. No server checks this against the reports. | step 6 |
 
+# %% name="liars-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R17",
+    "Without R17's last check, backups take the proposals in `NewView` on trust. After `x=1` has been executed as "
+    "number 1, the Byzantine server n2 becomes primary. It collects a quorum of genuine reports, but assigns number 1 "
+    "to `y=2`.",
+    Line("Lemma 2.5.2", "For one number and view, only one request has certificates.", "unjustified",
+         "The lemma cites R17, but the two requests are certified in different views."),
+    Line("step 4", "Some report holds a certificate from the executing view or a higher one.", "true",
+         "The correct servers still report their certificates (R13)."),
+    Line("step 5", "The reported certificate with the highest view names the executed request.", "unjustified",
+         "The step cites R17, but the reports are genuine, and their certificates name the right request."),
+    Line("step 6", "In the new view, correct servers accept the executed request under its number.", "first",
+         "The backups accept a proposal that the reports do not support. Switch off R17 in the lab below to see this."),
+)
+
 # %% [markdown] name="liars-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
 # to see how PBFT survives the same faults. With M1 on, only n1 lies. In the lab's table of phases, choose number 1.
@@ -573,40 +687,9 @@ show_without(pbft.theory.PROOF, "R10")
 # Most systems within a single company tolerate only crashes. Their servers run the same code, so one bug or attack
 # could affect more than $f$ of them.
 
-# %% [markdown] name="liars-problem-sizes" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A service has nine servers. How many Byzantine servers can it tolerate? For that $f$, give
-# every quorum size that ensures both safety and liveness. Why is the well-known size $2f + 1$ wrong here? How many
-# matching replies does a client need?
-#
-# ![](nine.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It tolerates $f = 2$, since $9 > 3f$ fails for $f = 3$. **(1)**
-# - Safety requires $2q - 9 > 2$ and liveness requires $q \le 7$, so the possible sizes are 6 and 7. **(1)**
-# - Two quorums of five may share just one server, which may be Byzantine. The size $2f + 1$ is safe only for
-#   $n \le 3f + 1$. **(1)**
-# - The client needs $f + 1 = 3$ matching replies. **(1)**
-#
-# </details>
-
-# %% [markdown] name="liars-problem-mixed" tags=["problem"]
-# **Problem 2 (4 marks).** Up to $f$ servers are Byzantine, and up to $c$ others may crash but never lie. The remaining
-# servers must form a quorum on their own, and any two quorums must share a server that does not lie. Prove that a
-# suitable quorum size exists if and only if $n > 3f + 2c$.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - A server that only crashes never names two requests, so safety still requires $2q - n > f$. **(1)**
-# - Up to $f + c$ servers may be silent, so liveness requires $q \le n - f - c$. **(1)**
-# - Combining the two gives $n + f < 2n - 2f - 2c$, and hence $n > 3f + 2c$. **(1)**
-# - Conversely, if this holds, $q = n - f - c$ meets both requirements. **(1)**
-#
-# </details>
-
 # %% [markdown] name="liars-problem-weak" tags=["problem"]
+# #### More problems
+#
 # **Problem 3 (5 marks).** Four servers run PBFT with $f = 1$. A designer proposes that a prepared server execute a
 # request after only two `Commit` messages, including its own: "One of the two is correct, and that is enough for a
 # client, too." Give a run that violates Theorem 2.5.1. Which step fails, and why is the client's rule still right?

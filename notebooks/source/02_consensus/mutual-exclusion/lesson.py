@@ -264,6 +264,43 @@ Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), unt
 # version, sending a reply does not advance the clock. Some texts assume that links preserve message order, but our
 # proofs do not need this.
 
+# %% [markdown] name="mutex-problem-trace" tags=["problem"]
+# **Problem 1 (5 marks).** Four servers run Ricart–Agrawala. While n4 holds the lock, the others make the concurrent
+# requests (9, n1), (7, n2) and (7, n3), all of which arrive before n4 leaves. Which requests does each server defer? In
+# what order do the three enter, and how many messages do their entries cost? If a message takes 10 ms and each holder
+# stays for 40 ms, how long after n4's exit does the last one enter? Assume that only deferred replies are outstanding
+# when n4 leaves.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - n4 holds the lock, so it defers all three. **(1)**
+# - n2 defers n1's and n3's requests, n3 defers n1's, and n1 defers none. **(1)**
+# - They enter in the order n2, n3, n1. **(1)**
+# - Each entry costs three requests and three replies, for a total of 18 messages. **(1)**
+# - Three synchronisation delays and two critical sections take 3 × 10 + 2 × 40 = 110 ms. **(1)**
+#
+# </details>
+
+# %% name="mutex-problem-trace-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    deferred=Value("how many requests n1, n2, n3 and n4 defer, as a list", [0, 2, 1, 3],
+                   "For each server, which of the other requests must wait under R3?",
+                   [([2, 0, 1, 3], "Does a waiting server defer the smaller requests or the larger ones?"),
+                    ([0, 1, 1, 3], "What decides between two requests with the same timestamp?")]),
+    order=Value("the names of the three in order of entry, as a list", ["n2", "n3", "n1"],
+                "Which server has all its replies once n4 has left?",
+                [(["n1", "n2", "n3"], "Which is compared first, the timestamp or the name?")]),
+    messages=Value("the messages for the three entries", 18, "Which messages does one entry need?",
+                   [(6, "Is that for one entry or for all three?"),
+                    (27, "Does leaving need any message besides the deferred replies?")]),
+    last_entry=Value("the time from n4's exit to the last entry, in ms", 110,
+                     "How many handovers and critical sections come before that entry?",
+                     [(150, "Does the last server's own stay count?"),
+                      (140, "How many messages, one after another, does a handover take?")]),
+)
+
 # %% [markdown] name="mutex-notes-theorem" tags=["notes"]
 # #### Safety, ordering and liveness
 #
@@ -327,6 +364,23 @@ Lab(mutual_exclusion.cluster(3, starts=(10, 10, None), orders=("AB", "BA")), unt
 # | R2 | Clocks ignore messages. n1 replies to (1, n2) and then sends request (1, n1). Both enter. | Lemma 2.7.1 |
 # | R3 | Names do not break ties, so both reply and both enter. | Lemma 2.7.1 |
 # | R5 | A majority suffices. n3 replies to both, and both enter. | step 1 |
+
+# %% name="mutex-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R5",
+    "Without R5, a server enters once a majority, counting itself, agrees. n1 and n2 make the requests (1, n1) and "
+    "(1, n2) at the same time, and n3 is idle.",
+    Line("step 1", "The server with the larger request enters only after its rival has replied.", "first",
+         "n3's reply gives n2 a majority, so n2 enters without n1's. Switch off R5 in the lab below to see this."),
+    Line("step 3", "The server with the smaller request withholds its reply until it has left.", "true",
+         "n1 still defers n2's request (R3), but that no longer stops n2."),
+    Line("Theorem 2.7.1", "At most one server holds the lock at a time.", "later",
+         "Both servers do enter, but the theorem rests on a step that has already failed."),
+    Line("step 8", "A request whose replies all arrive is granted.", "unjustified",
+         "The step cites R5, but a server that needs fewer replies still enters."),
+)
 
 # %% [markdown] name="mutex-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -454,33 +508,52 @@ show_without(mutual_exclusion.theory.PROOF, "R2")
 # To avoid starvation, an aborted transaction restarts with its original timestamp. As older transactions finish, it
 # becomes the oldest, and neither scheme aborts the oldest. The drawback of both schemes is that they may abort a
 # transaction even though no deadlock would have formed.
+
+# %% [markdown] name="mutex-problem-deadlock" tags=["problem"]
+# **Problem 5 (5 marks).** Transactions T, U and V have timestamps 1, 2 and 3, and hold locks A, B and C respectively,
+# on three servers. Now T requests B, then U requests C, and then V requests A. Give the wait-for graph and the probes
+# in a search started by V. What happens instead under wait-die, and under wound-wait? Why does a restarted transaction
+# keep its timestamp?
 #
+# <details><summary>Solution and marks</summary>
+#
+# - The graph is the cycle T → U → V → T. Each server sees only one edge. **(1)**
+# - The probes are (V, V, T), (V, T, U) and (V, U, V). The last one returns to V, revealing the deadlock. **(1)**
+# - Under wait-die, T and U wait for younger holders, and V dies. U acquires C and finishes, and then T
+#   finishes. **(1)**
+# - Under wound-wait, T wounds U and acquires B before U requests C. V waits for the older T. **(1)**
+# - With a new timestamp, it would be the youngest again and could be aborted every time, which is starvation. **(1)**
+#
+# </details>
+
+# %% name="mutex-problem-deadlock-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    waits_for=Value("whom T, U and V wait for, as a list", ["U", "V", "T"], "Who holds the lock that each requests?",
+                    [(["V", "T", "U"], "Does an edge start at the waiter or at the holder?")]),
+    probes=Value('the probes in order, as a list with items like "XYZ"', ["VVT", "VTU", "VUV"],
+                 "Who is the initiator, the sender and the receiver of each probe?",
+                 [(["VVT", "TTU", "UUV"], "Does forwarding a probe change its initiator?"),
+                  (["VVT", "VTU"], "How does V learn of the cycle?")],
+                 also=[[("V", "V", "T"), ("V", "T", "U"), ("V", "U", "V")]]),
+    wait_die=Choice("who aborts first under wait-die", "V",
+                    dict.fromkeys("TU", "Is that transaction older or younger than the holder that it asks?")),
+    wound_wait=Choice("who aborts first under wound-wait", "U",
+                      {"T": "Does either scheme abort the oldest transaction?",
+                       "V": "What happens at the very first request?"}),
+)
+
+# %% [markdown] name="mutex-notes-real" tags=["notes"]
 # #### In real systems
 #
 # Google's Chubby is a central lock whose coordinator is replicated using Paxos, so that a single crash does not stop
 # the service. Part 4.2 shows what to do when the holder of such a lock fails. Among databases, Citus lets deadlocks
 # happen and detects them in a merged graph, whereas Spanner prevents them with wound-wait.
 
-# %% [markdown] name="mutex-problem-trace" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Four servers run Ricart–Agrawala. While n4 holds the lock, the others make the concurrent
-# requests (9, n1), (7, n2) and (7, n3), all of which arrive before n4 leaves. Which requests does each server defer? In
-# what order do the three enter, and how many messages do their entries cost? If a message takes 10 ms and each holder
-# stays for 40 ms, how long after n4's exit does the last one enter? Assume that only deferred replies are outstanding
-# when n4 leaves.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - n4 holds the lock, so it defers all three. **(1)**
-# - n2 defers n1's and n3's requests, n3 defers n1's, and n1 defers none. **(1)**
-# - They enter in the order n2, n3, n1. **(1)**
-# - Each entry costs three requests and three replies, for a total of 18 messages. **(1)**
-# - Three synchronisation delays and two critical sections take 3 × 10 + 2 × 40 = 110 ms. **(1)**
-#
-# </details>
-
 # %% [markdown] name="mutex-problem-central" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Write pseudocode for the coordinator of a central lock and for a server in a token ring.
 # Assume M1 to M3 and a single lock. Which algorithm needs fewer messages when everybody always wants the lock, and
 # which when requests are rare?
@@ -541,23 +614,6 @@ show_without(mutual_exclusion.theory.PROOF, "R2")
 # - A reply is not exclusive: an idle server replies to every requester, so the overlap excludes nobody. **(1)**
 # - Its message count grows with $\sqrt{n}$ rather than $n$. Alternatively, a request needs no reply from a crashed
 #   server outside its set. **(1)**
-#
-# </details>
-
-# %% [markdown] name="mutex-problem-deadlock" tags=["problem"]
-# **Problem 5 (5 marks).** Transactions T, U and V have timestamps 1, 2 and 3, and hold locks A, B and C respectively,
-# on three servers. Now T requests B, then U requests C, and then V requests A. Give the wait-for graph and the probes
-# in a search started by V. What happens instead under wait-die, and under wound-wait? Why does a restarted transaction
-# keep its timestamp?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The graph is the cycle T → U → V → T. Each server sees only one edge. **(1)**
-# - The probes are (V, V, T), (V, T, U) and (V, U, V). The last one returns to V, revealing the deadlock. **(1)**
-# - Under wait-die, T and U wait for younger holders, and V dies. U acquires C and finishes, and then T
-#   finishes. **(1)**
-# - Under wound-wait, T wounds U and acquires B before U requests C. V waits for the older T. **(1)**
-# - With a new timestamp, it would be the youngest again and could be aborted every time, which is starvation. **(1)**
 #
 # </details>
 

@@ -258,8 +258,33 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 # 2. p2 therefore proposes its own value, w, which is chosen when a2 and a3 accept it.
 # 3. a2 accepts the delayed v. Now a1 and a2 have both accepted v under 1.p1, so v is chosen too.
 #
-# In Paxos, a2 rejects the delayed v (R7). A `Promise` thus serves two purposes: it reports what the acceptor has
-# accepted under a lower ballot, and it prevents the acceptor from accepting a lower ballot after making that report.
+# A `Promise` thus serves two purposes: it reports what the acceptor has accepted under a lower ballot, and it prevents
+# the acceptor from accepting a lower ballot after making that report.
+
+# %% [markdown] name="paxos-question-promise" tags=["notes"]
+# **Question.** Now let a2 keep its promise, and let the delayed `Accept` arrive just after a2 has promised 1.p2. Which
+# acceptors ever accept v, and which value is chosen? Which is chosen if that `Accept` arrives before p2's `Prepare`?
+#
+# <details><summary>Answer</summary>
+#
+# After its promise, a2 rejects the delayed v (R7), so only a1 accepts v, and w is chosen. If the `Accept` arrives first,
+# v is chosen. a2 then reports v, so p2 proposes it too.
+#
+# </details>
+
+# %% name="paxos-question-promise-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    accept_v=Value("the acceptors that accept v if it arrives after, as a list of names", {"a1"},
+                   "Which acceptors can p1 reach, and what has each promised?",
+                   [({"a1", "a2"}, "What has a2 promised not to do?")]),
+    after=Choice("the value chosen if it arrives after", "w",
+                 {"v": "Does a majority accept v?", "neither": "Has any acceptor a reason to reject 1.p2?"}),
+    before=Choice("the value chosen if it arrives before", "v",
+                  {"w": "What does a2's promise report now?", "neither": "How many acceptors accept 1.p1 now?"}),
+    afterwards="Now compare your reasons with the answer.",
+)
 
 # %% [markdown] name="paxos-notes-model" tags=["notes"]
 # #### System model
@@ -361,6 +386,40 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 # replies itself, whereas the paper gives this job to a designated learner. Finally, random timers take the place of an
 # elected proposer.
 
+# %% [markdown] name="paxos-problem-reports" tags=["problem"]
+# **Problem 1 (4 marks).** Of five acceptors, a1 and a2 have accepted v under 1.p1, and a3 has accepted w under 1.p2.
+# Nothing else has been accepted, and no messages are in transit. Has a value been chosen? Now p3, which wants x, uses
+# ballot 1.p3. Which value does it propose if its promises come from a1, a2 and a3? What if they come from a1, a4 and
+# a5? Can it propose x?
+#
+# ![](reports.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - No value has been chosen, because no proposal has been accepted by three acceptors. **(1)**
+# - With a1, a2 and a3, it proposes w, since 1.p2 is the highest ballot. How often a value is reported is
+#   irrelevant. **(1)**
+# - With a1, a4 and a5, it proposes v, the only value reported. **(1)**
+# - It cannot propose x. Only two acceptors have nothing to report, so every majority reports a value. **(1)**
+#
+# </details>
+
+# %% name="paxos-problem-reports-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    chosen=Choice("the value chosen so far", "neither",
+                  {"v": "How many of the five acceptors form a majority?",
+                   "w": "Does the highest ballot make a value chosen, however few have accepted it?"}),
+    first=Choice("the proposal after a1, a2 and a3", "w",
+                 {"v": "Does it matter how often a value is reported?", "x": "When may a proposer use its own value?"}),
+    second=Choice("the proposal after a1, a4 and a5", "v",
+                  {"w": "Which of these three acceptors could tell p3 about w?",
+                   "x": "Can p3 tell from these promises that no value has been chosen?"}),
+    can_propose_x=Value("whether p3 can propose x: True or False", False,
+                        "How many acceptors have nothing to report, and how many promises does p3 need?"),
+)
+
 # %% [markdown] name="paxos-notes-reasons" tags=["notes"]
 # #### When an attempt fails
 #
@@ -437,6 +496,61 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 # majority accepted the proposer's value, because a ballot has only one value (Lemma 2.2.1). A learner merely copies a
 # proposer's decision (R9). Thus every decided value is chosen, and at most one value is chosen (Theorem 2.2.1). ∎
 
+# %% [markdown] name="paxos-problem-record" tags=["problem"]
+# **Problem 3 (5 marks).** A programmer writes an acceptor that records only the highest ballot it has promised and
+# rejects lower ones. Accepting a proposal does not update this record: "Every `Accept` follows its `Prepare` anyway."
+# The acceptor still reports what it last accepted. Give a run with three acceptors in which two values are chosen.
+# Which line of the proof of Theorem 2.2.1 fails first?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - p1 gets promises for 1.p1 and proposes v. Its proposal to a3 is delayed, and the other two copies are lost. **(1)**
+# - p2 gets promises for 1.p2 from a1 and a2, but its `Prepare` to a3 is lost. a2 and a3 accept w, so w is
+#   chosen. **(1)**
+# - Having never promised 1.p2, a3 now accepts the delayed v under 1.p1. **(1)**
+# - p1 gets promises for 2.p1 from a1 and a3. Since only v is reported, p1 proposes v, and both accept it. **(1)**
+# - Lemma 2.2.2 fails when a3 accepts 1.p1 after 1.p2. The acceptor violates R7. **(1)**
+#
+# Lamport's own acceptor does not raise its promise either, yet it is safe. Problem 4 asks why.
+#
+# </details>
+
+# %% name="paxos-problem-record-key" tags=["key"]
+from dslab import at
+from dslab.problems import Choice, Problem, Run
+from dslab.protocols import paxos
+
+class RecordsOnlyPromises(paxos.Acceptor):
+    """Accepts a proposal without raising `promised`."""
+
+    def on_accept(self, sender, m):
+        promised = self.promised
+        super().on_accept(sender, m)
+        self.promised = promised
+
+given = [at(1, "cut", source="p1", target="a2"), at(10, "timeout", node="p1", timer="propose"),
+         at(25, "drop_next", "p1", "a1"), at(60, "timeout", node="p2", timer="propose"),
+         at(160, "timeout", node="p1", timer="propose")]
+late_accept = at(25, "delay_next", "p1", "a3", 100)
+missed_prepare = at(55, "drop_next", "p2", "a3")
+missed_accept = at(75, "drop_next", "p2", "a1")
+
+Problem(
+    intro="In the lab, p1 tries twice, and p2 once in between. p1 cannot reach a2, and its first `Accept` to a1 is "
+          "lost. Drop or delay further messages until two values are chosen.",
+    run=Run(lambda: paxos.cases.stage(acceptor=RecordsOnlyPromises), paxos.cases.stage,
+            [late_accept, missed_prepare, missed_accept],
+            "How can an acceptor accept w without having promised its ballot, and what may it accept afterwards? "
+            "Does anybody then report w to p1?",
+            given=given, mistakes=[([late_accept, missed_accept], "break no property")],
+            lab={"start": 35, "until": 240, "title": "Accepting leaves the record unchanged"}),
+    line=Choice("the first false line", "Lemma 2.2.2",
+                {"Lemma 2.2.1": "Does any ballot carry two values in your run?",
+                 "step 2": "Do the two majorities still have an acceptor in common?",
+                 "step 4": "That step fails too, but which earlier result does it rely on?",
+                 "step 7": "Does the proposer ignore a report, or is it misled by one?"}),
+)
+
 # %% [markdown] name="paxos-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -450,6 +564,23 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 # | R4 | p2 waits for only one promise and gets it from a3, which has not accepted v. | step 2 |
 # | R5 | a2 reports v, but p2 proposes w. | step 7 |
 # | R7 | a2 has promised 1.p2 but accepts a late proposal with ballot 1.p1. | Lemma 2.2.2 |
+
+# %% name="paxos-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "Without M2, a2 promises 1.p2, restarts, and forgets everything. It then receives p1's delayed `Accept` for v "
+    "under 1.p1, followed by p2's for w. Both values are chosen.",
+    Line("Lemma 2.2.1", "All proposals with the same ballot have the same value.", "unjustified",
+         "The lemma needs M2 for a proposer's counter, but no proposer restarts."),
+    Line("Lemma 2.2.2", "The ballots that an acceptor promises or accepts never decrease.", "first",
+         "a2 accepts 1.p1 after promising 1.p2. Switch off M2 in the lab below to see this."),
+    Line("step 2", "Some acceptor accepted the chosen ballot and promised the higher one.", "true",
+         "Majorities still intersect, and a2 belongs to both."),
+    Line("step 4", "That acceptor's promise reports the chosen ballot or a higher one.", "later",
+         "a2's promise reported nothing, but only because a2 promised first and accepted afterwards."),
+)
 
 # %% [markdown] name="paxos-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -579,27 +710,9 @@ show_without(paxos.theory.PROOF, "R5")
 # knows the commands. As long as it remains leader, each command takes only one round trip to a majority: an `Accept`
 # and its replies. Google's Chubby works this way.
 
-# %% [markdown] name="paxos-problem-reports" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Of five acceptors, a1 and a2 have accepted v under 1.p1, and a3 has accepted w under 1.p2.
-# Nothing else has been accepted, and no messages are in transit. Has a value been chosen? Now p3, which wants x, uses
-# ballot 1.p3. Which value does it propose if its promises come from a1, a2 and a3? What if they come from a1, a4 and
-# a5? Can it propose x?
-#
-# ![](reports.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - No value has been chosen, because no proposal has been accepted by three acceptors. **(1)**
-# - With a1, a2 and a3, it proposes w, since 1.p2 is the highest ballot. How often a value is reported is
-#   irrelevant. **(1)**
-# - With a1, a4 and a5, it proposes v, the only value reported. **(1)**
-# - It cannot propose x. Only two acceptors have nothing to report, so every majority reports a value. **(1)**
-#
-# </details>
-
 # %% [markdown] name="paxos-problem-validity" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Prove validity: a chosen value is some proposer's own value. Does your proof rely on
 # majorities?
 #
@@ -613,25 +726,6 @@ show_without(paxos.theory.PROOF, "R5")
 #   claim holds. **(1)**
 # - The proof does not rely on majorities. It requires only that no message or server fabricates a value (M1,
 #   M3). **(1)**
-#
-# </details>
-
-# %% [markdown] name="paxos-problem-record" tags=["problem"]
-# **Problem 3 (5 marks).** A programmer writes an acceptor that records only the highest ballot it has promised and
-# rejects lower ones. Accepting a proposal does not update this record: "Every `Accept` follows its `Prepare` anyway."
-# The acceptor still reports what it last accepted. Give a run with three acceptors in which two values are chosen.
-# Which line of the proof of Theorem 2.2.1 fails first?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - p1 gets promises for 1.p1 and proposes v. Its proposal to a3 is delayed, and the other two copies are lost. **(1)**
-# - p2 gets promises for 1.p2 from a1 and a2, but its `Prepare` to a3 is lost. a2 and a3 accept w, so w is
-#   chosen. **(1)**
-# - Having never promised 1.p2, a3 now accepts the delayed v under 1.p1. **(1)**
-# - p1 gets promises for 2.p1 from a1 and a3. Since only v is reported, p1 proposes v, and both accept it. **(1)**
-# - Lemma 2.2.2 fails when a3 accepts 1.p1 after 1.p2. The acceptor violates R7. **(1)**
-#
-# Lamport's own acceptor does not raise its promise either, yet it is safe. Problem 4 asks why.
 #
 # </details>
 

@@ -397,13 +397,35 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 # 4. n1 crashes. n5 wins term 4, because its log ends with term 2 and no other log goes beyond term 1. It then replaces
 #    `x=1`.
 #
-# How can n1 make `x=1` safe? Go back to step 3, where n1 is leader again. It has just copied `x=1` to n3.
-#
-# Because these copies are from term 1, they cannot stop n5. But suppose that n1 had also copied an entry from term 3 to
-# n2 and n3. All three would then refuse to vote for n5, whose log ends with term 2, and both entries would be safe.
-#
 # This is why a leader counts copies only for entries from its own term (R17). Committing such an entry also commits all
 # earlier entries.
+
+# %% [markdown] name="commit-question-safe" tags=["notes"]
+# **Question.** How can n1 make `x=1` safe? Go back to step 3, where n1 is leader again and has just copied `x=1` to n3.
+# Which other servers have a log that lets them vote for n5? Which do if n1 also copies an entry from term 3 to n2 and
+# n3?
+#
+# <details><summary>Answer</summary>
+#
+# Because the copies of `x=1` are from term 1, they cannot stop n5: all four servers could vote for it. But suppose that
+# n1 had also copied an entry from term 3 to n2 and n3. All three would then refuse to vote for n5, whose log ends with
+# term 2. That leaves only n4, so both entries would be safe.
+#
+# </details>
+
+# %% name="commit-question-safe-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    before=Value("the possible voters after step 3, as a list of names", {"n1", "n2", "n3", "n4"},
+                 "Apart from n5 itself, which servers have a log that is no more up to date than n5's?",
+                 [({"n4"}, "Does a voter check whether the candidate holds `x=1`?"),
+                  ({"n2", "n3", "n4"}, "With which term does n1's own log end?")],
+                 also=[{"n1", "n2", "n3", "n4", "n5"}]),
+    after=Value("the possible voters once the new entry is copied", {"n4"},
+                "With which term does each log end now?", also=[{"n4", "n5"}]),
+    afterwards="Now compare your reasons with the answer.",
+)
 
 # %% [markdown] name="commit-notes-algorithm-election" tags=["notes"] recalls="raft-notes-algorithm"
 # #### From the election to the log
@@ -477,6 +499,34 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 #   `commit_index` to `min(m.commit_index, match)` if that is higher. Go no further, because your entries after `match`
 #   have not been checked. Reply `Appended(term, True, match)`.
 
+# %% [markdown] name="commit-question-replies" tags=["notes"]
+# **Question.** The leader sends two entries with `prev_index` 9. n2 has a wrong entry at index 9, and n3 has only three
+# entries. n4 has twelve, which already include the leader's first eleven. Which index does each reply carry, and how
+# long is n4's log afterwards?
+#
+# <details><summary>Answer</summary>
+#
+# n2 suggests 8, whereas n3 suggests 3, because every higher index would also fail. The `min` in R11 covers both cases.
+# n4 acknowledges 11, since the message has checked nothing beyond that (R14). It keeps all twelve entries, because none
+# conflicts (R13).
+#
+# </details>
+
+# %% name="commit-question-replies-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    n2=Value("the index in n2's reply", 8, "Which rule applies when the term at `prev_index` is wrong?",
+             [(9, "Could the check pass at index 9 next time?")]),
+    n3=Value("the index in n3's reply", 3, "What is the highest index at which n3's check could pass?",
+             [(8, "Could the check pass at index 8, given the length of n3's log?")]),
+    n4=Value("the index in n4's reply", 11, "Up to which index does this message show that the logs agree?",
+             [(12, "Does the message say anything about index 12?")]),
+    length=Value("the length of n4's log", 12, "When does a follower delete or append an entry?",
+                 [(11, "Does any entry in the message conflict with one of n4's?")]),
+    afterwards="Now compare your reasons with the answer.",
+)
+
 # %% [markdown] name="commit-notes-reasons" tags=["notes"]
 # #### Why the follower has these rules
 #
@@ -485,9 +535,8 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 # same check ensured that the entries before it matched as well. Two logs that share this entry therefore share all
 # earlier ones. Lemma 2.4.2 turns this idea into a proof.
 #
-# **A rejection says where to try next (R11).** Suppose that `prev_index` is 9. A follower with a wrong entry at index 9
-# suggests 8, whereas one with only three entries suggests 3, because every higher index would also fail. The `min`
-# covers both cases. At worst, the search ends at index 0, where the check always passes.
+# **A rejection says where to try next (R11).** It suggests the highest index at which the check could still pass. At
+# worst, the search ends at index 0, where the check always passes.
 #
 # **A conflict removes the rest of the log (R12).** Suppose that a follower's entries have terms [1, 1, 1], and the
 # leader sends an entry from term 2 for index 2. The right result is [1, 2].
@@ -535,6 +584,47 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 # spells out that the commit index never decreases, and which index counts if no entry is new.
 #
 # R18 leaves open what it means to apply an entry. For that, and for redirects and retries, see R19 to R24 of part 2.3.
+
+# %% [markdown] name="commit-problem-replace" tags=["problem"]
+# **Problem 1 (5 marks).** Five servers have logs with the following terms. n1 is the leader in term 4 and knows about
+# all these copies, and no server has seen a higher term.
+#
+# | n1 | n2 | n3 | n4 | n5 |
+# |---|---|---|---|---|
+# | 1, 2, 4 | 1, 2, 4 | 1, 2 | 1 | 1, 3 |
+#
+# May n1 commit index 2? Now suppose n1 crashes and stays down, with none of its messages still in transit. Name every
+# server that can win the next election, together with a quorum that elects it. Can the entry from term 2 still be lost?
+#
+# ![](five-logs.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - n1 may not commit it. The entry at index 2 is from an older term, and only two servers hold the entry from
+#   term 4. **(1)**
+# - n2 can win with any two other votes, because its log is the most up to date. **(1)**
+# - n5 can win with the votes of n3 and n4, since its last term, 3, is higher than theirs (2 and 1). **(1)**
+# - n3 gets only its own vote and n4's, and n4 gets only its own, so neither can win. **(1)**
+# - The entry can be lost. It survives if n2 remains leader, but if n5 wins, its entry from term 3 replaces the others
+#   at index 2. **(1)**
+#
+# </details>
+
+# %% name="commit-problem-replace-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    may_commit=Value("whether n1 may commit index 2: True or False", False,
+                     "From which term is that entry, and how many servers hold one from n1's term?"),
+    winners=Value("the servers that can win, as a list of names", {"n2", "n5"},
+                  "For each running server, which logs are no more up to date than its own?",
+                  [({"n2"}, "Does a winner need the vote of the server with the best log?"),
+                   ({"n2", "n3"}, "Which counts first when logs are compared, the last term or the entries held?"),
+                   ({"n2", "n3", "n5"}, "Who would vote for n3, and is that a quorum of five servers?")]),
+    terms=Value("every term that the entry finally committed at index 2 may have, as a list", {2, 3},
+                "What does each possible winner hold at index 2?",
+                [({2}, "Does every possible winner hold the entry from term 2?")]),
+)
 
 # %% [markdown] name="commit-notes-reasons-leader" tags=["notes"]
 # #### Why the leader has these rules
@@ -658,6 +748,59 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 #
 # ![](completeness.svg)
 
+# %% [markdown] name="commit-problem-disk" tags=["problem"]
+# **Problem 3 (4 marks).** One of three servers loses its disk. An operator restarts it under its old name with an empty
+# log: "The other two still have everything." Give a run in which a committed entry is lost. Which assumption is
+# violated, and which line of the proof fails first in your run?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - n1 commits $e$ with n2 while n3 is cut off. Only two servers hold $e$, so the operator is wrong. **(1)**
+# - n2 loses its disk and votes for n3, whose log is no worse than an empty one. n3 becomes leader without $e$. **(1)**
+# - The run violates M2. **(1)**
+# - Step 5 fails: n2 is the server $v$, but it no longer holds $e$ when it votes. **(1)**
+#
+# Step 4 also earns the last mark: its conclusion holds here, but its justification fails, since n2's term decreases.
+# Any other correct run earns the same marks. If it relies on a forgotten vote, Lemma 2.4.1 may fail first.
+#
+# </details>
+
+# %% name="commit-problem-disk-key" tags=["key"]
+from dslab import System, at
+from dslab.problems import Choice, Problem, Run
+from dslab.protocols import raft
+
+class LosesDisk(raft.Server):
+    """A Raft server that always starts with an empty disk if it is n2."""
+
+    def on_start(self):
+        if self.id == "n2":
+            self.term, self.voted_for, self.log = 0, None, []
+        super().on_start()
+
+def cluster(server):
+    network = raft.cluster(3, latency=10).network
+    return System(server, 3, clients=1, network=network, disk=0, always=[raft.properties.leader_completeness],
+                  name="raft")
+
+write = at(300, "request", command="x=1", to="n1")
+failures = [at(600, "crash", node="n1"), at(700, "crash", node="n2"), at(800, "restart", node="n2")]
+
+Problem(
+    intro="In the lab, n1 is the leader, and n2 is the server that loses its disk: a plain *Restart* brings it back "
+          "with an empty log. Get `x=1` committed, and then have a leader elected without it.",
+    run=Run(lambda: cluster(LosesDisk), lambda: cluster(raft.Server),
+            [at(200, "crash", node="n3"), write, *failures, at(900, "restart", node="n3")],
+            "Which servers hold `x=1` when it is committed, and can a quorum without it elect a leader afterwards?",
+            given=[at(10, "timeout", node="n1", timer="election")],
+            mistakes=[([write, *failures], "break no property")], commands=["x=1"],
+            lab={"start": 100, "request": "x=1", "title": "n2 loses its disk"}),
+    assumption=Choice("the violated assumption", "M2",
+                      {"M1": "Has the set of servers changed, or has any server disobeyed a rule?",
+                       "M3": "Was any message altered or fabricated?"}),
+    afterwards="Now find the first false line in your run, and compare it with the solution.",
+)
+
 # %% [markdown] name="commit-notes-matching" tags=["notes"]
 # #### Why logs match
 #
@@ -738,6 +881,23 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 # | R14 | A heartbeat has no entries, as R8 allows. n1 commits its whole log and applies old entries. | step 18 |
 # | R17 | In term 3, n1 commits an entry from term 1. Then n5 wins with a log that ends in term 2. | step 1 |
 
+# %% name="commit-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R2",
+    "Without R2, n3 obeys a delayed `AppendEntries` from term 1 after n2 has committed `y=2` with it in term 2. Then "
+    "n2 crashes, and n1 and n3 elect a leader that lacks `y=2`.",
+    Line("Lemma 2.4.1", "Each term has at most one leader.", "unjustified",
+         "The lemma needs R2 so that old votes do not count, but here no term gets a second leader."),
+    Line("step 3", "Some voter of the new leader has acknowledged the entry.", "true",
+         "Quorums still overlap, and n3 belongs to both."),
+    Line("step 5", "That voter still holds the entry when it votes.", "first",
+         "The old message conflicts with n3's entry, so n3 deletes it. Switch off R2 in the lab below to see this."),
+    Line("step 6", "The new leader's last term is at least the entry's term.", "later",
+         "Its log does end with term 1, but the voter would have refused if an earlier step had held."),
+)
+
 # %% [markdown] name="commit-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
 # to see how Raft survives the same faults.
@@ -774,33 +934,9 @@ dslab.show_without(raft.theory.PROOF, "R17")
 # Real clusters also add and remove servers, which our model excludes. This requires additional rules, because
 # majorities of two different sets of servers need not overlap. The raft-in-practice workshop explains these rules.
 
-# %% [markdown] name="commit-problem-replace" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Five servers have logs with the following terms. n1 is the leader in term 4 and knows about
-# all these copies, and no server has seen a higher term.
-#
-# | n1 | n2 | n3 | n4 | n5 |
-# |---|---|---|---|---|
-# | 1, 2, 4 | 1, 2, 4 | 1, 2 | 1 | 1, 3 |
-#
-# May n1 commit index 2? Now suppose n1 crashes and stays down, with none of its messages still in transit. Name every
-# server that can win the next election, together with a quorum that elects it. Can the entry from term 2 still be lost?
-#
-# ![](five-logs.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - n1 may not commit it. The entry at index 2 is from an older term, and only two servers hold the entry from
-#   term 4. **(1)**
-# - n2 can win with any two other votes, because its log is the most up to date. **(1)**
-# - n5 can win with the votes of n3 and n4, since its last term, 3, is higher than theirs (2 and 1). **(1)**
-# - n3 gets only its own vote and n4's, and n4 gets only its own, so neither can win. **(1)**
-# - The entry can be lost. If n5 wins, its entry from term 3 replaces the others at index 2. **(1)**
-#
-# </details>
-
 # %% [markdown] name="commit-problem-apply" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Write out step 20 in full, covering every case. Assume that servers apply only committed
 # entries, and prove State Machine Safety from the earlier results.
 #
@@ -814,23 +950,6 @@ dslab.show_without(raft.theory.PROOF, "R17")
 #   $e_1 = e_2$. **(1)**
 #
 # An answer that relies only on overlapping quorums earns at most one mark.
-#
-# </details>
-
-# %% [markdown] name="commit-problem-disk" tags=["problem"]
-# **Problem 3 (4 marks).** One of three servers loses its disk. An operator restarts it under its old name with an empty
-# log: "The other two still have everything." Give a run in which a committed entry is lost. Which assumption is
-# violated, and which line of the proof fails first in your run?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - n1 commits $e$ with n2 while n3 is cut off. Only two servers hold $e$, so the operator is wrong. **(1)**
-# - n2 loses its disk and votes for n3, whose log is no worse than an empty one. n3 becomes leader without $e$. **(1)**
-# - The run violates M2. **(1)**
-# - Step 5 fails: n2 is the server $v$, but it no longer holds $e$ when it votes. **(1)**
-#
-# Step 4 also earns the last mark: its conclusion holds here, but its justification fails, since n2's term decreases.
-# Any other correct run earns the same marks. If it relies on a forgotten vote, Lemma 2.4.1 may fail first.
 #
 # </details>
 

@@ -506,13 +506,37 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 # rules, a server that receives a heartbeat becomes a follower and restarts its election timer, unless the heartbeat is
 # from an older term.
 
+# %% [markdown] name="raft-question-old-leader" tags=["notes"]
+# **Question.** n1 is the leader in term 2, but it has been cut off for a while. Its heartbeat finally reaches n2, which
+# is in term 4. How does n2 reply, and what does the reply do to n1?
+#
+# <details><summary>Answer</summary>
+#
+# n2 rejects the heartbeat with `Appended(4, False, 0)` (R2). The rejection carries the newer term, so n1 adopts term 4,
+# steps down and becomes a follower (R1).
+#
+# </details>
+
+# %% name="raft-question-old-leader-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    success=Value("the reply's success field: True or False", False, "Which rule applies to an older term?"),
+    term=Value("n1's term afterwards", 4, "Which term does the reply carry, and what does n1 do with it?",
+               [(2, "Does the rule for a higher term apply to replies too?"),
+                (3, "Does n1 count the terms that it has missed one at a time?"),
+                (5, "Has n1's election timer expired yet?")]),
+    role=Choice("n1's role afterwards", "follower",
+                {"leader": "In which term was n1 elected?", "candidate": "Which event makes a server a candidate?"}),
+    afterwards="Now compare your reasons with the answer.",
+)
+
 # %% [markdown] name="raft-notes-reasons" tags=["notes"]
 # #### Why the election has these rules
 #
 # **Terms expose old leaders and old messages (R1, R2).** A leader that was cut off does not know that it has been
-# replaced. When its heartbeat finally reaches a server in the newer term, that server rejects it. The rejection carries
-# the newer term, so the old leader steps down and becomes a follower. Late replies are dangerous too: a vote from term
-# 2 must not count in term 3, where the same voter may have chosen another candidate.
+# replaced, but the first message from a newer term tells it so. Late replies are dangerous too: a vote from term 2 must
+# not count in term 3, where the same voter may have chosen another candidate.
 #
 # **Every attempt starts a new term (R3).** Suppose that all three servers become candidates at once. Each has voted for
 # itself, so nobody can win this term, and only a new term lets them vote again. Because the timers are random, next
@@ -624,9 +648,31 @@ Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 # If a retry arrives very late, the row may already hold the result of a newer request, which the leader then sends
 # under the old number (R22). This is harmless: the client has finished with the old request and ignores replies that
 # carry its number.
+
+# %% [markdown] name="raft-question-wait" tags=["notes"]
+# **Question.** In the worked run, n2 already holds c1's request at index 1 when the retry arrives. Why does n2 not just
+# wait for that entry?
 #
-# In the worked run, why does n2 not just wait for the entry at index 1? That entry is from an older term, so n2 can
-# commit it only together with an entry from its own term (part 2.4). Without a new entry, c1 would wait forever.
+# <details><summary>Answer</summary>
+#
+# That entry is from an older term, so n2 can commit it only together with an entry from its own term (part 2.4).
+# Without a new entry, c1 would wait forever.
+#
+# </details>
+
+# %% name="raft-question-wait-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+Problem(
+    reason=Choice("the reason", "Unless a newer entry follows it, it may never be committed.",
+                  {"n1 may already have applied it, so the command would run twice.":
+                       "Does it matter to n2's data what n1 has applied to its own?",
+                   "Only n1, which appended it, may send the reply to the client.":
+                       "Which server replies under R22?",
+                   "A new leader deletes the uncommitted entries from its own log.":
+                       "At which index does `x=1` run in the worked run?"}),
+    afterwards="Now compare your reasons with the answer.",
+)
 
 # %% [markdown] name="raft-notes-model" tags=["notes"]
 # #### System model
@@ -756,7 +802,7 @@ Problem(
 # - When the server saved the count $i$, it was in state $s_i$, by the induction hypothesis. **(1)**
 # - Saving is atomic, so the server restarts with a matching pair, $i$ and $s_i$. Steps 4 and 5 apply as before. **(1)**
 # - A server that restarts after index 2 with an empty table runs the command at index 3. It then holds `x=1`, whereas
-#   the others hold `x=2`. **(1)**
+#   the others hold `x=2`. A restart after index 1 has the same effect, but a later one does no harm. **(1)**
 #
 # </details>
 
@@ -772,9 +818,10 @@ Problem(
          "The claim thus holds after every start, and steps 4 and 5 preserve it until the next crash.": [3, 4]},
         {"By M2, a server resumes in the state that it had when it crashed.": "How long ago may it have saved?",
          "After every restart, a server is in $s_0$ (R19).": "Which rule has this problem changed?"}),
-    restart=Value("the index of Problem 1 after which a restart without the table makes x differ", 2,
-                  "Which entry needs the table, and when must the table be lost for that entry to run?",
-                  [(3, "Has the retry already been skipped by then?")], also=[1]),
+    restarts=Value("every index in Problem 1 after which a restart without the table changes the read, as a list",
+                   {1, 2}, "Which entry needs a row of the table, and which entry wrote that row?",
+                   [({2}, "If c1's row is lost earlier, does any entry restore it in time?"),
+                    ({1, 2, 3}, "Once the retry has been skipped, does any entry still need the table?")]),
     afterwards="Now write the proof in your own words, and compare it with the solution.",
 )
 

@@ -252,6 +252,39 @@ Lab(total_order.steps.delivering(deliverable), schedule=total_order.cases.SLOW.s
 # running them. His lock sends acknowledgements only to the sender, and waits for later timestamps. Here every server
 # delivers, so all of them need the acknowledgements. Receiving an update and acknowledging it count as one event.
 
+# %% [markdown] name="total-problem-queue" tags=["problem"]
+# **Problem 1 (4 marks).** Three servers run Lamport's algorithm. At n3, the clock is 7, `heard` contains 5 for n1 and 2
+# for n2, and the queue holds (4, n1, a) and (5, n1, b). Now `Update(4, c)` arrives from n2. Give n3's new clock value,
+# the messages it sends and the updates it delivers. Which message does it need next?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The clock becomes 8, and n3 sends `Ack(8)` to n1 and n2. **(1)**
+# - The queue becomes a, c, b, because n1 comes before n2 at timestamp 4. **(1)**
+# - The lowest value in `heard` is now 4, so n3 delivers a and then c. **(1)**
+# - To deliver b, it needs any message from n2 with a timestamp of at least 5. **(1)**
+#
+# </details>
+
+# %% name="total-problem-queue-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    clock=Value("n3's new clock value", 8, "What does R2 do with the clock and the timestamp?",
+                [(5, "Which is higher, n3's clock or the timestamp?"),
+                 (9, "Does sending an acknowledgement advance the clock again?")]),
+    ack_to=Value("the servers that it sends an Ack to, as a list of names", {"n1", "n2"}, "What does R5 say?",
+                 [({"n2"}, "Is the sender the only server that needs to hear from n3?")]),
+    delivered=Value("the letters of the updates that it delivers, as a list in order", ["a", "c"],
+                    "How is the queue sorted now, and what is the lowest value in `heard`?",
+                    [(["c", "a"], "How is a tie between timestamps broken?"),
+                     (["a", "c", "b"], "Has n3 heard b's timestamp from every other server?"),
+                     ([], "Must the values in `heard` be higher than a timestamp, or is equal enough?")]),
+    sender=Value("the name of the server that it must hear from next", "n2", "Which value in `heard` is too low?"),
+    timestamp=Value("the lowest timestamp that this message may have", 5, "Which update is still waiting?",
+                    [(6, "Must the values in `heard` be higher than a timestamp, or is equal enough?")]),
+)
+
 # %% [markdown] name="total-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -303,6 +336,23 @@ Lab(total_order.steps.delivering(deliverable), schedule=total_order.cases.SLOW.s
 # | R4 | Equal timestamps stay in order of arrival. n1 and n2 each deliver their own update first. | step 5 |
 # | R5 | Nobody acknowledges. n1 and n2 never hear from n3, so they wait forever. | step 8 |
 # | R6 | A majority is enough. n2 hears from n3 and delivers ×2 before the delayed +50 arrives. | step 4 |
+
+# %% name="total-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R4",
+    "Without R4's tie-break, equal timestamps stay in order of arrival. n1 broadcasts +50 and n2 broadcasts ×2, both "
+    "with timestamp 1.",
+    Line("step 1", "No two updates share both timestamp and sender.", "true",
+         "The two updates share a timestamp, but their senders differ."),
+    Line("step 4", "At a delivery, every update up to that timestamp has entered the queue.", "unjustified",
+         "The step cites R4, but both updates are still queued before either is delivered."),
+    Line("step 5", "At a delivery, all updates that precede this one have been delivered.", "first",
+         "n2 delivers ×2 while +50 waits behind it in the queue. Switch off R4 in the lab below to see this."),
+    Line("step 6", "Each server's deliveries form a prefix of the same sequence.", "later",
+         "n1 and n2 do deliver in different orders, but this step only sums up an earlier one."),
+)
 
 # %% [markdown] name="total-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Switch it back on
@@ -389,61 +439,6 @@ show_without(total_order.theory.PROOF, "R6")
 # message to the leader, followed by three rounds: the entry, the replies and the commit notification. We assume that
 # the leader sends this notification at once, and we do not count the replies to it.
 
-# %% [markdown] name="total-notes-limits" tags=["notes"]
-# #### What the theorems do not say
-#
-# Timestamp order need not match real-time order, because Lamport clocks only count events. Nor does delivery imply that
-# every server has received the update, since a value in `heard` may have come from another update rather than from an
-# acknowledgement.
-#
-# After a crash, the servers still deliver in the same order, because Theorem 2.6.1 does not depend on M3. However, the
-# crashed server's value in `heard` stops increasing, so updates with higher timestamps wait forever. If that server
-# crashed partway through a broadcast, some servers may deliver its update while others never do.
-#
-# A timeout alone does not solve this, because an earlier update from a slow server may still arrive. The others must
-# agree on which server to remove and which of its updates count, and this requires consensus. Raft keeps running after
-# a minority of servers crash, provided that the others communicate quickly enough to elect and keep a leader. Lamport's
-# algorithm does not contradict FLP, since M3 rules out crashes.
-#
-# #### In real systems
-#
-# In Raft, Multi-Paxos and ZooKeeper, the leader acts as a sequencer. Because a majority can replace the leader, this
-# sequencer is not a single point of failure.
-#
-# FIFO links (M2) can be built on top of links that lose or reorder messages. The sender numbers its messages and
-# retransmits them until they are acknowledged, while the receiver discards duplicates and waits for gaps to be filled.
-# TCP does this within a single connection.
-
-# %% [markdown] name="total-problem-queue" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Three servers run Lamport's algorithm. At n3, the clock is 7, `heard` contains 5 for n1 and 2
-# for n2, and the queue holds (4, n1, a) and (5, n1, b). Now `Update(4, c)` arrives from n2. Give n3's new clock value,
-# the messages it sends and the updates it delivers. Which message does it need next?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The clock becomes 8, and n3 sends `Ack(8)` to n1 and n2. **(1)**
-# - The queue becomes a, c, b, because n1 comes before n2 at timestamp 4. **(1)**
-# - The lowest value in `heard` is now 4, so n3 delivers a and then c. **(1)**
-# - To deliver b, it needs any message from n2 with a timestamp of at least 5. **(1)**
-#
-# </details>
-
-# %% [markdown] name="total-problem-causal" tags=["problem"]
-# **Problem 2 (4 marks).** Suppose that servers communicate only by broadcast and each delivers every update. Prove that
-# FIFO-total order implies causal order, and show that the converse is false.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - If one server broadcasts a and then b, FIFO order puts a first everywhere. **(1)**
-# - If a server delivers a and then broadcasts b, it delivers a before b. By total order, so does every server. **(1)**
-# - Every causal dependency is a chain of these two cases, and the common order is transitive. **(1)**
-# - Let two servers broadcast concurrently and each deliver its own update first. This order is causal but not
-#   total. **(1)**
-#
-# </details>
-
 # %% [markdown] name="total-problem-sequencer" tags=["problem"]
 # **Problem 3 (5 marks).** Write pseudocode for FIFO-total order broadcast with a sequencer. Links are reliable but may
 # reorder messages, and no server crashes.
@@ -471,6 +466,71 @@ show_without(total_order.theory.PROOF, "R6")
 # - It assigns them consecutive numbers and sends them to all servers. **(1)**
 # - Every server, including the sender, delivers only the update with the next number. **(1)**
 # - Both handlers loop, since one message can release several updates. **(1)**
+#
+# For example, if n1's updates a, b, c and n2's update d reach the sequencer in the order c, a, d, b, they are numbered
+# in the order a, d, b, c. A server that receives the numbers 2, 4, 1, 3 delivers two updates on receiving 1, and two
+# more on receiving 3.
+#
+# </details>
+
+# %% name="total-problem-sequencer-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    intro="Then try your pseudocode on this run, in which no update should wait longer than it must. n1 broadcasts a, "
+          "b and c, and n2 broadcasts d. They reach the sequencer in the order c, a, d, b. It numbers them in "
+          "delivery order, and n3 receives the numbers 2, 4, 1, 3.",
+    order=Value("the four letters in delivery order, as a list", ["a", "d", "b", "c"],
+                "At each arrival, which updates have no earlier one from their sender missing?",
+                [(["c", "a", "d", "b"], "Does this keep n1's updates in the order in which n1 broadcast them?"),
+                 (["a", "b", "c", "d"], "Does n2's update have to wait for any of n1's?")]),
+    delivered=Value("how many updates n3 delivers at each of its four arrivals, as a list", [0, 0, 2, 2],
+                    "Which number is n3 waiting for at each arrival, and which does it already hold?",
+                    [([0, 0, 1, 1], "Can one message release more than one update?"),
+                     ([0, 0, 2, 4], "Is that the number at each arrival, or the total so far?")]),
+    at_once=Value("whether n2 may deliver d as soon as it broadcasts it: True or False", False,
+                  "Does n2 know at that point which updates come before d?"),
+    afterwards="Now compare your pseudocode with the solution.",
+)
+
+# %% [markdown] name="total-notes-limits" tags=["notes"]
+# #### What the theorems do not say
+#
+# Timestamp order need not match real-time order, because Lamport clocks only count events. Nor does delivery imply that
+# every server has received the update, since a value in `heard` may have come from another update rather than from an
+# acknowledgement.
+#
+# After a crash, the servers still deliver in the same order, because Theorem 2.6.1 does not depend on M3. However, the
+# crashed server's value in `heard` stops increasing, so updates with higher timestamps wait forever. If that server
+# crashed partway through a broadcast, some servers may deliver its update while others never do.
+#
+# A timeout alone does not solve this, because an earlier update from a slow server may still arrive. The others must
+# agree on which server to remove and which of its updates count, and this requires consensus. Raft keeps running after
+# a minority of servers crash, provided that the others communicate quickly enough to elect and keep a leader. Lamport's
+# algorithm does not contradict FLP, since M3 rules out crashes.
+#
+# #### In real systems
+#
+# In Raft, Multi-Paxos and ZooKeeper, the leader acts as a sequencer. Because a majority can replace the leader, this
+# sequencer is not a single point of failure.
+#
+# FIFO links (M2) can be built on top of links that lose or reorder messages. The sender numbers its messages and
+# retransmits them until they are acknowledged, while the receiver discards duplicates and waits for gaps to be filled.
+# TCP does this within a single connection.
+
+# %% [markdown] name="total-problem-causal" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (4 marks).** Suppose that servers communicate only by broadcast and each delivers every update. Prove that
+# FIFO-total order implies causal order, and show that the converse is false.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - If one server broadcasts a and then b, FIFO order puts a first everywhere. **(1)**
+# - If a server delivers a and then broadcasts b, it delivers a before b. By total order, so does every server. **(1)**
+# - Every causal dependency is a chain of these two cases, and the common order is transitive. **(1)**
+# - Let two servers broadcast concurrently and each deliver its own update first. This order is causal but not
+#   total. **(1)**
 #
 # </details>
 
