@@ -259,6 +259,36 @@ talk_to(serve_counter, [b"add 1", b"00\nadd 250\n", b"add 7"])
 #         and remove that delimiter                  (A4)
 # ```
 
+# %% [markdown] name="bytes-problem-reads" tags=["problem"]
+# **Problem 1 (4 marks).** A client sends `add 1`, `add 20` and `get`, each followed by a line break. The server's reads
+# return 4, 10 and 3 bytes. For each read, give the messages that the server extracts and the contents of its buffer
+# afterwards. In how many ways could this stream be cut into non-empty reads?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first read yields no message. The buffer holds `add` and a space. **(1)**
+# - The second yields `add 1` and `add 20`. The buffer holds `g`. **(1)**
+# - The third yields `get` and leaves the buffer empty. **(1)**
+# - A read may or may not end at each of the 16 gaps between the 17 bytes, so there are $2^{16} = 65536$ ways. **(1)**
+#
+# </details>
+
+# %% name="bytes-problem-reads-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    messages=Value("how many messages each read yields, as a list", [0, 2, 1],
+                   "Write out the stream with its line breaks. How many of them does each read contain?",
+                   [([0, 1, 1], "When does the server stop extracting messages (A5)?"),
+                    ([0, 2, 3], "Does each of your numbers count only the messages of that read?")]),
+    buffered=Value("how many bytes the buffer holds after each read, as a list", [4, 1, 0],
+                   "Counting spaces and line breaks, which bytes follow the last delimiter read so far?",
+                   [([3, 1, 0], "Is a space a byte too?")]),
+    ways=Value("the number of ways to cut the stream", 2 ** 16, "At how many places may a read either end or continue?",
+               [(2 ** 17, "Is there a choice after the last byte?"), (2 ** 13, "Have you counted the line breaks?"),
+                (120, "Must there be exactly three reads?")]),
+)
+
 # %% [markdown] name="bytes-notes-theorem" tags=["notes"]
 # #### The theorem
 #
@@ -299,12 +329,74 @@ talk_to(serve_counter, [b"add 1", b"00\nadd 250\n", b"add 7"])
 # | A4 | The server treats the remainder of a read as a message and adds 2 instead of 250. | step 2 |
 # | A5 | The server extracts at most one message per read, so `add 250` stays in the buffer. | step 3 |
 
+# %% name="bytes-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A4",
+    "The client sends `add 100` and `add 250`, and the first read ends after `add 2`. Without A4, the server also "
+    "extracts the remainder of a read as a message, so it adds 2.",
+    Line("step 1", "Each frame ends with a delimiter and contains no other.", "true",
+         "The frames are made by the client, which has not changed."),
+    Line("step 2", "The extracted messages, each with a delimiter, plus the buffer equal the bytes read.", "first",
+         "Writing down “add 2” with a delimiter gives a byte that the server never read. Switch off A4 in the lab "
+         "below to see this."),
+    Line("step 3", "Neither the extracted messages nor the buffer contain a delimiter.", "unjustified",
+         "It cites A4, but this server still cuts at every delimiter. It merely cuts in other places too."),
+    Line("Theorem 1.1.1", "The server has extracted exactly the messages of the complete frames.", "later",
+         "The client never sent “add 2”, but the theorem rests on a step that has already failed."),
+)
+
 # %% [markdown] name="bytes-without-task" tags=["notes"]
 # Switch off an assumption and watch the first false line of the proof turn red. Then switch it back on to see that the
 # same cut does no harm.
 
 # %% name="bytes-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(theory.PROOF, "A5")
+
+# %% [markdown] name="bytes-problem-silence" tags=["problem"]
+# **Problem 3 (4 marks).** A team does without a delimiter. Instead, its client waits 100 ms after each message, and its
+# server considers a message complete once no byte has arrived for 50 ms. All tests pass on a single computer. Give a
+# run that merges two messages and a run that splits one. Would longer waits make the design correct in our system
+# model? Name another cost of these waits.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first message is delayed 100 ms longer than the second, so they arrive together and the server treats them as
+#   one. **(1)**
+# - `add 1` arrives, and the rest of the message, `00`, follows 60 ms later. The server adds 1. **(1)**
+# - No. Delays are unbounded, so both runs are possible however long the waits are. **(1)**
+# - The waits limit the sending rate. Even now, a client can send only about ten messages per second. **(1)**
+#
+# </details>
+
+# %% name="bytes-problem-silence-key" tags=["key"]
+from dslab.problems import Judged, Problem, Value
+
+def merges(delays):
+    first, second = delays
+    if min(first, second) < 0:
+        return "Can a message arrive before it is sent?"
+    if 100 + second - first >= 50:
+        return "The second message is sent 100 ms after the first. How long is the silence between their arrivals?"
+    return None
+
+def splits(delays):
+    first, second = delays
+    if min(first, second) < 0:
+        return "Can a byte arrive before it is sent?"
+    if second - first < 50:
+        return "How long does the server wait for the second half once the first has arrived?"
+    return None
+
+Problem(
+    merge=Judged("delays in ms that merge two consecutive messages, like [20, 30]", lambda: [100, 0], merges,
+                 [([0, 100], "silence between"), ([200, 200], "silence between")]),
+    split=Judged("delays in ms of the two halves of a message that split it, like [20, 30]", lambda: [0, 60], splits,
+                 [([60, 60], "second half")]),
+    longer_waits=Value("whether longer waits make the design correct: True or False", False,
+                       "What is the longest delay that the system model allows?"),
+)
 
 # %% [markdown] name="bytes-notes-limits" tags=["notes"]
 # #### What the theorem does not say
@@ -332,23 +424,9 @@ show_without(theory.PROOF, "A5")
 # The UDP protocol needs no such framing, because it carries separate messages. However, it may lose, duplicate or
 # reorder them.
 
-# %% [markdown] name="bytes-problem-reads" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A client sends `add 1`, `add 20` and `get`, each followed by a line break. The server's reads
-# return 4, 10 and 3 bytes. For each read, give the messages that the server extracts and the contents of its buffer
-# afterwards. In how many ways could this stream be cut into non-empty reads?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first read yields no message. The buffer holds `add` and a space. **(1)**
-# - The second yields `add 1` and `add 20`. The buffer holds `g`. **(1)**
-# - The third yields `get` and leaves the buffer empty. **(1)**
-# - A read may or may not end at each of the 16 gaps between the 17 bytes, so there are $2^{16} = 65536$ ways. **(1)**
-#
-# </details>
-
 # %% [markdown] name="bytes-problem-length" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Suppose that a frame instead consists of one byte giving the length of the message, followed
 # by the message itself. Give the server's rule. Prove by induction that it extracts exactly the messages of the
 # complete frames. Which assumption replaces A2?
@@ -363,22 +441,6 @@ show_without(theory.PROOF, "A5")
 #   $j + 1$. **(1)**
 # - The rule stops only when frame $j + 1$ is incomplete, so no complete frame is left. **(1)**
 # - A message may contain any bytes, but at most 255 of them. **(1)**
-#
-# </details>
-
-# %% [markdown] name="bytes-problem-silence" tags=["problem"]
-# **Problem 3 (4 marks).** A team does without a delimiter. Instead, its client waits 100 ms after each message, and its
-# server considers a message complete once no byte has arrived for 50 ms. All tests pass on a single computer. Give a
-# run that merges two messages and a run that splits one. Would longer waits make the design correct in our system
-# model? Name another cost of these waits.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first message is delayed 100 ms longer than the second, so they arrive together and the server treats them as
-#   one. **(1)**
-# - `add 1` arrives, and the rest of the message, `00`, follows 60 ms later. The server adds 1. **(1)**
-# - No. Delays are unbounded, so both runs are possible however long the waits are. **(1)**
-# - The waits limit the sending rate. Even now, a client can send only about ten messages per second. **(1)**
 #
 # </details>
 

@@ -398,6 +398,30 @@ Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="You
 # Distinct events have distinct vectors, since otherwise each would be in the other's set. It follows that two events
 # are concurrent if and only if each vector is higher in some entry, as with [1, 2, 0] and [1, 0, 2].
 
+# %% [markdown] name="causal-question-compare" tags=["notes"]
+# **Question.** Event $e$ has the vector [1, 2, 0]. Events $f$, $g$ and $h$ have [0, 0, 1], [1, 2, 3] and [1, 1, 0]. Did
+# each of them happen before $e$, after it, or concurrently?
+#
+# <details><summary>Answer</summary>
+#
+# Event $f$ is concurrent with $e$, because each vector is higher in some entry. Since $V(h) < V(e) < V(g)$, event $h$
+# happened before $e$, and $g$ after it.
+#
+# </details>
+
+# %% name="causal-question-compare-key" tags=["key"]
+from dslab.problems import Choice, Problem
+
+def relation(event, right):
+    questions = {"before": f"Does e know of every event that {event} knows of?",
+                 "after": f"Does {event} know of every event that e knows of?",
+                 "concurrent": "Is each of the two vectors higher in some entry?"}
+    del questions[right]
+    return Choice(f"{event} relative to e", right, questions)
+
+Problem(f=relation("f", "concurrent"), g=relation("g", "after"), h=relation("h", "before"),
+        afterwards="Now compare your reasons with the answer.")
+
 # %% [markdown] name="causal-notes-algorithm-fifo" tags=["notes", "algorithm"]
 # #### Algorithm: FIFO broadcast
 #
@@ -442,6 +466,39 @@ Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="You
 # **Departures.** R8 is usually written as "wait until `stamp[j]` = `clock[j]` + 1", which is equivalent given R7. The
 # chat in the lesson does not relay messages, so it satisfies M3 only as long as no copy is lost.
 
+# %% [markdown] name="causal-problem-times" tags=["problem"]
+# **Problem 2 (4 marks).** At time 1, Ada broadcasts $a$, which reaches Ben at 2 and Cem at 9. At 3, Ben broadcasts $b$,
+# which reaches Cem at 4 and Ada at 8. At 5, Cem broadcasts $c$, which reaches the other two at 6. Give the stamps and
+# the time of every delivery under causal broadcast. What changes under FIFO broadcast?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The stamps are [1, 0, 0], [1, 1, 0] and [0, 0, 1]. Cem has not delivered $b$ when he broadcasts. **(1)**
+# - Ada delivers $a$ at 1, $c$ at 6 and $b$ at 8. Ben delivers $a$ at 2, $b$ at 3 and $c$ at 6. **(1)**
+# - Cem delivers $c$ at 5. At 9, he delivers $a$ and then $b$. **(1)**
+# - Each message is its sender's first, so none has to wait. Only one delivery time changes: Cem delivers $b$
+#   at 4. **(1)**
+#
+# </details>
+
+# %% name="causal-problem-times-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    stamps=Value("the stamps of a, b and c, as three lists in a list, each in the order Ada, Ben, Cem",
+                 [[1, 0, 0], [1, 1, 0], [0, 0, 1]], "What has each sender delivered when it broadcasts?",
+                 [([[1, 0, 0], [1, 1, 0], third], "Cem has received b by time 5, but has he delivered it?")
+                  for third in ([1, 1, 1], [0, 1, 1])]),
+    ada=Value("when Ada delivers a, b and c, as a list", [1, 8, 6], "Does any message have to wait at Ada?",
+              [([1, 8, 8], "Is b in the causal past of c?"), ([1, 6, 8], "Are your times in the order a, b, c?")]),
+    cem=Value("the same for Cem", [9, 9, 5], "Which message has to wait at Cem, and for what?",
+              [([9, 4, 5], "What had Ben delivered when he broadcast b?"),
+               ([9, 9, 9], "Does a sender's own message wait (R6)?"),
+               ([5, 9, 9], "Are your times in the order a, b, c?")]),
+    cem_fifo=Value("the same for Cem under FIFO broadcast", [9, 4, 5], "Which messages does R5 make b wait for?",
+                   [([4, 5, 9], "Are your times in the order a, b, c?")]),
+)
+
 # %% [markdown] name="causal-notes-stamps" tags=["notes"]
 # #### What a stamp contains
 #
@@ -453,6 +510,59 @@ Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="You
 # carries [1, 0, 0], and R8 and R9 reduce to a single test: deliver when `deps` ≤ `clock`. In some versions, a sender's
 # own messages also pass through its queue, so its clock may not count them yet. The sender then takes its own entry
 # from a separate count of its broadcasts.
+
+# %% [markdown] name="causal-problem-pseudocode" tags=["problem"]
+# **Problem 3 (5 marks).** A reliable broadcast hands each message once to every process, including its sender, after an
+# arbitrary delay. Write pseudocode for causal broadcast on top of it, using a vector that counts only the causal past.
+# Then adapt it to a forum in which a post waits only for its author's earlier posts and the post it answers.
+#
+# <details><summary>Solution and marks</summary>
+#
+# ```text
+# on start at process i:
+#     sent := 0; clock := n zeros; held := {}
+# on broadcast(text):
+#     deps := copy of clock; deps[i] := sent
+#     sent := sent + 1
+#     reliably broadcast (i, deps, text)
+# on receiving message:
+#     add message to held
+#     while held has some (j, deps, text) with deps <= clock:
+#         remove it from held
+#         clock[j] := clock[j] + 1
+#         deliver text
+# ```
+#
+# - The state consists of a vector of deliveries, a count of the process's own broadcasts, and a queue. **(1)**
+# - The sender's entry comes from `sent`, because its previous message may not have come back yet. With the
+#   clock [1, 2, 0] and three earlier broadcasts, Ada sends [3, 2, 0]. **(1)**
+# - A message is delivered only if no entry of `deps` exceeds the corresponding entry of `clock`. **(1)**
+# - A delivery increments only the sender's entry, after which the queue is examined again. From [1, 2, 0], Ada's
+#   message with [1, 1, 0] unblocks Ben's with [2, 2, 0], which leaves the clock at [2, 3, 0]. **(1)**
+# - A post by $j$ carries its number $k$, counting from 1, and waits for `clock[j]` = $k - 1$. A reply to post $r$ by
+#   author $a$ names both, and also waits for `clock[a]` ≥ $r$. If Ben's third post answers Ada's second, it thus
+#   waits for [2, 2, 0]. **(1)**
+#
+# </details>
+
+# %% name="causal-problem-pseudocode-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    intro="Test your pseudocode on three separate cases. Vectors are lists in the order Ada, Ben, Cem.",
+    vector=Value("Ada has the clock [1, 2, 0] and has broadcast three messages. Her next one carries this vector",
+                 [3, 2, 0], "Which messages are in the causal past of her next one?",
+                 [([1, 2, 0], "Are her messages that have not come back yet in its causal past?"),
+                  ([2, 2, 0], "How many messages has she broadcast, and how many does her clock count?"),
+                  ([4, 2, 0], "Is a message in its own causal past?")]),
+    clock=Value("Cem, at [1, 2, 0], receives Ben's [2, 2, 0] and then Ada's [1, 1, 0]. His clock ends as",
+                [2, 3, 0], "Which entry does each delivery increment?",
+                [([1, 2, 0], "Do these vectors count the message itself?"),
+                 ([2, 2, 0], "After a delivery, what happens to the clock and to the held messages?")]),
+    forum=Value("Ben's third post answers Ada's second. The lowest clock that passes its test is",
+                [2, 2, 0], "Which posts does it wait for?",
+                [([2, 3, 0], "Can a post wait for itself?"), ([0, 2, 0], "Must the post that it answers come first?")]),
+)
 
 # %% [markdown] name="causal-notes-theorem" tags=["notes"]
 # #### Causal broadcast is correct
@@ -511,6 +621,22 @@ Lab(causal_delivery.steps.own_chat(may_show), schedule=SLOW_QUESTION, title="You
 # | R8 | Ben's "Where?" overtakes his "Yes!", and Cem delivers it first. | Lemma 1.8.1 |
 # | R9 | Only FIFO order remains, and Cem delivers "Yes!" before the delayed question. | Theorem 1.8.2 |
 # | R10 | Cem scans his queue only once. He delivers the delayed question but not the answers. | Theorem 1.8.3 |
+
+# %% name="causal-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R10",
+    "Ben's two answers reach Cem before Ada's question. Without the last sentence of R10, Cem examines his queue only "
+    "once per receipt, oldest message first. The question is the last message to arrive.",
+    Line("Lemma 1.8.1", "A process delivers each sender's broadcasts in order, without gaps.", "unjustified",
+         "It cites R10, but Cem still removes and counts each message that he delivers, and R8 still prevents gaps."),
+    Line("Theorem 1.8.2", "A process delivers a message only after its entire causal past.", "true",
+         "Cem delivers only the question, whose causal past is empty. Waiting too long never violates an order."),
+    Line("Theorem 1.8.3", "If one correct process delivers a message, all correct processes eventually do.", "first",
+         "Cem examines the answers before he delivers the question, and never looks at them again. Switch off R10 in "
+         "the lab below to see this."),
+)
 
 # %% [markdown] name="causal-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Then switch it
@@ -577,7 +703,7 @@ show_without(causal_delivery.theory.PROOF, "R9")
 # "answers Ada's post 1", no matter how many members the forum has.
 
 # %% [markdown] name="causal-problem-vectors" tags=["problem"]
-# #### Problems
+# #### More problems
 #
 # **Problem 1 (4 marks).** Ada sends a message to Ben and then takes a local step. Ben receives it and sends a message
 # to Cem. Cem takes a local step and then receives Ben's message. Give all six vector timestamps. Which events are
@@ -592,52 +718,6 @@ show_without(causal_delivery.theory.PROOF, "R9")
 # - All four of Ben's and Cem's events are concurrent with it: each is lower than [2, 0, 0] in Ada's entry and higher in
 #   another. **(1)**
 # - Four events did: the entries add up to 5, which includes the receipt itself. **(1)**
-#
-# </details>
-
-# %% [markdown] name="causal-problem-times" tags=["problem"]
-# **Problem 2 (4 marks).** At time 1, Ada broadcasts $a$, which reaches Ben at 2 and Cem at 9. At 3, Ben broadcasts $b$,
-# which reaches Cem at 4 and Ada at 8. At 5, Cem broadcasts $c$, which reaches the other two at 6. Give the stamps and
-# the time of every delivery under causal broadcast. What changes under FIFO broadcast?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The stamps are [1, 0, 0], [1, 1, 0] and [0, 0, 1]. Cem has not delivered $b$ when he broadcasts. **(1)**
-# - Ada delivers $a$ at 1, $c$ at 6 and $b$ at 8. Ben delivers $a$ at 2, $b$ at 3 and $c$ at 6. **(1)**
-# - Cem delivers $c$ at 5. At 9, he delivers $a$ and then $b$. **(1)**
-# - Each message is its sender's first, so none has to wait. Only one delivery time changes: Cem delivers $b$
-#   at 4. **(1)**
-#
-# </details>
-
-# %% [markdown] name="causal-problem-pseudocode" tags=["problem"]
-# **Problem 3 (5 marks).** A reliable broadcast hands each message once to every process, including its sender, after an
-# arbitrary delay. Write pseudocode for causal broadcast on top of it, using a vector that counts only the causal past.
-# Then adapt it to a forum in which a post waits only for its author's earlier posts and the post it answers.
-#
-# <details><summary>Solution and marks</summary>
-#
-# ```text
-# on start at process i:
-#     sent := 0; clock := n zeros; held := {}
-# on broadcast(text):
-#     deps := copy of clock; deps[i] := sent
-#     sent := sent + 1
-#     reliably broadcast (i, deps, text)
-# on receiving message:
-#     add message to held
-#     while held has some (j, deps, text) with deps <= clock:
-#         remove it from held
-#         clock[j] := clock[j] + 1
-#         deliver text
-# ```
-#
-# - The state consists of a vector of deliveries, a count of the process's own broadcasts, and a queue. **(1)**
-# - The sender's entry comes from `sent`, because its previous message may not have come back yet. **(1)**
-# - A message is delivered only if no entry of `deps` exceeds the corresponding entry of `clock`. **(1)**
-# - A delivery increments only the sender's entry, after which the queue is examined again. **(1)**
-# - A post by $j$ carries its number $k$, counting from 1, and waits for `clock[j]` = $k - 1$. A reply to post $r$ by
-#   author $a$ names both, and also waits for `clock[a]` ≥ $r$. **(1)**
 #
 # </details>
 

@@ -297,6 +297,42 @@ Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat
 # Finally, an answer is written after its author has seen the question, so the sending of the question happened before
 # the sending of the answer. ∎
 
+# %% [markdown] name="chat-problem-stamps" tags=["problem"]
+# **Problem 1 (4 marks).** Ada sends a message to Ben. Cem sends two messages to Ben, the first of which is lost. Ben
+# receives Cem's second message followed by Ada's, and then sends a message to Ada, who receives it. Give the Lamport
+# timestamps of all seven events. Name two concurrent events with different timestamps. In general, what can you
+# conclude if two distinct events have the same timestamp?
+#
+# ![](seven.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Ada's send has timestamp 1, and Cem's sends have 1 and 2. **(1)**
+# - Ben's events have timestamps 3, 4 and 5, and Ada's receipt has 6. **(1)**
+# - Ada's send and Cem's second send are concurrent but have timestamps 1 and 2. Any such pair is acceptable. **(1)**
+# - The events are concurrent: if one had happened before the other, it would have a lower timestamp. **(1)**
+#
+# </details>
+
+# %% name="chat-problem-stamps-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    cem=Value("the timestamps of Cem's events, as a list", [1, 2], "What does each send do to the clock (R1)?",
+              [([1, 1], "Does Cem know that his first message is lost?")]),
+    ben=Value("those of Ben's events", [3, 4, 5], "Which two numbers does Ben compare at each receipt (R3)?",
+              [([2, 3, 4], "Which stamp does Ben receive first, and may the receipt have the same timestamp?"),
+               ([3, 3, 4], "Does a receipt with a low stamp leave the clock unchanged?")]),
+    ada=Value("those of Ada's events", [1, 6], "Which stamp does Ben's message carry?",
+              [([1, 2], "Does Ada count only her own events?")]),
+    pair=Choice("the concurrent pair", "Ada's send and Cem's second send", {
+        "Cem's first send and Ben's first receipt": "The message is lost, but is there a path via Cem's next event?",
+        "Cem's second send and Ada's receipt": "Is there a path that leads through Ben?"}),
+    equal=Choice("what two events with the same timestamp must be", "concurrent", {
+        "simultaneous": "Does a Lamport clock measure real time?",
+        "causally related": "What does Theorem 1.4.1 say if one of them happened before the other?"}),
+)
+
 # %% [markdown] name="chat-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -308,6 +344,22 @@ Lab(chat.steps.numbered(number_for_writing, number_for_receiving), schedule=chat
 # | R1 | Writing does not advance the clock, so Cem's receipt and his question both get timestamp 1. | step 1 |
 # | R2 | "Hello" carries 0, Ada's clock value before the send. Its send and receipt both get timestamp 1. | step 2 |
 # | R3 | Each peer counts only its own events. "Hello" gets 1 at both ends; question and answer both get 2. | step 2 |
+
+# %% name="chat-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "Ben writes \"Yes!\" with timestamp 5 and crashes. Without M2, he restarts with his clock at 0. He then receives "
+    "Ada's slow \"Hello\", which carries the stamp 1.",
+    Line("step 1", "Each event has a higher timestamp than its process's previous event.", "first",
+         "Ben's receipt gets timestamp 2, although his previous event had 5. Switch off M2 in the lab below to see "
+         "this."),
+    Line("step 2", "A receipt has a higher timestamp than the corresponding send.", "true",
+         "Ben still follows R3, so the receipt gets 2, which is higher than the send's 1."),
+    Line("Theorem 1.4.1", "If one event happened before another, it has the lower timestamp.", "later",
+         "“Yes!” happened before the receipt and has a higher timestamp, but one of the steps has already failed."),
+)
 
 # %% [markdown] name="chat-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Then switch it
@@ -349,26 +401,9 @@ show_without(chat.theory.PROOF, "R3")
 # 1). Hers are higher in the first counter and his in the second, which shows that his event is concurrent with hers.
 # The price is a timestamp whose size grows with the number of processes.
 
-# %% [markdown] name="chat-problem-stamps" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Ada sends a message to Ben. Cem sends two messages to Ben, the first of which is lost. Ben
-# receives Cem's second message followed by Ada's, and then sends a message to Ada, who receives it. Give the Lamport
-# timestamps of all seven events. Name two concurrent events with different timestamps. In general, what can you
-# conclude if two distinct events have the same timestamp?
-#
-# ![](seven.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Ada's send has timestamp 1, and Cem's sends have 1 and 2. **(1)**
-# - Ben's events have timestamps 3, 4 and 5, and Ada's receipt has 6. **(1)**
-# - Ada's send and Cem's second send are concurrent but have timestamps 1 and 2. Any such pair is acceptable. **(1)**
-# - The events are concurrent: if one had happened before the other, it would have a lower timestamp. **(1)**
-#
-# </details>
-
 # %% [markdown] name="chat-problem-longest" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** Assume M1, M2 and R1 to R3, and draw arrows as in the proof of the theorem. Prove that $L(b)$
 # is the number of events on the longest path ending at $b$. Conclude that no logical clock whose timestamps are
 # positive integers assigns any event a lower timestamp.

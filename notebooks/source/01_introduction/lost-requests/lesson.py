@@ -310,6 +310,39 @@ Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.case
 #
 # **Departures.** Real clients give up after a while, and real servers delete old entries.
 
+# %% [markdown] name="lost-problem-arrivals" tags=["problem"]
+# **Problem 1 (4 marks).** A counter starts at 10. Requests 1 and 2 from c1 are both "add 5", and request 1 from c2 is
+# "add 2". Copies arrive in this order: c1's 1, c2's 1, c1's 1, c1's 2, c2's 1. Give the five replies and the counter's
+# final value under R4 to R7. What is the final value without deduplication? Which of "double the counter" and "raise
+# the counter to 15 if it is lower" is idempotent?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The replies are 15, 17, 15, 22 and 17. **(1)**
+# - The counter ends at 22. **(1)**
+# - Without deduplication, all five copies run, and the counter ends at 29. **(1)**
+# - Only the second is idempotent. Starting from 10, it gives 15 both times, whereas doubling gives 20 and
+#   then 40. **(1)**
+#
+# </details>
+
+# %% name="lost-problem-arrivals-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    replies=Value("the five replies, as a list", [15, 17, 15, 22, 17], "Which ids does the table hold at each arrival?",
+                  [([15, 17, 17, 22, 22], "Where does the result in the reply to a retry come from (R7)?"),
+                   ([15, 15, 15, 20, 15], "What does an id consist of, besides the number?"),
+                   ([15, 17, 15, 15, 17], "Does the same command make two requests the same request?")]),
+    counter=Value("the final value", 22, "How many different requests are there?",
+                  [(17, "Is the last reply a new result or a stored one?")]),
+    without_table=Value("the final value without deduplication", 29, "How many of the five copies run then?"),
+    idempotent=Choice("which request is idempotent", "raise", {
+        "double": "Starting from 10, what do you get by doubling once, and by doubling twice?",
+        "both": "Starting from 10, does each request leave the same value after one run as after two?",
+        "neither": "Starting from 10, does the second run of each request change the counter?"}),
+)
+
 # %% [markdown] name="lost-notes-theorem" tags=["notes"]
 # #### The theorems
 #
@@ -371,6 +404,23 @@ Lab(lost_requests.cluster(server=RememberingServer), schedule=lost_requests.case
 # | R5 | The server saves the counter but crashes before saving the entry. The retry runs the request again. | step 1 |
 # | R6 | The server answers a retry and deletes the entry. Then the slow first copy arrives. | step 1 |
 
+# %% name="lost-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "R1",
+    "c1 sends \"add 5\" as request 1 and gets the reply 15. Without R1, it then restarts, forgets its number, and "
+    "sends \"add 1\" as request 1.",
+    Line("step 1", "Once a request has run, its id stays in the table.", "true",
+         "Only the client has restarted, and the server keeps its entry."),
+    Line("step 2", "Every copy of a request has the same id.", "true",
+         "No request changes its id. The trouble is that two requests share one."),
+    Line("step 4", "An entry with a request's id holds a result of that request.", "first",
+         "The entry with the id of “add 1” holds the result of “add 5”. Switch off R1 in the lab below to see this."),
+    Line("Theorem 1.2.2", "A request that gets a reply has run exactly once.", "later",
+         "“add 1” is answered without running, but the theorem rests on a step that has already failed."),
+)
+
 # %% [markdown] name="lost-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Then switch it
 # back on to see that the same faults do no harm. *Inspect* shows the server's `table`, in which each entry holds the
@@ -397,6 +447,50 @@ show_without(lost_requests.theory.PROOF, "R6")
 # from its own request's entry, so steps 4 to 6 hold when the reply is sent. A copy is ignored only if its client has
 # sent a newer request and is therefore no longer waiting for the older one. ∎
 
+# %% [markdown] name="lost-problem-pseudocode" tags=["problem"]
+# **Problem 4 (4 marks).** Write pseudocode for the server of Proposition 1.2.1, which keeps one entry per client. Give
+# its state and its handler for `Request(k, command)` from client `c`. Numbers start at 1. Specify what is written to
+# disk, and when.
+#
+# <details><summary>Solution and marks</summary>
+#
+# ```text
+# ON DISK: counter; for each client c: last[c] = 0, result[c]
+# ON Request(k, command) from c:
+#     IF k > last[c]:
+#         result[c] = run(command)
+#         last[c] = k
+#         save counter, last[c] and result[c] in one write
+#     IF k = last[c]:
+#         SEND Reply(k, result[c]) to c
+# ```
+#
+# - The disk holds a number and a result for each client. **(1)**
+# - Only a request with a higher number runs. **(1)**
+# - An equal number gets the stored result, and a lower one is ignored. **(1)**
+# - The effect and the entry are saved in a single write, before the reply. **(1)**
+#
+# </details>
+
+# %% name="lost-problem-pseudocode-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    intro="To test your pseudocode, let the entry for `c` have the number 7. List what the server does with a request, "
+          'in order, using the words `"reply"`, `"run"` and `"save"`. Write `[]` if it does nothing.',
+    request_6=Value("the steps for k = 6", [], "Is the client still waiting for this request?",
+                    [(["reply"], "To which request does the stored result belong?"),
+                     (["run", "save", "reply"], "Could this request have run already?")]),
+    request_7=Value("the steps for k = 7", ["reply"], "Has this request run, and why might the client send it again?",
+                    [([], "If the first reply was lost, how does the client get its result?")]),
+    request_8=Value("the steps for k = 8", ["run", "save", "reply"], "What do R5 to R7 do with a new request?",
+                    [(["run", "reply", "save"], "What happens if the server crashes just after replying?"),
+                     (["save", "run", "reply"], "Is there a result to save before the command has run?")]),
+    saved=Choice("what goes to disk in a single write", ["counter", "number", "result"],
+                 {"command": "Does the server ever look at a command again once it has run?"},
+                 "After a crash, what does the server need to recognise a retry, answer it and keep counting?"),
+)
+
 # %% [markdown] name="lost-notes-limits" tags=["notes"]
 # #### What the theorems do not say
 #
@@ -419,25 +513,9 @@ show_without(lost_requests.theory.PROOF, "R6")
 # TCP also numbers its bytes, retransmits them and discards duplicates, but only within a single connection. If a client
 # retries over a new connection, TCP treats the retry as new data.
 
-# %% [markdown] name="lost-problem-arrivals" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A counter starts at 10. Requests 1 and 2 from c1 are both "add 5", and request 1 from c2 is
-# "add 2". Copies arrive in this order: c1's 1, c2's 1, c1's 1, c1's 2, c2's 1. Give the five replies and the counter's
-# final value under R4 to R7. What is the final value without deduplication? Which of "double the counter" and "raise
-# the counter to 15 if it is lower" is idempotent?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The replies are 15, 17, 15, 22 and 17. **(1)**
-# - The counter ends at 22. **(1)**
-# - Without deduplication, all five copies run, and the counter ends at 29. **(1)**
-# - Only the second is idempotent. Starting from 10, it gives 15 both times, whereas doubling gives 20 and
-#   then 40. **(1)**
-#
-# </details>
-
 # %% [markdown] name="lost-problem-expiry" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (4 marks).** A client sends all copies of a request within 10 s of the first. The server handles each copy
 # either within 2 s of its being sent or not at all. All clocks are exact, and R1 to R8 hold, except that the server
 # deletes each entry 13 s after creating it. Prove that no request runs twice. Why is this rule not safe in our system
@@ -472,33 +550,101 @@ show_without(lost_requests.theory.PROOF, "R6")
 #
 # </details>
 
-# %% [markdown] name="lost-problem-pseudocode" tags=["problem"]
-# **Problem 4 (4 marks).** Write pseudocode for the server of Proposition 1.2.1, which keeps one entry per client. Give
-# its state and its handler for `Request(k, command)` from client `c`. Numbers start at 1. Specify what is written to
-# disk, and when.
+# %% [markdown] name="lost-problem-measure" tags=["problem"]
+# **Problem 5 (4 marks).** Measure it yourself. A client retries "add 5" until it gets a reply, and the server does not
+# deduplicate. Each request and each reply is lost with probability $p$. For $p$ = 0, 0.25, 0.5 and 0.75, measure how
+# many times the request runs, on average over at least 200 seeds, and plot the result. Explain the curve, and predict
+# the average for $p = 0.9$. Which lost messages cause the extra runs?
 #
 # <details><summary>Solution and marks</summary>
 #
-# ```text
-# ON DISK: counter; for each client c: last[c] = 0, result[c]
-# ON Request(k, command) from c:
-#     IF k > last[c]:
-#         result[c] = run(command)
-#         last[c] = k
-#         save counter, last[c] and result[c] in one write
-#     IF k = last[c]:
-#         SEND Reply(k, result[c]) to c
+# ```python
+# import matplotlib.pyplot as plt
+#
+# from dslab import at, problems, simulate
+# from dslab.protocols import lost_requests
+#
+# def average_runs(loss):
+#     schedule = [at(0, "link", source="c1", target="n1", loss=loss),
+#                 at(0, "link", source="n1", target="c1", loss=loss),
+#                 at(0, "request", command="add 5")]
+#     runs = []
+#     for seed in range(200):
+#         trace = simulate(lost_requests.cluster(), seed=seed, schedule=schedule, until=60_000)
+#         runs.append((lost_requests.cases.counter(trace) - 10) / 5)
+#     return sum(runs) / len(runs)
+#
+# losses = [0, 0.25, 0.5, 0.75]
+# averages = [average_runs(loss) for loss in losses]
+# plt.plot(losses, averages, marker="o")
+# plt.xlabel("probability of losing a message")
+# plt.ylabel("runs per request")
+# plt.show()
+#
+# problems.check("lost-problem-measure", averages=averages, predicted=10, cause="replies")
 # ```
 #
-# - The disk holds a number and a result for each client. **(1)**
-# - Only a request with a higher number runs. **(1)**
-# - An equal number gets the stored result, and a lower one is ignored. **(1)**
-# - The effect and the entry are saved in a single write, before the reply. **(1)**
+# - The averages are about 1, 1.3, 2 and 4, so the curve gets steeper as $p$ grows. **(1)**
+# - Each run produces a reply, which arrives with probability $1 - p$. The runs continue until one does, so their
+#   expected number is $1/(1 - p)$. **(1)**
+# - For $p = 0.9$, this gives 10 runs. **(1)**
+# - Only lost replies cause extra runs. A lost request costs time, but never runs. **(1)**
 #
 # </details>
 
+# %% name="lost-problem-measure-key" tags=["key"]
+from dslab import at, simulate
+from dslab.problems import Choice, Judged, Problem, Value
+from dslab.protocols import lost_requests
+
+LOSSES = [0, 0.25, 0.5, 0.75]
+
+def measure(loss):
+    schedule = [at(0, "link", source="c1", target="n1", loss=loss), at(0, "link", source="n1", target="c1", loss=loss),
+                at(0, "request", command="add 5")]
+    traces = (simulate(lost_requests.cluster(), seed=seed, schedule=schedule, until=60_000) for seed in range(200))
+    return sum((lost_requests.cases.counter(trace) - 10) / 5 for trace in traces) / 200
+
+def judge(averages):
+    for loss, average in zip(LOSSES, averages, strict=True):
+        # The number of runs is geometric. Five standard errors admit any 200 seeds.
+        expected, error = 1 / (1 - loss), (loss / 200) ** 0.5 / (1 - loss)
+        if not abs(average - expected) <= 5 * error + 0.001:
+            if average > expected:
+                return f"Your average for {loss} is too high. By how much does each run change the counter?"
+            return f"Your average for {loss} is too low. Do you count the first run, and does the client get its reply?"
+    return None
+
+Problem(
+    starter="""
+        import matplotlib.pyplot as plt
+
+        from dslab import at, simulate
+        from dslab.protocols import lost_requests
+
+        def average_runs(loss):
+            schedule = [at(0, "link", source="c1", target="n1", loss=loss),
+                        at(0, "link", source="n1", target="c1", loss=loss),
+                        at(0, "request", command="add 5")]
+            # simulate(lost_requests.cluster(), seed=1, schedule=schedule, until=60_000) returns a trace,
+            # and lost_requests.cases.counter(trace) is the counter's final value. It starts at 10.
+            raise NotImplementedError
+
+        losses = [0, 0.25, 0.5, 0.75]
+        # Call average_runs for each loss, and draw the averages with plt.plot.
+    """,
+    averages=Judged("a list of the four averages", lambda: [measure(loss) for loss in LOSSES], judge,
+                    [([15, 16.7, 20, 30], "too high"), ([1, 1.78, 4, 16], "too high"), ([0, 0.33, 1, 3], "too low")]),
+    predicted=Value("the average that you predict for p = 0.9", 10, "How do your averages relate to 1 - p?",
+                    [(100, "Does every copy that the client sends run?"), (9, "Have you counted the first run?")],
+                    within=0.5),
+    cause=Choice("the lost messages that cause extra runs", "replies", {
+        "requests": "How often does a lost request run?",
+        "both": "What do you measure if only one of the two links loses messages?"}),
+)
+
 # %% [markdown] name="lost-problem-record-first" tags=["problem", "solution"]
-# **Problem 5 (5 marks): A counter and its client.** A server's counter starts at 10, and each reply contains the new
+# **Problem 6 (5 marks): A counter and its client.** A server's counter starts at 10, and each reply contains the new
 # value. The only client sends three requests without waiting: number 1 is "add 1", number 2 is "add 2", and number 3 is
 # "add 4". It retries each until it gets a reply. The server stores only the highest number that it has run and the
 # corresponding reply. It runs a copy with a higher number, resends the reply for the same number, and ignores lower

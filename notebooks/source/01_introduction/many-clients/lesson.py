@@ -694,6 +694,35 @@ server.stop()
 #
 # ![](lost.svg)
 
+# %% [markdown] name="many-problem-orders" tags=["problem"]
+# **Problem 1 (4 marks).** Two threads each increment $x$ once, without a lock, and $x$ is initially 0. Count only the
+# read and the write as steps. In how many orders can the four steps run, and how many of these lose an update? Which
+# final values are possible with three such threads? Give an order that produces the lowest.
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Each thread reads before it writes, so an order is determined by the positions of t1's two steps. This gives 6
+#   orders. **(1)**
+# - Only the 2 orders in which one thread writes before the other reads are correct. The other 4 lose an update. **(1)**
+# - With three threads, the final value of $x$ can be 1, 2 or 3. **(1)**
+# - It is 1 if all three read before any of them writes. **(1)**
+#
+# </details>
+
+# %% name="many-problem-orders-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    orders=Value("the number of orders", 6, "In how many ways can you place t1's two steps among the four?",
+                 [(24, "Can a thread write before it has read?")]),
+    losing=Value("how many of them lose an update", 4, "In which orders do both threads read 0?",
+                 [(2, "Once both threads have read, does it matter which one writes first?")]),
+    values=Value("the set of possible final values with three threads", {1, 2, 3},
+                 "How many of the three additions can be overwritten?",
+                 [({2, 3}, "Can a single write overwrite two additions?"),
+                  ({0, 1, 2, 3}, "What is the lowest value that the last write can store?")]),
+)
+
 # %% [markdown] name="many-notes-assumptions" tags=["notes"]
 # #### Assumptions
 #
@@ -741,12 +770,64 @@ server.stop()
 # | A3 | Each thread releases the lock after its read and reacquires it for its write. | step 1 |
 # | A4 | The lock admits a waiting thread after two attempts, even though the other still holds it. | step 2 |
 
+# %% name="many-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    "t1 and t2 each add 1 once. Without A2, t1 uses the lock on $x$, while t2 uses another lock. Both locks work "
+    "correctly, yet both threads read 0.",
+    Line("step 1", "A thread whose addition is open holds the lock on x.", "first",
+         "t2 holds a lock, but not the lock on x, so this line is false as soon as t2 reads. Switch off A2 in the lab "
+         "below to see this."),
+    Line("step 2", "At most one addition is open.", "later",
+         "Two additions are open, although each lock has only one holder. What else does this step rely on?"),
+    Line("step 3", "x does not change between an addition's read and its write.", "later",
+         "The first write does change x during the other addition, but by then the proof has already failed."),
+)
+
 # %% [markdown] name="many-without-task" tags=["notes"]
 # Switch off an assumption, press play, and watch the first false line of the proof turn red. Then switch it back on to
 # see both threads use the lock correctly.
 
 # %% name="many-without" tags=["notes"] fold="Lab: Drop an assumption"
 show_without(shared_memory.theory.PROOF, "A3")
+
+# %% [markdown] name="many-problem-balance" tags=["problem"]
+# **Problem 3 (4 marks).** A bank's server uses one thread per request. To make a payout, a thread acquires the lock,
+# checks that the balance is sufficient, and releases the lock. It then reacquires the lock and subtracts the amount.
+# The team argues: "The lock is held for every access, so no balance can become negative." Judge this claim for a
+# balance of 10 and two requests for 10. Is an update lost? Repair the design.
+#
+# ![](payout.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Both threads check the balance before either subtracts, and both find 10. **(1)**
+# - Both then subtract, leaving a balance of −10, so the team is wrong. **(1)**
+# - No update is lost, since each subtraction is atomic. The race condition is between the check and the
+#   subtraction. **(1)**
+# - A single critical section must contain both. The balance then cannot change after the check, and the second request
+#   is rejected. **(1)**
+#
+# </details>
+
+# %% name="many-problem-balance-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    lowest=Value("the lowest possible final balance", -10, "What can the other thread do while the lock is free?",
+                 [(0, "Can the second thread check the balance before the first has subtracted?")]),
+    lost=Value("whether an update is lost in that run: True or False", False,
+               "Does the final balance reflect both subtractions?"),
+    repair=Choice("the repair", "Hold the lock from the check until after the subtraction.", {
+        "Use one lock for all checks and another for all subtractions.":
+            "What stops both threads from checking before either subtracts?",
+        "Check a second time, in a separate critical section, before subtracting.":
+            "What can happen between the second check and the subtraction?",
+        "Give each request its own lock, and hold it for the whole payout.":
+            "Does either thread ever have to wait for the other?"}),
+)
 
 # %% [markdown] name="many-notes-models" tags=["notes"]
 # #### The two models
@@ -786,24 +867,9 @@ show_without(shared_memory.theory.PROOF, "A3")
 # one after another. A server that uses `asyncio` works in a similar way, except that other code can run at each
 # `await`. An `await` between the read and the write can therefore cause a lost update.
 
-# %% [markdown] name="many-problem-orders" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** Two threads each increment $x$ once, without a lock, and $x$ is initially 0. Count only the
-# read and the write as steps. In how many orders can the four steps run, and how many of these lose an update? Which
-# final values are possible with three such threads? Give an order that produces the lowest.
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Each thread reads before it writes, so an order is determined by the positions of t1's two steps. This gives 6
-#   orders. **(1)**
-# - Only the 2 orders in which one thread writes before the other reads are correct. The other 4 lose an update. **(1)**
-# - With three threads, the final value of $x$ can be 1, 2 or 3. **(1)**
-# - It is 1 if all three read before any of them writes. **(1)**
-#
-# </details>
-
 # %% [markdown] name="many-problem-lowest" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Two threads each increment $x$ three times, without a lock, and $x$ is initially 0. Give a
 # run in which $x$ ends up as 2. Prove that no lower final value is possible.
 #
@@ -816,25 +882,6 @@ show_without(shared_memory.theory.PROOF, "A3")
 # - The last write in a run belongs to some thread's third addition, whose read came after that thread's first
 #   write. **(1)**
 # - This addition therefore reads at least 1 and writes at least 2. **(1)**
-#
-# </details>
-
-# %% [markdown] name="many-problem-balance" tags=["problem"]
-# **Problem 3 (4 marks).** A bank's server uses one thread per request. To make a payout, a thread acquires the lock,
-# checks that the balance is sufficient, and releases the lock. It then reacquires the lock and subtracts the amount.
-# The team argues: "The lock is held for every access, so no balance can become negative." Judge this claim for a
-# balance of 10 and two requests for 10. Is an update lost? Repair the design.
-#
-# ![](payout.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Both threads check the balance before either subtracts, and both find 10. **(1)**
-# - Both then subtract, leaving a balance of −10, so the team is wrong. **(1)**
-# - No update is lost, since each subtraction is atomic. The race condition is between the check and the
-#   subtraction. **(1)**
-# - A single critical section must contain both. The balance then cannot change after the check, and the second request
-#   is rejected. **(1)**
 #
 # </details>
 

@@ -353,6 +353,41 @@ nines.show_design(shop, availability)
 #
 # ![](cases.svg)
 
+# %% [markdown] name="nines-problem-rack" tags=["problem"]
+# **Problem 3 (4 marks).** A team runs three replicas, each 99% available, and advertises six nines. Any one replica is
+# enough and takes over immediately. However, all requests pass through one network device that is 99.9% available. The
+# device and the replicas fail independently. How did the team get its figure, and what is the true one? Would a fourth
+# replica help? Propose a better design.
+#
+# ![](device.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The team computed $1 - 0.01^3 = 0.999999$ for the replicas alone. **(1)**
+# - The device is a single point of failure. The true figure is $0.999 \cdot 0.999999 \approx 0.998999$, or about
+#   three nines. **(1)**
+# - It would hardly help, since no number of replicas can lift the service above the device's 99.9%. **(1)**
+# - Add a second device that is connected to all replicas, fails independently and takes over immediately. This gives
+#   about 0.999998, still just short of six nines. **(1)**
+#
+# </details>
+
+# %% name="nines-problem-rack-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    availability=Value("the true availability, as a fraction with six decimals", 0.998999,
+                       "Which parts form a group of replicas, and which form a chain?",
+                       [(0.999999, "Does the service work while the device is down?"),
+                        (0.969329, "Does a request need all three replicas?")], within=5e-7),
+    limit=Value("the availability that more and more replicas would approach", 0.999,
+                "What could still stop the service if the replicas never failed?",
+                [(1, "Does another replica help in an hour in which the device is down?")]),
+    design=Choice("the best design", "Add a second device, and let a request use either one.", {
+        "Add a second device, and pass each request through both.": "Does a longer chain gain nines or lose them?",
+        "Replace the replicas with ones that are 99.99% available.": "Which part causes most of the downtime?"}),
+)
+
 # %% [markdown] name="nines-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -365,6 +400,24 @@ nines.show_design(shop, availability)
 # | A2 | Switching from a failed replica to the next takes a whole hour. Availability is about 90%. | step 2 |
 # | A3 | Either of two chains is enough. Each has two servers, but one is shared. This gives 89%, not 96%. | step 3 |
 # | A4 | The replicas share a power supply that is down 2% of the time. Availability is about 98%. | step 3 |
+
+# %% name="nines-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A2",
+    "A service needs one of three replicas. Without A2, its clients lose a whole hour whenever they switch from a "
+    "failed replica to the next. Each replica is still up 90% of the time.",
+    Line("step 1", "Each server works with the same probability in every hour.", "true",
+         "Slow switching affects the service, but not how often a server is up."),
+    Line("step 2", "Whether a group works depends only on which servers are up now.", "first",
+         "With the same servers up, the service works in one hour but not in another, because it also matters which "
+         "replica the clients were using. Switch off A2 in the lab below to see this."),
+    Line("step 3", "The parts of the group are independent.", "unjustified",
+         "It relies on A2 through step 2, but here the parts are single servers, which are independent by A4."),
+    Line("Theorem 1.0.1", "The formula gives the availability of the group.", "later",
+         "The service achieves about 90% instead of 99.9%, but the theorem rests on a step that has already failed."),
+)
 
 # %% [markdown] name="nines-without-task" tags=["notes"]
 # Switch off an assumption and watch the first false line of the proof turn red. Then switch it back on and compare the
@@ -481,8 +534,39 @@ show_without(nines.theory.PROOF, "A4")
 # - A *cache* keeps copies of earlier answers in order to serve repeated reads. It is a special form of replication, in
 #   which the client side, rather than the data's owner, decides what to copy.
 
+# %% [markdown] name="nines-problem-scaling" tags=["problem"]
+# **Problem 4 (4 marks).** A database receives 2,400 reads and 600 writes a second, spread evenly over its data. A
+# server can handle 1,000 of either kind. How many servers are needed with partitioning, and how many with replication?
+# Is one enough if a cache answers 90% of the reads? Overseas users find the service slow even when it is idle. What
+# does it lack, and would scaling up help?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - Partitioning spreads all 3,000 requests, so it needs three servers. **(1)**
+# - Each replica applies all 600 writes, which leaves room for 400 reads, so replication needs six. **(1)**
+# - Yes: the server receives 240 + 600 = 840 requests, but reads may return stale values. **(1)**
+# - It lacks geographical scalability. Scaling up would not help, because the time is spent in transit. **(1)**
+#
+# </details>
+
+# %% name="nines-problem-scaling-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+Problem(
+    partitioning=Value("the number of servers with partitioning", 3, "How many servers handle each request?"),
+    replication=Value("the number of servers with replication", 6, "How many reads does each replica have room for?",
+                      [(3, "How many of the writes must each replica apply?")]),
+    with_cache=Value("the requests per second that reach the database behind the cache", 840,
+                     "Which requests does the cache pass on?",
+                     [(300, "Can the cache answer a write?"), (240, "Where do the writes go?")]),
+    lacks=Choice("the kind of scalability that it lacks", "geographical", {
+        "size": "Is an idle server short of capacity?", "administrative": "Is a second organisation involved?"}),
+    scaling_up=Value("whether scaling up would help: True or False", False,
+                     "Where does an overseas request spend its time?"),
+)
+
 # %% [markdown] name="nines-problem-shop" tags=["problem"]
-# #### Problems
+# #### More problems
 #
 # **Problem 1 (4 marks).** A service needs an entrance server that is 99.9% available, one of two web servers, and two
 # of three storage servers. These five are each 99% available, and A1 to A4 hold. Compute the availability of both
@@ -512,39 +596,6 @@ show_without(nines.theory.PROOF, "A4")
 #   chain. **(1)**
 # - In each hour, draw a number from 1 to 100, and take down only the server with that number, if there is one. The
 #   chain then achieves 90%. **(1)**
-#
-# </details>
-
-# %% [markdown] name="nines-problem-rack" tags=["problem"]
-# **Problem 3 (4 marks).** A team runs three replicas, each 99% available, and advertises six nines. Any one replica is
-# enough and takes over immediately. However, all requests pass through one network device that is 99.9% available. The
-# device and the replicas fail independently. How did the team get its figure, and what is the true one? Would a fourth
-# replica help? Propose a better design.
-#
-# ![](device.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The team computed $1 - 0.01^3 = 0.999999$ for the replicas alone. **(1)**
-# - The device is a single point of failure. The true figure is $0.999 \cdot 0.999999$, or about three nines. **(1)**
-# - It would hardly help, since no number of replicas can lift the service above the device's 99.9%. **(1)**
-# - Add a second device that is connected to all replicas, fails independently and takes over immediately. This gives
-#   about 0.999998, still just short of six nines. **(1)**
-#
-# </details>
-
-# %% [markdown] name="nines-problem-scaling" tags=["problem"]
-# **Problem 4 (4 marks).** A database receives 2,400 reads and 600 writes a second, spread evenly over its data. A
-# server can handle 1,000 of either kind. How many servers are needed with partitioning, and how many with replication?
-# Is one enough if a cache answers 90% of the reads? Overseas users find the service slow even when it is idle. What
-# does it lack, and would scaling up help?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - Partitioning spreads all 3,000 requests, so it needs three servers. **(1)**
-# - Each replica applies all 600 writes, which leaves room for 400 reads, so replication needs six. **(1)**
-# - Yes: the server receives 240 + 600 = 840 requests, but reads may return stale values. **(1)**
-# - It lacks geographical scalability. Scaling up would not help, because the time is spent in transit. **(1)**
 #
 # </details>
 

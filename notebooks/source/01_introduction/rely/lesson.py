@@ -258,6 +258,43 @@ show_finding(broadcast.search(Relay, "crash"))
 #
 # ![](timing.svg)
 
+# %% [markdown] name="rely-problem-link" tags=["problem"]
+# **Problem 2 (4 marks).** Build a reliable link on top of a fair-loss link in the crash-stop model. Your sender may
+# keep sending forever. Prove that each message between correct processes is handed to the application exactly once. Why
+# does your link not solve the two generals' problem?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The sender gives each message a fresh id and keeps retransmitting it. The receiver hands over a copy only if its id
+#   is new, and records the id. **(1)**
+# - A correct sender sends the message infinitely often, so a copy reaches the correct receiver. The first such copy is
+#   handed over. **(1)**
+# - All later copies have a known id, so none of them is handed over. Since the fair-loss link does not alter or
+#   fabricate messages, neither does ours. **(1)**
+# - The message arrives eventually, but perhaps after dawn, whereas the generals must decide by a fixed time. **(1)**
+#
+# </details>
+
+# %% name="rely-problem-link-key" tags=["key"]
+from dslab.problems import Choice, Problem, ProofLines
+
+Problem(
+    proof=ProofLines(
+        {"The sender gives each message a fresh id and retransmits it forever.": [],
+         "The receiver hands over each copy with a new id, records that id, and ignores other copies.": [],
+         "Since both processes are correct, the fair-loss link lets a copy through.": [1],
+         "The first copy to arrive has a new id, so it is handed over.": [1, 2, 3],
+         "Later copies carry the id recorded at that hand-over, so it is the only one.": [4]},
+        {"A fair-loss link loses at most a fixed number of copies in a row.":
+            "Does the definition limit how many copies are lost before one arrives?",
+         "The receiver ignores each copy whose text it has seen before.":
+            "What happens if the application sends the same text twice?"}),
+    generals=Choice("why this does not help the generals", "The first copy may arrive after dawn.", {
+        "The link may lose every copy forever.": "What does a fair-loss link guarantee if the sender never stops?",
+        "The receiver may get the plan twice.": "What does your receiver do with a second copy?"}),
+    afterwards="Now write the proof in your own words, and compare it with the solution.",
+)
+
 # %% [markdown] name="rely-notes-algorithm" tags=["notes", "algorithm"] code=["protocols/broadcast/protocol.py", "protocols/broadcast/theory.py"]
 # #### Algorithm: Eager reliable broadcast
 #
@@ -305,6 +342,72 @@ show_finding(broadcast.search(Relay, "crash"))
 #
 # ![](relay.svg)
 
+# %% [markdown] name="rely-problem-circle" tags=["problem"]
+# **Problem 3 (4 marks).** A team arranges five servers in a circle. To save copies, each server, including the sender,
+# sends only to the next two. In all other respects, R1 to R3 and M1 to M3 apply. How many copies does this save if no
+# server crashes? Which step of the proof fails? Does agreement hold with at most one crash? Does it hold with two?
+#
+# ![](circle.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The servers send 10 copies instead of 20. **(1)**
+# - Step 3 fails, since a correct server no longer sends to all the others. **(1)**
+# - With one crash, agreement holds. The next correct server in the circle is at most two places away, so each correct
+#   server that delivers reaches it. **(1)**
+# - With two, it does not. If n2 and n3 have crashed, the correct sender n1 delivers, but n4 and n5 never do. **(1)**
+#
+# </details>
+
+# %% name="rely-problem-circle-key" tags=["key"]
+from dslab import at, title
+from dslab.problems import Problem, Run, Value
+from dslab.protocols import broadcast
+
+START, SETTLED = 30, 80  # ms; no copy crosses more than four links, and each takes 10 ms
+
+class ToAll(broadcast.theory.Eager):
+    shows = ("news",)
+    caption = broadcast.Server.caption
+    announce_at = START
+
+    def on_start(self):
+        super().on_start()
+        self.set_timer("end", after=SETTLED)
+
+    def on_end_timeout(self):
+        """Properties are checked at events, so agreement needs one after the last copy has arrived."""
+
+class ToNextTwo(ToAll):
+    def targets(self):
+        number = int(self.id.removeprefix("n"))
+        return [f"n{(number + step) % 5 + 1}" for step in (0, 1)]
+
+@title("Agreement")
+def agreement(world):
+    """Once all copies have arrived, either all correct servers have delivered or none has."""
+    correct = broadcast.working(world)
+    missing = [server.id for server in correct if server.news is None]
+    if world.time_us >= SETTLED * 1000 and 0 < len(missing) < len(correct):
+        return f"{missing[0]} never delivers, although another correct server has"
+    return None
+
+Problem(
+    intro=f"In the lab, n1 broadcasts at {START} ms. Crash servers so that agreement is violated.",
+    saved=Value("the number of copies saved", 10, "How many copies does each server send in each design?"),
+    step=Value("the number of the first step that fails", 3, "Which step says to whom a server sends?",
+               [(4, "Is a copy lost, or is it never sent?"), (5, "Which earlier claim does that step build on?")]),
+    crashes=Value("the fewest crashes that can violate agreement", 2, "Which crashes keep a copy from getting further?",
+                  [(1, "How far away is the next correct server if only one has crashed?")]),
+    run=Run(lambda: broadcast.cluster(server=ToNextTwo).expecting(agreement),
+            lambda: broadcast.cluster(server=ToAll).expecting(agreement),
+            [at(10, "crash", node="n2"), at(10, "crash", node="n3")],
+            "Choose a server that should miss the message. Who sends to it, and by when must they have crashed?",
+            mistakes=[([at(10, "crash", node="n2"), at(10, "crash", node="n4")], "Who sends to it"),
+                      ([at(10, "partition", groups=[["n4"]])], "not allowed")],
+            allowed=["crash"], lab={"until": 100, "verbs": ["crash"], "title": "Five servers in a circle"}),
+)
+
 # %% [markdown] name="rely-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -317,6 +420,22 @@ show_finding(broadcast.search(Relay, "crash"))
 # | R1 | n1 sends only to n2, which has crashed, so n3 never delivers. | step 3 |
 # | R2 | n1 crashes after sending to n2, which does not relay, so n3 never delivers. | step 3 |
 # | R3 | The servers deliver and relay every copy, so they never stop. | step 2 |
+
+# %% name="rely-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M2",
+    "n1 broadcasts to n2 and n3, and no server fails. Without M2, the links lose both copies that are addressed to n3.",
+    Line("step 1", "No server sends or delivers anything but the broadcast message.", "unjustified",
+         "It cites M2, but these links only lose messages. They neither alter nor fabricate any."),
+    Line("step 3", "A correct server that delivers sends the message to every other server.", "true",
+         "n1 and n2 both send a copy to n3. This step does not say that it arrives."),
+    Line("step 4", "Every other correct server eventually receives that copy.", "first",
+         "n3 is correct, but receives neither copy. Switch off M2 in the lab below to see this."),
+    Line("step 5", "Every correct server then delivers the message.", "later",
+         "n3 never delivers, but it follows the rules. What was it missing?"),
+)
 
 # %% [markdown] name="rely-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line of the proof turn red. Then switch it
@@ -384,7 +503,7 @@ show_without(broadcast.theory.PROOF, "R2")
 # messages for corruption, so they passed on a corrupted message as if it were intact.
 
 # %% [markdown] name="rely-problem-chain" tags=["problem"]
-# #### Problems
+# #### More problems
 #
 # **Problem 1 (4 marks).** Five servers follow R1 to R3 under M1 to M3. Each copy takes 10 ms to arrive, and steps take
 # no time. If no server crashes, how many copies are sent, and how long after the broadcast have all servers delivered?
@@ -399,40 +518,6 @@ show_without(broadcast.theory.PROOF, "R2")
 #   after 40 ms. **(1)**
 # - The first copy to reach a server has passed through each server at most once, so it has crossed at most four links,
 #   which takes 40 ms. **(1)**
-#
-# </details>
-
-# %% [markdown] name="rely-problem-link" tags=["problem"]
-# **Problem 2 (4 marks).** Build a reliable link on top of a fair-loss link in the crash-stop model. Your sender may
-# keep sending forever. Prove that each message between correct processes is handed to the application exactly once. Why
-# does your link not solve the two generals' problem?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The sender gives each message a fresh id and keeps retransmitting it. The receiver hands over a copy only if its id
-#   is new, and records the id. **(1)**
-# - A correct sender sends the message infinitely often, so a copy reaches the correct receiver. The first such copy is
-#   handed over. **(1)**
-# - All later copies have a known id, so none of them is handed over. Since the fair-loss link does not alter or
-#   fabricate messages, neither does ours. **(1)**
-# - The message arrives eventually, but perhaps after dawn, whereas the generals must decide by a fixed time. **(1)**
-#
-# </details>
-
-# %% [markdown] name="rely-problem-circle" tags=["problem"]
-# **Problem 3 (4 marks).** A team arranges five servers in a circle. To save copies, each server, including the sender,
-# sends only to the next two. In all other respects, R1 to R3 and M1 to M3 apply. How many copies does this save if no
-# server crashes? Which step of the proof fails? Does agreement hold with at most one crash? Does it hold with two?
-#
-# ![](circle.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The servers send 10 copies instead of 20. **(1)**
-# - Step 3 fails, since a correct server no longer sends to all the others. **(1)**
-# - With one crash, agreement holds. The next correct server in the circle is at most two places away, so each correct
-#   server that delivers reaches it. **(1)**
-# - With two, it does not. If n2 and n3 have crashed, the correct sender n1 delivers, but n4 and n5 never do. **(1)**
 #
 # </details>
 

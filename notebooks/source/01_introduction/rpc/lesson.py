@@ -558,6 +558,42 @@ Lab(system, schedule=[*rpc.cases.LOCAL, rpc.cases.call(0, "print A within 550")]
 #
 # ![](records.svg)
 
+# %% [markdown] name="rpc-problem-times" tags=["problem"]
+# **Problem 1 (4 marks).** A stub sends a request at 0 ms and retries every 300 ms until the call ends. Each message
+# takes 50 ms. The server follows A4 and A5, and replies to a new id after 120 ms and to a known one immediately. The
+# first request and the first reply are lost. For deadlines at 1000, 620 and 250 ms, say when and how the call ends. How
+# many pages are printed in each case? Can the caller infer this number from the status code?
+#
+# ![](retries.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - With 1000 ms, the second request causes the server to print, and the reply to the third gets through. The call ends
+#   with `OK` at 700 ms, and one page is printed. **(1)**
+# - With 620 ms, it ends with `DEADLINE_EXCEEDED` at 620 ms. One page is printed. **(1)**
+# - With 250 ms, it ends with `DEADLINE_EXCEEDED` at 250 ms, before any retry. Nothing is printed. **(1)**
+# - Only if the code is `OK`. The other two calls have the same status code but different effects. **(1)**
+#
+# </details>
+
+# %% name="rpc-problem-times-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    intro="Give three values in each list, for the deadlines at 1000, 620 and 250 ms.",
+    ends=Value("when the call ends, in ms", [700, 620, 250], "When does the first reply reach the stub?",
+               [([520, 520, 250], "What happens to the first reply that the server sends?"),
+                ([820, 620, 250], "Is the id still new when the third request arrives?")]),
+    codes=Value('the status codes, each written like "UNAVAILABLE"', ["OK", "DEADLINE_EXCEEDED", "DEADLINE_EXCEEDED"],
+                "Has a reply arrived by the deadline, and how does the stub end the call if not?",
+                [(["OK", "OK", "DEADLINE_EXCEEDED"], "What has the stub received by 620 ms?")]),
+    pages=Value("the pages printed", [1, 1, 0], "Which requests reach the server, and which does it accept?",
+                [([1, 0, 0], "Does a missed deadline undo what the server has done?"),
+                 ([1, 1, 1], "Which requests does the stub send before 250 ms, and what happens to them?")]),
+    inferable=Value("whether the status code always reveals that number: True or False", False,
+                    "Do calls with the same status code always print the same number of pages?"),
+)
+
 # %% [markdown] name="rpc-notes-without" tags=["notes"]
 # #### Drop an assumption
 #
@@ -568,6 +604,24 @@ Lab(system, schedule=[*rpc.cases.LOCAL, rpc.cases.call(0, "print A within 550")]
 # | A3 | Each retry extends the deadline. The server is down, and the call never ends. | step 1 |
 # | A4 | The server prints but crashes before saving the id. When the retry arrives, it prints again. | step 2 |
 # | A5 | The server crashes before printing. After the restart, it treats "started" as "done". | step 4 |
+
+# %% name="rpc-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "A1",
+    "The call \"print A\" ends with `OK`. Without A1, the stub then restarts and gives the same id to the call "
+    "\"print B\".",
+    Line("step 2", "The server saves a request's id before it prints the page.", "true",
+         "The server has not changed. It saved the id before printing A, and prints nothing else."),
+    Line("step 3", "A call's page is printed at most once.", "unjustified",
+         "It cites A1, but each call still uses a single id. A is printed once, and B never."),
+    Line("step 4", "If a call's id is saved as done, its page has been printed.", "first",
+         "The id of “print B” is already saved as done when that call begins, but the page was A. Switch off A1 in "
+         "the lab below to see this."),
+    Line("step 6", "If a call ends with OK, its page has been printed exactly once.", "later",
+         "“print B” does end with OK without a page, but this step rests on one that has already failed."),
+)
 
 # %% [markdown] name="rpc-without-task" tags=["notes"]
 # Switch off an assumption, press play, and watch the first false line turn red. Switch it back on to see that the same
@@ -685,27 +739,41 @@ show_without(rpc.theory.PROOF, "A4")
 # - *Interoperability* means that implementations from different vendors work together through a common standard.
 #   *Portability* means that an application runs unchanged on another system with the same interfaces.
 
-# %% [markdown] name="rpc-problem-times" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (4 marks).** A stub sends a request at 0 ms and retries every 300 ms until the call ends. Each message
-# takes 50 ms. The server follows A4 and A5, and replies to a new id after 120 ms and to a known one immediately. The
-# first request and the first reply are lost. For deadlines at 1000, 620 and 250 ms, say when and how the call ends. How
-# many pages are printed in each case? Can the caller infer this number from the status code?
-#
-# ![](retries.svg)
+# %% [markdown] name="rpc-problem-transparency" tags=["problem"]
+# **Problem 4 (4 marks).** Programs open a remote photo with the same call as a local one, using the name
+# `paris-server-2/cat.jpg`. After an edit, they sometimes see the old photo and sometimes the new one. Name one kind of
+# transparency that this service provides and two that it lacks, giving reasons. Would retrying indefinitely provide
+# full failure transparency?
 #
 # <details><summary>Solution and marks</summary>
 #
-# - With 1000 ms, the second request causes the server to print, and the reply to the third gets through. The call ends
-#   with `OK` at 700 ms, and one page is printed. **(1)**
-# - With 620 ms, it ends with `DEADLINE_EXCEEDED` at 620 ms. One page is printed. **(1)**
-# - With 250 ms, it ends with `DEADLINE_EXCEEDED` at 250 ms, before any retry. Nothing is printed. **(1)**
-# - Only if the code is `OK`. The other two calls have the same status code but different effects. **(1)**
+# - It has access transparency, because local and remote calls are the same. **(1)**
+# - It lacks location transparency, because the name reveals the server. Relocation or migration transparency also
+#   counts. **(1)**
+# - It lacks replication transparency, because programs notice that copies differ. **(1)**
+# - No. If the server stays down, the call never ends, which the user notices. **(1)**
 #
 # </details>
 
+# %% name="rpc-problem-transparency-key" tags=["key"]
+from dslab.problems import Choice, Problem, Value
+
+def kind(prompt, right, question):
+    others = [other for other in ("access", "failure", "location", "replication") if other != right]
+    return Choice(prompt, right, dict.fromkeys(others, question))
+
+Problem(
+    provides=kind("the kind that it provides", "access", "Which difference between two photos can a program ignore?"),
+    name=kind("the kind that the name rules out", "location", "What does the name tell you, besides the photo?"),
+    old_photo=kind("the kind that the old photo rules out", "replication",
+                   "How can the old photo appear again after the new one has been seen?"),
+    retrying=Value("whether retrying provides full failure transparency: True or False", False,
+                   "What does the user notice if the server stays down?"),
+)
+
 # %% [markdown] name="rpc-problem-errors" tags=["problem"]
+# #### More problems
+#
 # **Problem 2 (5 marks).** Assume A1 to A5. The server rejects a request with `INVALID_ARGUMENT` if and only if its
 # command is malformed, and never accepts such a request. All of a call's requests carry the same command. The stub
 # passes on an error only from a reply with the call's id. Prove that nothing is printed for a call that ends with this
@@ -742,22 +810,6 @@ show_without(rpc.theory.PROOF, "A4")
 # - A server with a long queue skips work that nobody is waiting for any more. **(1)**
 # - The caller should retry with the same id, so the stub must let it choose the id. By A4, the page is then printed at
 #   most once. **(1)**
-#
-# </details>
-
-# %% [markdown] name="rpc-problem-transparency" tags=["problem"]
-# **Problem 4 (4 marks).** Programs open a remote photo with the same call as a local one, using the name
-# `paris-server-2/cat.jpg`. After an edit, they sometimes see the old photo and sometimes the new one. Name one kind of
-# transparency that this service provides and two that it lacks, giving reasons. Would retrying indefinitely provide
-# full failure transparency?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - It has access transparency, because local and remote calls are the same. **(1)**
-# - It lacks location transparency, because the name reveals the server. Relocation or migration transparency also
-#   counts. **(1)**
-# - It lacks replication transparency, because programs notice that copies differ. **(1)**
-# - No. If the server stays down, the call never ends, which the user notices. **(1)**
 #
 # </details>
 

@@ -507,6 +507,40 @@ Lab(ntp.bounding(BoundedClock), until=5_000, tab="Clocks", title="Your client",
 # Without a new sample, the interval widens by about $2\rho$ times the elapsed time, because `earliest` must allow for a
 # fast clock and `latest` for a slow one.
 
+# %% [markdown] name="time-problem-samples" tags=["problem"]
+# **Problem 1 (5 marks).** Assume M1 to M4 and R1 to R4 with $\rho = 0$. A client has the samples (1000, 1270,
+# 1280, 1070) and (2000, 2245, 2255, 2110), in ms. Give the estimate and the round-trip delay for each. Which clock
+# offsets are possible given both samples? Which remain possible if every message is known to take at least 10 ms?
+#
+# ![](samples.svg)
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The first sample gives an estimate of 240 and a round-trip delay of 60. **(1)**
+# - The second gives an estimate of 195 and a round-trip delay of 100. **(1)**
+# - By step 5, the first allows offsets from 210 to 270, and the second from 145 to 245. **(1)**
+# - Both must hold, which leaves 210 to 245. The slower sample has helped. **(1)**
+# - Now $T_1 \le t_2 - 10$ and $T_4 \ge t_3 + 10$, which leaves 220 to 235. **(1)**
+#
+# </details>
+
+# %% name="time-problem-samples-key" tags=["key"]
+from dslab.problems import Problem, Value
+
+Problem(
+    estimates=Value("the two estimates in ms, as a list", [240, 195], "Which readings does NTP's formula subtract?",
+                    [([-240, -195], "Is the offset added to the client's clock or to the server's?")]),
+    delays=Value("the two round-trip delays", [60, 100], "How long did the two messages spend in the network?",
+                 [([70, 110], "Does the time for which the server held the query count?")]),
+    offsets=Value("the possible offsets, as [lowest, highest]", [210, 245], "Which range does step 5 give for each?",
+                  [([210, 270], "Does the slower sample rule out any of these offsets?"),
+                   ([145, 270], "Must the offset fit one of the samples, or both?")]),
+    with_minimum=Value("the same if every message takes at least 10 ms", [220, 235],
+                       "How do the two inequalities of step 2 change?",
+                       [([200, 255], "Can knowing more make further offsets possible?"),
+                        ([215, 240], "Do the 10 ms apply to the round trip or to each message?")]),
+)
+
 # %% [markdown] name="time-notes-limit" tags=["notes"]
 # #### Why more samples are not enough
 #
@@ -538,6 +572,23 @@ Lab(ntp.bounding(BoundedClock), until=5_000, tab="Clocks", title="Your client",
 # | M4 | The client's clock runs at 0.7 times the true rate. | step 3 |
 # | R4 | A reply takes 600 ms, and the client combines it with the $t_1$ of a newer query. | step 1 |
 # | R5 | The clock runs at 0.9 times the true rate, and the client never widens its interval. | Theorem 1.7.2 |
+
+# %% name="time-notes-without-key" tags=["key"]
+from dslab.problems import FalseLine, Line
+
+FalseLine(
+    "M3",
+    "Without M3, the client's clock is set back by 400 ms while it waits for a reply, so $t_4$ is lower than $t_1$. "
+    "The drift bound is 0.",
+    Line("step 1", "A sample's four readings are taken in order, in true time.", "true",
+         "This step is about the true times. Setting a clock back changes a reading, but not when it is taken."),
+    Line("step 2", "The server's two readings equal the true times at which it takes them.", "true",
+         "Only the client's clock has jumped."),
+    Line("step 3", "The difference between two client readings bounds the true time between them.", "first",
+         "The clock moves by −300 ms while 100 ms pass. Switch off M3 in the lab below to see this."),
+    Line("Theorem 1.7.1", "The estimate is off by at most half the round-trip delay.", "later",
+         "The measured delay is even negative, but the theorem rests on a step that has already failed."),
+)
 
 # %% [markdown] name="time-without-task" tags=["notes"]
 # Switch off an assumption or rule, press play, and watch the first false line turn red. Switch it back on to see a
@@ -576,40 +627,6 @@ show_without(ntp.theory.PROOF, "R4")
 # On Linux, NTP adjusts the rate of `time.monotonic`, which $\rho$ must allow for. This clock also stops while the
 # computer is suspended, violating the drift bound (M4).
 
-# %% [markdown] name="time-problem-samples" tags=["problem"]
-# #### Problems
-#
-# **Problem 1 (5 marks).** Assume M1 to M4 and R1 to R4 with $\rho = 0$. A client has the samples (1000, 1270,
-# 1280, 1070) and (2000, 2245, 2255, 2110), in ms. Give the estimate and the round-trip delay for each. Which clock
-# offsets are possible given both samples? Which remain possible if every message is known to take at least 10 ms?
-#
-# ![](samples.svg)
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The first sample gives an estimate of 240 and a round-trip delay of 60. **(1)**
-# - The second gives an estimate of 195 and a round-trip delay of 100. **(1)**
-# - By step 5, the first allows offsets from 210 to 270, and the second from 145 to 245. **(1)**
-# - Both must hold, which leaves 210 to 245. The slower sample has helped. **(1)**
-# - Now $T_1 \le t_2 - 10$ and $T_4 \ge t_3 + 10$, which leaves 220 to 235. **(1)**
-#
-# </details>
-
-# %% [markdown] name="time-problem-backwards" tags=["problem"]
-# **Problem 2 (5 marks).** Assume M1 to M4 and R1 to R5, and that no sample is discarded. Prove that `earliest` never
-# decreases from one call to the next. Then use Problem 1 to show that the interval's midpoint can decrease. Is the
-# difference between two values of `earliest` a good way to measure a duration?
-#
-# <details><summary>Solution and marks</summary>
-#
-# - The reading $c$ never decreases (M3, M4), so no sample's $E$ decreases. **(1)**
-# - The later call uses all the earlier samples, and an additional sample cannot lower a maximum. **(1)**
-# - At $c = 2109$, only the first sample is complete. The interval is 2319 to 2379, with midpoint 2349. **(1)**
-# - At $c = 2111$, both are complete. The interval is 2321 to 2356, with midpoint 2338.5. **(1)**
-# - No. A better sample makes `earliest` jump forward even though almost no time has passed. **(1)**
-#
-# </details>
-
 # %% [markdown] name="time-problem-servers" tags=["problem"]
 # **Problem 3 (5 marks).** A team wants to tolerate one faulty time server. Its client keeps an interval for each of
 # three servers and returns their intersection. On one call, the intervals are [10, 20], [14, 26] and [17, 40]. Show
@@ -630,6 +647,67 @@ show_without(ntp.theory.PROOF, "R4")
 # Another correct answer is the smallest interval containing all times that lie in at least two intervals. Taking the
 # lowest `earliest` and the highest `latest` earns at most three marks, because the faulty server then controls the
 # width.
+#
+# </details>
+
+# %% name="time-problem-servers-key" tags=["key"]
+from itertools import permutations
+
+from dslab.problems import Judged, Problem
+
+def misses(time):
+    if sum(low <= time <= high for low, high in [(10, 20), (14, 26), (17, 40)]) < 2:
+        return "How many of the three intervals contain this time?"
+    return "Does the intersection miss this time?" if 17 <= time <= 20 else None
+
+def medians(intervals):
+    return [sorted(ends)[1] for ends in zip(*intervals)]
+
+def judge_rule(rule):
+    for correct in ([(10, 20), (14, 26)], [(5000, 5040), (5010, 5020)]):
+        for faulty in [(17, 40), (15, 16), (0, 12), (-10**9, 1 - 10**9), (10**9, 10**9 + 1), (-10**9, 10**9)]:
+            for intervals in map(list, permutations([*correct, faulty])):
+                answer = rule(list(intervals))
+                if not hasattr(answer, "__len__") or len(answer) != 2:
+                    return f"For {intervals}, your rule returns {answer!r}. What are `earliest` and `latest`?"
+                earliest, latest = answer
+                story = f"For {intervals}, your rule returns ({earliest}, {latest})."
+                for moment in sorted(end for interval in intervals for end in interval):
+                    if sum(low <= moment <= high for low, high in intervals) >= 2 and not earliest <= moment <= latest:
+                        return f"{story} How many servers are right if the true time is {moment}?"
+                if latest - earliest > 1000:
+                    return f"{story} Which server decides how wide that is?"
+    return None
+
+Problem(
+    starter="""
+        def combine(intervals):
+            # Takes a list of three pairs (earliest, latest), and returns one such pair.
+            raise NotImplementedError
+    """,
+    true_time=Judged("a true time that shows the team's answer to be wrong", lambda: 15, misses,
+                     [(12, "How many"), (18, "intersection")]),
+    rule=Judged("your rule, as the function above", lambda: medians, judge_rule, stub="combine", mistakes=[
+        (lambda pairs: (max(low for low, _ in pairs), min(high for _, high in pairs)), "How many servers are right"),
+        (lambda pairs: (min(low for low, _ in pairs), max(high for _, high in pairs)), "how wide"),
+        (lambda pairs: sorted(pairs)[1], "How many servers are right")]),
+    afterwards="Now prove your rule correct, and compare your proof with the solution.",
+)
+
+# %% [markdown] name="time-problem-backwards" tags=["problem"]
+# #### More problems
+#
+# **Problem 2 (5 marks).** Assume M1 to M4 and R1 to R5, and that no sample is discarded. Prove that `earliest` never
+# decreases from one call to the next. Then use Problem 1 to show that the interval's midpoint can decrease. Is the
+# difference between two values of `earliest` a good way to measure a duration?
+#
+# <details><summary>Solution and marks</summary>
+#
+# - The reading $c$ never decreases (M3, M4), so no sample's $E$ decreases. **(1)**
+# - The later call uses all the earlier samples, and an additional sample cannot lower a maximum. **(1)**
+# - At $c = 2109$, only the first sample is complete. The interval is 2319 to 2379, with midpoint 2349. **(1)**
+# - At $c = 2111$, both are complete. The interval is 2321 to 2356, with midpoint 2338.5. **(1)**
+# - No. A better sample makes `earliest` jump forward even though almost no time has passed. **(1)**
 #
 # </details>
 
