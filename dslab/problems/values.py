@@ -16,7 +16,6 @@ from dslab.problems.problem import Blank, WrongFormError, quote
 from dslab.sim import DslabError
 
 _WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
-_SEPARATOR = re.compile(r"\s*[,;]\s*|\s+")
 _OTHER_UNITS = (100, 1 / 100, 1000, 1 / 1000)  # per cent or a fraction, and milliseconds or seconds
 _LONGEST_WORD_OPTION = 16  # characters; longer options get letters, so that nobody has to type them
 
@@ -43,7 +42,8 @@ def plain(value: Any) -> Any:
 def _as_collection(answer: Any) -> Any:
     """Read "n1, n2" as two items, and a single value as one."""
     if isinstance(answer, str):
-        return [item.strip("'\"") for item in _SEPARATOR.split(answer.strip("[](){} ")) if item]
+        text = answer.strip("[](){} ")
+        return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
     return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
 
 
@@ -127,10 +127,8 @@ class Value(Blank):
         """Return the form to use if that may be all that is wrong with an answer, and otherwise ""."""
         given, right = plain(answer), plain(self.right)
         known = [plain(value) for value in (self.right, *self.also, *(mistake for mistake, _ in self.mistakes))]
-        if isinstance(self.right, Mapping) and (
-            not isinstance(answer, Mapping) or plain(set(answer)) != plain(set(self.right))
-        ):
-            return f"a dictionary with the keys {', '.join(map(repr, self.right))}"
+        if isinstance(self.right, Mapping):
+            return "" if isinstance(answer, Mapping) else "a dictionary"
         if isinstance(right, tuple) and isinstance(given, frozenset):
             return "a list, in which the order counts,"
         if _forms(right) and not _forms(given) <= {form for value in known for form in _forms(value)}:
@@ -146,12 +144,14 @@ class Value(Blank):
         """Say where an answer is wrong, so that its right items are not doubted too."""
         given, right = plain(answer), plain(self.right)
         if isinstance(self.right, Mapping) and isinstance(answer, Mapping):
-            if wrong := _strangers(answer.items(), right, self.within):
-                return f"the value for {quote(wrong[0][0])} is not {quote(wrong[0][1])}."
-        elif isinstance(right, frozenset) and isinstance(answer, Collection):
+            if wrong := _strangers(answer, plain(set(self.right)), 0):
+                return f"the key {quote(wrong[0])} does not belong."
+            wrong = _strangers(answer.items(), right, self.within)
+            return f"the value for {quote(wrong[0][0])} is not {quote(wrong[0][1])}." if wrong else "a key is missing."
+        if isinstance(right, frozenset) and isinstance(answer, Collection):
             wrong = _strangers(sorted(answer, key=repr), right, self.within)
             return f"{quote(wrong[0])} does not belong." if wrong else "something is missing."
-        elif isinstance(right, tuple) and isinstance(given, tuple) and len(given) == len(right) > 1:
+        if isinstance(right, tuple) and isinstance(given, tuple) and len(given) == len(right) > 1:
             place = [_same(mine, wanted, self.within) for mine, wanted in zip(given, right, strict=True)].index(False)
             return f"item {place + 1} is not {quote(list(answer)[place])}."
         return f"the answer is not {quote(answer)}."

@@ -51,7 +51,7 @@ def test_a_right_answer_passes_in_any_usual_form(blank, answers):
         (SERVERS, [1, 2], "each item is text in quotes"),
         (ORDER, {1, 2}, "the order counts"),
         (PAIRS, (3, 3), "each item is a list"),
-        (TABLE, [1, [1, 2]], "a dictionary with the keys 'a', 'b'"),
+        (TABLE, [1, [1, 2]], "a dictionary"),
         (WORD, "accepted", 'one of "accept", "reject"'),
         (WORD, ["accept", "reject"], 'one of "accept", "reject"'),
         (EVEN, "two", "Write an even number"),
