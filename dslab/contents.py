@@ -55,6 +55,7 @@ class Part:
     outcome: int | None = None
     question_outcome: int | None = None  # of its short exam questions, if they ask for less than it teaches
     problem_outcome: int | None = None  # the same for its reserved problem; in both, 0 means no outcome
+    questions: list[str] = field(default_factory=list)  # the ids of the checked questions that are not optional
 
 
 @dataclass(frozen=True)
@@ -185,7 +186,8 @@ def _read(folder: Path) -> list[Notebook]:
 def _notebook(data: dict[str, Any]) -> Notebook:
     parts = [Part(part["title"], part["cell"], [Exercise(**one) for one in part["exercises"]],
                   **{key: part[key]
-                     for key in ("name", "number", "elective", "outcome", "question_outcome", "problem_outcome")
+                     for key in ("name", "number", "elective", "outcome", "question_outcome", "problem_outcome",
+                                 "questions")
                      if key in part})
              for part in data["parts"]]
     return Notebook(data["name"], data["title"], data["place"], parts, data.get("outcome"))

@@ -11,7 +11,10 @@ from pathlib import Path
 
 from dslab.authoring.cells import Source, SourceCell
 from dslab.authoring.course import read_course
+from dslab.authoring.expected import expected_problems, problem_number
+from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
+from dslab.contents import PROBLEMS
 from dslab.grading.reading.cell_names import defined_names
 from dslab.problems import FalseLine, Problem
 from dslab.problems.answering import run_in
@@ -20,6 +23,7 @@ from dslab.sim.wording import count
 
 _DROP = re.compile(r"(?ms)(.*?^#+ [^\n]*\n+)((?:(?!^#).)*^\| without \|.*?)(?=^#|\Z)(.*)")
 _SOLUTION = re.compile(r"(?m)^(?=<details\b)")
+_TEST_YOURSELF = "### Test yourself (optional)\n\nEach run of this cell gives you fresh questions, with explanations."
 
 
 def keys_in(source: Source) -> dict[str, Problem | FalseLine]:
@@ -68,7 +72,35 @@ def with_questions(source: Source) -> Source:
             cells.append(replace(cell, text=f"{heading} ({count(inside, 'question')} inside){newline}{rest}"))
         else:
             cells.append(cell)
+    return _with_practice(replace(source, cells=tuple(cells)))
+
+
+def _with_practice(source: Source) -> Source:
+    """Put "Test yourself" before the reading of each part that catalogue.toml lists as having exam questions."""
+    practised = read_settings(source.path.with_name("catalogue.toml")).names("practised_parts")
+    cells: list[SourceCell] = []
+    for part in source.parts:
+        folder = part[0].keys.get("folder") if part else None
+        number = folder and read_settings(folder / "part.toml").get("number", str)
+        place = next((place for place, cell in enumerate(part) if "reading" in cell.tags), len(part))
+        cells += part[:place]
+        if folder and number in practised:
+            name, code = f"{folder.name}-test-yourself", f'from dslab import practice\n\npractice("{number}")'
+            text = replace(part[0], name=f"{name}-heading", text=_TEST_YOURSELF, tags=("problem",), keys={})
+            tags, keys = ("problem", "skip-practice"), {"fold": "Questions: Test yourself"}
+            cells += [text, replace(text, kind="code", name=name, text=code, tags=tags, keys=keys)]
+        cells += part[place:]
     return replace(source, cells=tuple(cells))
+
+
+def required_questions(source: Source, part: tuple[SourceCell, ...]) -> list[str]:
+    """Return the ids of a part's checked questions, except those of problems that its part.toml does not expect."""
+    checked = [cell for cell, _ in source.checked if cell in part]
+    folder = part[0].keys.get("folder") if checked else None
+    expected = expected_problems(read_settings(folder / "part.toml")) if folder else None
+    if expected is not None:
+        checked = [cell for cell in checked if "problem" not in cell.tags or problem_number(cell) in expected]
+    return [cell.name for cell in checked]
 
 
 def _folded_by(source: Source, place: int) -> Iterator[SourceCell]:
@@ -107,7 +139,9 @@ def problems_of(folder: Path) -> str | None:
     """Return the text of data/problems.json, which has the code of each key; None if no problem is checked."""
     course = read_course(folder)
     keys = {cell.name: key.text for path in course.sources for cell, key in read_source(path, course).checked}
-    return json.dumps(keys, indent=1, ensure_ascii=False) + "\n" if keys else None
+    if not keys and not (folder / PROBLEMS).exists():  # an old file may hold the key of a reserved problem
+        return None
+    return json.dumps(keys, indent=1, ensure_ascii=False) + "\n"
 
 
 def problem_flaws(source: Source) -> Iterator[str]:

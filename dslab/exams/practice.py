@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 import sys
 from pathlib import Path
@@ -25,6 +26,7 @@ from dslab.widgets.shell import notebook_shell
 
 # These topics find their keys with real TLS, signatures or web servers.
 NOT_IN_A_BROWSER = ("certificates", "oauth", "recordings", "tokens")
+_PART = re.compile(r"\d+\.\d+")
 
 
 class Practice(InCell, anywidget.AnyWidget):
@@ -44,6 +46,8 @@ class Practice(InCell, anywidget.AnyWidget):
             offered = plan_for(exam["kind"], self._syllabus).topics
         elif exam["kind"] == "workshops":
             offered = [topic for topic in topics_in("workshops", self._syllabus) if topic in offered]
+        elif _PART.fullmatch(exam["kind"]):
+            offered = _topics_of(exam["kind"], self._syllabus)
         lessons = {topic: self._lesson(topic) for topic in offered if topic not in _unavailable()}
         super().__init__(body=pages.practice_body(exam, lessons))
         self.on_msg(self._answer)
@@ -80,7 +84,7 @@ class Practice(InCell, anywidget.AnyWidget):
     def _draw(self, request: dict[str, Any]) -> dict[str, Any]:
         """Draw a whole exam or one question. Unless a template is named, those of the topic take turns."""
         if request["view"] == "timed":
-            return practice_exam(self._exam["kind"], request["seed"], _unavailable(), self._syllabus)
+            return _draw_exam(self._exam["kind"], request["seed"], self._syllabus)
         names = list(templates_of(request["topic"]))
         return practice_question(request.get("template") or names[request["turn"] % len(names)], request["seed"])
 
@@ -100,6 +104,24 @@ class Overview(str):
 
 def _unavailable() -> tuple[str, ...]:
     return NOT_IN_A_BROWSER if sys.platform == "emscripten" else ()
+
+
+def _topics_of(part: str, syllabus: Syllabus) -> list[str]:
+    return [topic for topic in syllabus.practised if topic_of(topic).part == part]
+
+
+def _draw_exam(kind: str, seed: object, syllabus: Syllabus) -> dict[str, Any]:
+    """Draw a practice exam. For a part's number, it has a question from each template of that part's topics."""
+    if not _PART.fullmatch(kind):
+        return practice_exam(kind, seed, _unavailable(), syllabus)
+    if not (topics := _topics_of(kind, syllabus)):
+        raise NotInCourseError(f"this course has no questions on part {kind}")
+    if set(topics) & set(_unavailable()):
+        raise NotInCourseError(f"the questions on part {kind} need a computer with Python installed")
+    exams = [practice_exam(topic, seed, (), syllabus) for topic in topics]
+    return exams[0] | {"kind": kind, "title": f"Practice: part {kind}", "code": "".join(exam["code"] for exam in exams),
+                       "minutes": sum(exam["minutes"] for exam in exams),
+                       "questions": [question for exam in exams for question in exam["questions"]]}
 
 
 def _notebook_folder() -> Path:
@@ -142,8 +164,8 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
     """Practise one question at a time, with explanations and scores. If your course has none, a note says so.
 
     Args:
-        kind: "midterm", "final", "workshops", or one topic, such as "raft_votes". In the notebook of that name,
-            "whole-raft" or "whole-quorum" gives a quiz on your own saved code.
+        kind: "midterm", "final", "workshops", a part such as "2.3", or a topic such as "raft_votes". In the notebook
+            of that name, "whole-raft" or "whole-quorum" gives a quiz on your own saved code.
         seed: the same seed gives the same questions. Without one, each call gives new ones.
 
     Raises:
@@ -158,7 +180,7 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
     if kind in PLANS and any(topic in without for topic in plan_for(kind, syllabus).topics):
         show_note("In a browser, this exam leaves out the questions on security. The real exam includes them.")
     try:
-        return Practice(practice_exam(kind, secrets.token_hex(8) if seed is None else seed, without, syllabus))
+        return Practice(_draw_exam(str(kind), secrets.token_hex(8) if seed is None else seed, syllabus))
     except NotInCourseError as error:
         show_note(f"Nothing to practise here: {error}.")
         return None

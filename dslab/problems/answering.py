@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.problems.false_line import FalseLine
+from dslab.problems.false_line import FATES, FalseLine
 from dslab.problems.keys import find_key
 from dslab.problems.problem import Problem
 from dslab.problems.runs import Run
@@ -24,7 +24,7 @@ def check(problem_id: str, /, **answers: Any) -> None:
 
     problem = find_key(problem_id)
     if isinstance(problem, Problem):
-        show_results(problem_id, problem, problem.results(answers))
+        show_results(problem_id, problem, answers)
     else:
         show_missing(problem_id)
 
@@ -38,7 +38,10 @@ def lab(problem_id: str) -> Any:
     run = run_in(problem) if isinstance(problem, Problem) else None
     if run is None:
         return show_missing(problem_id)
-    _labs[problem_id] = run, Lab(run.flawed(), seed=run.seed, schedule=list(run.given), **run.lab)
+    # The lab's own proposal for a request may be one that the problem forbids.
+    request = next((command for command in run.commands if isinstance(command, str)), None)
+    options = {"title": "Find the run", "details": False, "request": request, **run.lab}
+    _labs[problem_id] = run, Lab(run.flawed(), seed=run.seed, schedule=list(run.given), **options)
     return _labs[problem_id][1]
 
 
@@ -54,11 +57,12 @@ def clicks(problem_id: str) -> list[Action]:
 def first_false_line(problem_id: str) -> Any:
     """Ask which line of a proof is the first to become false when an assumption is dropped."""
     from dslab.problems.cards import show_missing
+    from dslab.widgets.false_line import LinePicker
 
     question = find_key(problem_id)
     if not isinstance(question, FalseLine):
         return show_missing(problem_id)
-    return print(*(f"{line.label}: {line.claim}" for line in question.lines), sep="\n")
+    return LinePicker(problem_id, [line._asdict() | {"verdict": FATES[line.fate]} for line in question.lines])
 
 
 def run_in(problem: Problem) -> Run | None:

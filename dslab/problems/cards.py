@@ -2,38 +2,61 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-from datetime import date
+import re
+from collections.abc import Mapping
+from typing import Any
 
 from IPython.display import display
 
+from dslab.check.exercises.break_it import judge_schedule
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.problems.problem import Problem, Result, WrongFormError
+from dslab.problems.problem import Problem, WrongFormError
+from dslab.problems.runs import Run
 from dslab.sim.wording import listed
-from dslab.widgets.progress.record import Record
-from dslab.widgets.progress.show import _folder
+from dslab.widgets.progress.show import is_solved, record_question
 from dslab.widgets.progress.verdicts import open_card, right_card, wrong_card
 from dslab.widgets.shell import request_of_person
 
+_FILL_IN = "Fill in the cell above and run it."
+_FIND_RUN = "Run the lab's cell above, act in the lab, and then run this cell again."
+_CLICKS_GO = "The lab forgets your clicks when its cell runs again or the kernel restarts."
 
-def show_results(problem_id: str, problem: Problem, results: dict[str, Result]) -> None:
+
+def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) -> None:
     """Show the first blank that is wrong or unreadable, or else the open ones, or else a tick."""
+    results = problem.results(answers)
+    runs = {name: blank for name, blank in problem.blanks.items() if isinstance(blank, Run)}
     right = [f"`{name}`" for name, result in results.items() if result is True]
-    so_far = f"Right so far: {listed(right)}." if right else ""
+    facts = [_violation(run, answers[name]) for name, run in runs.items() if results[name] is True]
+    so_far = " ".join([f"Right so far: {listed(right)}.", *facts]) if right else ""
+    find_run = f"{_FIND_RUN} {_CLICKS_GO}" if any(results[name] is False for name in runs) else ""
     name, result = next(((name, result) for name, result in results.items() if isinstance(result, Exception)), ("", 0))
     if isinstance(result, CheckFailed):
-        story, gap, rest = str(result).removeprefix(f"{name}: ").partition("\n\n")
+        # Exercises share the judge of runs, and it speaks of them.
+        failure = re.sub(r"(because\s+this\s+)exercise", r"\1problem", str(result))
+        story, gap, rest = failure.removeprefix(f"{name}: ").partition("\n\n")
         text = "\n  ".join(filter(None, [f"In `{name}`, {story[:1].lower()}{story[1:]}", so_far])) + gap + rest
         _show(f"Not right yet. {text}", wrong_card(text))
     elif isinstance(result, WrongFormError):
         _show_open(f"`{name}` could not be checked.", f"{result} {so_far}")
+    elif not right and request_of_person() and is_solved(problem_id):
+        _show_open("You solved this problem earlier.", f"To try it again: {find_run or _FILL_IN}")
     elif not right:
-        _show_open("This problem is not answered yet.", "Fill in the cell above and run it. Problems earn no marks.")
+        _show_open("This problem is not answered yet.", f"{find_run or _FILL_IN} Problems earn no marks.")
     elif left := [f"`{name}`" for name, result in results.items() if not result]:
-        _show_open(f"Still to answer: {listed(left)}.", so_far)
+        _show_open(f"Still to answer: {listed(left)}.", f"{so_far} {find_run}")
     else:
-        record_solved(problem_id)
-        _show(f"Right. {problem.afterwards}", right_card("Right.", problem.afterwards))
+        # A program such as nbval ticks nothing. As with a check, the card carries its tick to another server.
+        tick = {"tick": record_question(problem_id), "judged": ""} if request_of_person() else {}
+        text = " ".join([*facts, problem.afterwards])
+        _show(f"Right. {text}", right_card("Right.", text), **tick)
+
+
+def _violation(run: Run, answer: Any) -> str:
+    """Say which property a right answer violates, and how."""
+    actions = [answer] if isinstance(answer, Mapping) else list(answer)
+    verdict = judge_schedule("run", actions, run.flawed(), run.sound(), seed=run.seed, given=run.given)
+    return verdict.replace("run: right. Your schedule", "Your run", 1)
 
 
 def show_missing(problem_id: str) -> None:
@@ -42,19 +65,13 @@ def show_missing(problem_id: str) -> None:
     _show_open(f'This course has no problem "{problem_id}".', advice)
 
 
-def record_solved(problem_id: str) -> None:
-    """Tick a problem, unless a program such as nbval is running the notebook."""
-    if request_of_person():
-        with suppress(OSError):
-            Record(_folder()).add(problem_id, date.today())
-
-
 def _show_open(head: str, advice: str) -> None:
     _show(f"{head} {advice}".strip(), open_card(head, advice))
 
 
-def _show(text: str, html: str) -> None:
+def _show(text: str, html: str, **about: str) -> None:
     if request_of_person():
-        display({"text/plain": text, "text/html": html}, raw=True)  # type: ignore[no-untyped-call]
+        metadata = {"dslab": {"problem": True, **about}}  # for the extension, which announces the card
+        display({"text/plain": text, "text/html": html}, metadata=metadata, raw=True)
     else:
         print(text)

@@ -8,7 +8,7 @@ from html import escape
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from dslab.contents import Exercise, Notebook
+from dslab.contents import Exercise, Notebook, Part
 from dslab.host import COLAB_LINKS, current_host
 from dslab.sim.wording import count
 
@@ -57,7 +57,8 @@ class Cards:
         if latest and self.record.is_done(latest[0]) and not (coming and self._was_right(coming)):
             link = self._after(latest[0]) or link       # the end of its part may not have been read
         if self.here:
-            rows = [self._row(part.title, self.here, part.cell, part.exercises, coming, part.elective)
+            rows = [self._row(part.title, self.here, part.cell, part.exercises, coming, part.elective,
+                              self._questions(part))
                     for part in self.here.parts]
         else:
             rows = self._course_rows(schedule or {}, coming)
@@ -90,6 +91,10 @@ class Cards:
                 + f"<span>{self.done} of {len(self.exercises)}</span> "
                 + f'<span class="dc-words">{escape(sentence)}</span>{button("Go on", self._after(exercise) or link)}')
         return right_card(f"Right. {exercise.learned}", tried, rest, judged)
+
+    def _questions(self, part: Part) -> str:
+        solved = sum(name in self.record.passed for name in part.questions)
+        return f" <small>{solved} of {count(len(part.questions), 'question')} solved</small>" if part.questions else ""
 
     def _required(self, exercises: list[Exercise]) -> list[Exercise]:
         return [exercise for exercise in exercises if exercise.id not in self.electives]

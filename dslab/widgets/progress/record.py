@@ -2,7 +2,7 @@
 
 Each line is a day, the id of a check, and the digest of the answer that passed it; "failed" after these takes that
 back. A line without a digest says only that some answer passed. Lines are only added, so two kernels cannot overwrite
-each other's, and a damaged line costs one tick.
+each other's, and a damaged line costs one tick. A solved question of the notes has a line too, with "-" as its digest.
 
 A right verdict holds its line too. The extension's `course/ticks.js` keeps the lines that notebooks bring with them,
 and they count as if they stood at the top of the file.
@@ -91,7 +91,8 @@ class Record:
         old: dict[str, set[int]] = {}
         with suppress(OSError, ValueError, TypeError, AttributeError):
             old = {name: set(right) for name, right in json.loads(file.read_bytes()).items()}
-        ticks = {}
+        questions = (question for notebook in course for part in notebook.parts for question in part.questions)
+        ticks: dict[str, set[int]] = {f"question {name}": set() for name in questions if name in self.passed}
         for exercise in filter(self.is_done, (exercise for notebook in course for exercise in notebook.exercises)):
             right = ticks[exercise.id] = set(old.get(exercise.id, ()))
             if exercise.id in self.checksums or exercise.id not in old:     # others would need their notebooks read

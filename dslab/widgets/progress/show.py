@@ -224,9 +224,29 @@ class _Check:
         if self.note and self.note not in text:
             text, html = f"{text}\n{self.note}", duplicate_card(self.note) + html
         display({"text/plain": text, "text/html": html}, metadata={"dslab": about}, raw=True)
-        for notebook, handle in _shown.items():
-            with suppress(DslabError):      # an update has taken the notebook away
-                handle.update(Progress(notebook))
+        _update_cards()
+
+
+def _update_cards() -> None:
+    for notebook, handle in _shown.items():
+        with suppress(DslabError):      # an update has taken the notebook away
+            handle.update(Progress(notebook))
+
+
+def record_question(question_id: str) -> str:
+    """Tick a question of the notes on the cards and in the side panel, and return its line of the record."""
+    course = read_outline(_folder())
+    record = _record(_folder(), course, {})
+    with suppress(OSError):     # it is only practice
+        record.add(question_id, date.today())
+    record.export(course)
+    _update_cards()
+    return f"{date.today()} {question_id} -"
+
+
+def is_solved(question_id: str) -> bool:
+    """Return whether a question of the notes was ever answered correctly."""
+    return question_id in Record(_folder()).passed
 
 
 def _which_check(exercise: Exercise, request: dict[str, Any], name: str) -> str | None:

@@ -102,6 +102,7 @@ export async function activate({ app, NotebookActions, load, panels, onNotebook,
     for (const panel of panels) refreshCards(panel, hasRun.has(panel.content), panels);
   };
   app.commands.addCommand("dslab:refresh-cards", { execute: refresh });
+  document.addEventListener("dslab-solved", refresh); // a question was answered in a widget, so no cell has run
   NotebookActions.executed.connect((_, { notebook, cell }) => {
     const isFirst = !hasRun.has(notebook); // the card of an uploaded notebook has waited for this
     hasRun.add(notebook);

@@ -88,6 +88,13 @@ function describePlot(renderer) {
 /** @type {((root: HTMLElement, output: any, panel: any) => void)[]} Each may change a new frame. */
 export const finishers = [];
 
+/** Returns the Markdown that a widget has saved in place of a picture, rendered as a stranger's. */
+function savedText(text, { content: { rendermime } }) {
+  const renderer = rendermime.createRenderer("text/markdown");
+  renderer.renderModel(rendermime.createModel({ data: { "text/markdown": text }, trusted: false }));
+  return element("div", { className: "dslab-as-text" }, renderer.node);
+}
+
 /** The picture in a frame that says how to get the widget back. */
 function frame(model, run, panel) {
   const words = element("p", {}, SVG in model.data ? "Click the picture to play, or run this cell: " : "Run this cell to see this again: ");
@@ -95,6 +102,7 @@ function frame(model, run, panel) {
   const button = element("button", { type: "button", onclick: start }, "\u25b6 Run");
   const root = element("div", { className: "dslab-saved" }, element("header", {}, words, button));
   if (SVG in model.data) root.append(picture(model, THEMES), foldedText(descriptionOf(model)));
+  else if (typeof model.metadata.dslab?.saved_text === "string") root.append(savedText(model.metadata.dslab.saved_text, panel));
   for (const finish of finishers) finish(root, model, panel);
   // The button is the keyboard's way. A frame from which it was taken shows what cannot run here.
   if (root.contains(button)) {

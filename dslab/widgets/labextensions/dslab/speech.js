@@ -11,6 +11,9 @@ const STYLE =
 /** @type {(root: ParentNode, selector: string) => string} */
 const textAt = (root, selector) => [...root.querySelectorAll(selector)].map((part) => part.textContent).join(" ");
 
+/** @type {(cell: any) => boolean} */
+const hasVerdict = (cell) => isCheck(cell) || outputsOf(cell).some(({ metadata }) => metadata.dslab?.problem);
+
 /**
  * Returns the opening sentences of a check's cards, or else its error. Reads the model, since the cards may not be drawn yet.
  * @param {any} cell
@@ -73,7 +76,7 @@ export function activate({ NotebookActions, addStyle }) {
     started.push({ node, subject: about(model).exercise ?? model.id });
   });
   NotebookActions.executed.connect(
-    (_, { cell }) => cell.model && isCheck(cell.model) && say(cell.node, verdictOf(cell.model)),
+    (_, { cell }) => cell.model && hasVerdict(cell.model) && say(cell.node, verdictOf(cell.model)),
   );
   document.addEventListener("dslab-say", (/** @type {any} */ { target, detail }) => say(target, detail));
   document.addEventListener("dslab-placed", (/** @type {any} */ { target }) => {

@@ -159,6 +159,7 @@ export function activate(lab) {
   let isReloading = navigation?.type === "reload"; // until the student does something
   for (const kind of ["pointerdown", "keydown"]) addEventListener(kind, () => { isReloading = false; }, { capture: true, once: true });
   addEventListener("focus", side.reload); // another tab may have worked on
+  document.addEventListener("dslab-solved", side.reload);
   contents.fileChanged.connect((_, change) => side.fileChanged(change));
   followUploads(lab, (path) => side.uploaded(path));
   app.commands.addCommand("dslab:note-hand-in", { execute: (handIn) => side.noteHandIn(handIn) });

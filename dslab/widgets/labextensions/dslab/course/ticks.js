@@ -2,6 +2,7 @@
 //
 // A server hands out no hidden file, so `widgets/progress/record.py` exports its record to data/dslab-ticks.json: for each
 // exercise that was ever right, the CRC-32 of the answers that still are. Pages served by plain HTTP have no SHA-256.
+// A solved question of the notes has an entry "question ID".
 //
 // A right verdict holds its line of the record, so that ticks travel with a notebook to another server. `keepTicks` copies
 // such lines to data/dslab-place.json, where the record finds them. No grader reads a verdict or one of these files.
@@ -50,7 +51,8 @@ function keptFor({ state }, { checks }) {
 /**
  * Judge the answers on the screen, or else the saved ones.
  * @param {import("./files.js").Course} course
- * @returns {Promise<{ticks: Map<string, "done" | "once">, edited: Set<string>}>} `edited`: the notebooks changed since *Hand in*
+ * @returns {Promise<{ticks: Map<string, "done" | "once">, edited: Set<string>, isSolved: (question: string) => boolean}>}
+ *   `edited`: the notebooks changed since *Hand in*
  */
 export async function readProgress(course, panels) {
   const right = { ...await course.read("data/dslab-ticks.json") }, ticks = new Map(), edited = new Set();
@@ -66,5 +68,5 @@ export async function readProgress(course, panels) {
     for (const { id } of done) ticks.set(id, right[id].includes(checksum(answers[id] ?? "")) ? "done" : "once");
     if (prepared && prepared.checksum !== checksumOfCells(cells)) edited.add(notebook.name);
   }
-  return { ticks, edited };
+  return { ticks, edited, isSolved: (id) => Boolean(right[`question ${id}`] ?? course.state.ticks?.[id]) };
 }

@@ -136,12 +136,14 @@ export class CourseView {
       ...rows.map((row) => this.#row(row, row === here)), ...due.map(({ notebook }) => this.#handIn(notebook)));
   }
 
-  #row({ notebook, title, cell, exercises, note }, isHere) {
+  #row({ notebook, title, cell, exercises, note, questions = [] }, isHere) {
     const squares = exercises.map((exercise) => {
       const state = this.progress.ticks.get(exercise.id) ?? "open", [sign, meaning] = SQUARES[state], name = `${exercise.title}: ${meaning}`;
       return element("span", { className: `is-${state}`, role: "img", title: name, ariaLabel: name }, sign);
     });
-    const button = this.#button(notebook, title, note, (path) => (
+    const total = `${questions.length} ${questions.length === 1 ? "question" : "questions"}`;
+    const solved = questions.length && `${questions.filter(this.progress.isSolved).length} of ${total} solved`;
+    const button = this.#button(notebook, title, [note, solved].filter(Boolean).join(" · "), (path) => (
       openAt(this.app, (!cell && continuation(this.course, notebook.name)) || { path, cells: cell ? [cell, exercises[0]?.cell] : [] })));
     button.append(element("span", { className: "dslab-ticks" }, ...squares));
     if (isHere) button.ariaCurrent = "location";

@@ -1,0 +1,41 @@
+"""The lines of a proof as buttons, from which a student picks the first false one. See static/proof/question.js."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import traitlets
+
+from .bundle import STATIC, program, with_imports
+from .onpage import OnPage
+from .progress.pieces import _style
+from .progress.show import record_question
+
+
+class LinePicker(OnPage):
+    """Each of the `lines` has a label, a claim, a fate, and the verdict and reason that picking it shows."""
+
+    lines: traitlets.List[dict[str, str]] = traitlets.List().tag(sync=True)
+    picked = traitlets.Int(-1).tag(sync=True)  # from the page
+    solved = traitlets.Bool().tag(sync=True)  # tells the page that the tick has been recorded
+
+    def __init__(self, question_id: str, lines: list[dict[str, str]]) -> None:
+        self._question_id = question_id
+        style = _style() + (STATIC / "question.css").read_text("utf-8")
+        self._run_in_page(program(with_imports(["proof/question"]), "render: renderQuestion"), style)
+        super().__init__(lines=lines)
+        self.on_msg(lambda *_: self._catch_up())
+
+    @traitlets.observe("picked")
+    def _record(self, _change: Any) -> None:
+        # Only a person can pick, so there is no need to ask who ran the cell.
+        if 0 <= self.picked < len(self.lines) and self.lines[self.picked]["fate"] == "first":
+            record_question(self._question_id)
+            self.solved = True
+
+    def _repr_mimebundle_(self, **options: Any) -> tuple[dict[str, Any], dict[str, Any]]:
+        """Return the widget and, for places without a kernel, the lines without their fates."""
+        data, metadata = super()._repr_mimebundle_(**options) or ({}, {})
+        lines = "\n".join(f"- **{line['label']}:** {line['claim']}" for line in self.lines)
+        text = f"*Run this cell to pick one of these lines.*\n\n{lines}"
+        return data | {"text/plain": text, "text/markdown": text}, metadata | {"dslab": {"saved_text": lines}}

@@ -1,0 +1,69 @@
+// The question on the first false line. The page knows each reply, so it need not wait for Python. See widgets/false_line.py.
+import { h } from "../shared/format.js";
+import { holdControlKeys } from "../shared/host.js";
+import { reachPython } from "../shared/kernel.js";
+import { prose } from "./prose.js";
+
+const FATE_TAGS = {
+  first: "✓ first false line",
+  later: "false, but later",
+  unjustified: "unjustified, but true",
+  true: "true",
+};
+
+/**
+ * anywidget's entry. The lines are buttons, because arrow keys would pick each radio button on their way.
+ * @param {{model: any, el: HTMLElement}} widget
+ */
+export function renderQuestion({ model, el }) {
+  const doc = el.ownerDocument;
+  const lines = model.get("lines");
+  const reply = h(doc, "div", { class: "dc-reply", role: "status" });
+  const remark = h(doc, "div", { class: "dc-reply dc-quiet", role: "status" });
+  const python = reachPython(model, (sentence) =>
+    remark.append(`${sentence} Until then, your answer is not recorded.`),
+  );
+  const buttons = lines.map(({ label, claim }, index) => {
+    const words = h(doc, "span", {}, h(doc, "strong", {}, `${label}: `), prose(doc, claim));
+    return h(
+      doc,
+      "button",
+      { type: "button", "aria-pressed": "false", onclick: () => pick(index) },
+      words,
+      h(doc, "small", {}),
+    );
+  });
+
+  /** @param {number} index */
+  function show(index) {
+    const { fate, verdict, reason } = lines[index];
+    for (const button of buttons) button.setAttribute("aria-pressed", String(button === buttons[index]));
+    buttons[index].lastChild.textContent = FATE_TAGS[fate];
+    reply.replaceChildren(h(doc, "strong", {}, verdict), " ", ...prose(doc, reason));
+  }
+
+  /** @param {number} index */
+  function pick(index) {
+    show(index);
+    if (remark.textContent) return;
+    model.set("picked", index);
+    model.save_changes();
+  }
+
+  const name = "Pick the first false line";
+  const prompt = h(doc, "div", { class: "dc-reply dc-quiet" }, `${name}. You can try as often as you like.`);
+  const card = h(
+    doc,
+    "div",
+    { class: "dslab-card dc-lines mathjax_ignore", role: "group", "aria-label": name },
+    prompt,
+    buttons,
+    reply,
+    remark,
+  );
+  el.append(card);
+  holdControlKeys(card);
+  if (lines[model.get("picked")]) show(model.get("picked"));
+  model.on("change:solved", () => el.dispatchEvent(new CustomEvent("dslab-solved", { bubbles: true })));
+  return () => python?.stop();
+}
