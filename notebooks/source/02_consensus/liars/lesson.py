@@ -509,8 +509,8 @@ Problem(
 
 # %% [markdown] name="liars-question-new-view" tags=["notes"]
 # **Question.** The primary of view 2 has a quorum of reports. One holds certificates from view 0, for `x=1` as number 1
-# and `z=3` as number 3. Another holds one from view 1, for `y=2` as number 1. There are no others. What does the primary
-# propose for numbers 1 to 3?
+# and `z=3` as number 3. Another holds one from view 1, for `y=2` as number 1. There are no others. What does the
+# primary propose for numbers 1 to 3?
 #
 # <details><summary>Answer</summary>
 #

@@ -263,12 +263,12 @@ Lab(paxos.steps.proposing(value_to_propose, clients=2), schedule=case.schedule, 
 
 # %% [markdown] name="paxos-question-promise" tags=["notes"]
 # **Question.** Now let a2 keep its promise, and let the delayed `Accept` arrive just after a2 has promised 1.p2. Which
-# acceptors ever accept v, and which value is chosen? Which is chosen if that `Accept` arrives before p2's `Prepare`?
+# acceptors ever accept v, and which value is chosen? Which is chosen if the `Accept` arrives before that promise?
 #
 # <details><summary>Answer</summary>
 #
-# After its promise, a2 rejects the delayed v (R7), so only a1 accepts v, and w is chosen. If the `Accept` arrives first,
-# v is chosen. a2 then reports v, so p2 proposes it too.
+# After its promise, a2 rejects the delayed v (R7), so only a1 accepts v, and w is chosen. If the `Accept` arrives
+# first, v is chosen. a2 then reports v, so p2 proposes it too.
 #
 # </details>
 

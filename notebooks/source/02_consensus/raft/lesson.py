@@ -818,7 +818,7 @@ Problem(
          "The claim thus holds after every start, and steps 4 and 5 preserve it until the next crash.": [3, 4]},
         {"By M2, a server resumes in the state that it had when it crashed.": "How long ago may it have saved?",
          "After every restart, a server is in $s_0$ (R19).": "Which rule has this problem changed?"}),
-    restarts=Value("every index in Problem 1 after which a restart without the table changes the read, as a list",
+    restarts=Value("every index in Problem 1 after which a restart without the table makes x wrong, as a list",
                    {1, 2}, "Which entry needs a row of the table, and which entry wrote that row?",
                    [({2}, "If c1's row is lost earlier, does any entry restore it in time?"),
                     ({1, 2, 3}, "Once the retry has been skipped, does any entry still need the table?")]),
