@@ -2,27 +2,54 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import suppress
 
 from dslab.check.exercises.feedback import CheckFailed, folded
+from dslab.check.exercises.pointer import Pointer
 from dslab.check.exercises.printed import captured
 from dslab.check.grading_mode import is_grading, is_hidden_check, is_in_grader
 
+IGNORED: tuple[type[Exception], ...] = (Exception,)  # a fault in a hint must not hide the verdict; tests set ()
+
 
 def add_hint(failed: CheckFailed) -> None:
-    """Replays the failing run, and puts the hint below the facts. In the grader, it does nothing."""
-    if is_grading() or is_in_grader() or is_hidden_check():
+    """Sets `failed.pointer` from the best evidence there is. In the grader and in hidden checks, it does nothing."""
+    if is_grading() or is_in_grader() or is_hidden_check() or failed.pointer or failed.clues is None:
         return
+    for find in FINDERS:
+        with suppress(*IGNORED), captured():
+            failed.pointer = find(failed)
+        if failed.pointer:
+            return
+
+
+def _from_slip(failed: CheckFailed) -> Pointer | None:
+    return None
+
+
+def _from_exception(failed: CheckFailed) -> Pointer | None:
+    return None
+
+
+def _from_call(failed: CheckFailed) -> Pointer | None:
+    return None
+
+
+def _from_run(failed: CheckFailed) -> Pointer | None:
     clues = {"system": failed.system, "case": failed.case, **(failed.clues or {})}
-    if clues["system"] is None or clues["case"] is None or failed.clues is None or failed.hint:
-        return
+    if clues["system"] is None or clues["case"] is None or failed.hint:
+        return None
     if failed.verdict:
         stalled = failed.verdict.kind != "always"
         clues = {"stalled": stalled, "event": None if stalled else failed.verdict.event, **clues}
-    with suppress(Exception), captured():       # whatever goes wrong here, the verdict must be heard
-        from dslab.debug.suspects import find_hint
+    from dslab.debug.suspects import find_hint
 
-        if hint := find_hint(**clues):
-            facts, gap, rest = str(failed).partition("\n\n")
-            failed.args = (f"{facts}\n\n{folded(*hint.lines())}{gap}{rest}",)
-            failed.hint = hint
+    if hint := find_hint(**clues):
+        facts, gap, rest = str(failed).partition("\n\n")
+        failed.args = (f"{facts}\n\n{folded(*hint.lines())}{gap}{rest}",)
+        failed.hint = hint
+    return None
+
+
+FINDERS: tuple[Callable[[CheckFailed], Pointer | None], ...] = (_from_slip, _from_exception, _from_call, _from_run)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import textwrap
 import traceback
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import Any
 
@@ -24,6 +24,7 @@ from ..steps_text import network_faults
 from .attribute_advice import attribute_advice
 from .divergence import Choices, first_divergence, occasion
 from .importer import importer
+from .pointer import Pointer
 from .questions import ANY_QUESTION, QUESTIONS
 
 PACKAGE = str(places.PACKAGE)
@@ -49,9 +50,13 @@ def line_name(line: tuple[int, str]) -> str:
 
 
 class CheckFailed(AssertionError):
-    """An answer did not pass; the text is all that a student sees.
+    """An answer did not pass; the text is the full report.
 
     Attributes:
+        observed, expected: what the answer did or failed to do, in one sentence, and what it should have done.
+        setting, question: the story of the case, and a question that leads towards the mistake.
+        call: repeats the one direct call that went wrong, or None.
+        pointer: the student's lines to look at first, or None.
         system, case, verdict: the failing run and the property that it breaks, or None.
         start: simulated ms just before it goes wrong.
         answer_line: (number, text) of the line of the answer that raised, where only that is known.
@@ -74,8 +79,16 @@ class CheckFailed(AssertionError):
         case: Case | None = None,
         verdict: Verdict | None = None,
         start: float = 0,
+        observed: str = "",
+        expected: str = "",
+        setting: str = "",
+        question: str = "",
+        call: Callable[[], object] | None = None,
     ) -> None:
         super().__init__(text)
+        self.observed, self.expected, self.setting, self.question = observed, expected, setting, question
+        self.call = call
+        self.pointer: Pointer | None = None
         self.system, self.case, self.verdict, self.start = system, case, verdict, start
         self.answer_line: tuple[int, str] | None = None
         self.error: BaseException | None = None
@@ -108,7 +121,7 @@ def wrong_answer(name: str, story: str, *facts: Fact, question: str = "", system
         system, case, verdict, start, answer_line: as in `CheckFailed`.
     """
     failed = CheckFailed(folded(f"{name}: {story}", *feedback_lines(*facts, question=question)),
-                         system=system, case=case, verdict=verdict, start=start)
+                         system=system, case=case, verdict=verdict, start=start, observed=story, question=question)
     failed.answer_line = answer_line
     return failed
 
