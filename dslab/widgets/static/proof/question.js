@@ -20,18 +20,11 @@ export function renderQuestion({ model, el }) {
   const lines = model.get("lines");
   const reply = h(doc, "div", { class: "dc-reply", role: "status" });
   const remark = h(doc, "div", { class: "dc-reply dc-quiet", role: "status" });
-  const python = reachPython(model, (sentence) =>
-    remark.append(`${sentence} Until then, your answer is not recorded.`),
-  );
+  const python = reachPython(model, (sentence) => remark.append(`${sentence} Until then, nothing is recorded.`));
   const buttons = lines.map(({ label, claim }, index) => {
     const words = h(doc, "span", {}, h(doc, "strong", {}, `${label}: `), prose(doc, claim));
-    return h(
-      doc,
-      "button",
-      { type: "button", "aria-pressed": "false", onclick: () => pick(index) },
-      words,
-      h(doc, "small", {}),
-    );
+    const attributes = { type: "button", "aria-pressed": "false", onclick: () => pick(index) };
+    return h(doc, "button", attributes, words, h(doc, "small", {}));
   });
 
   /** @param {number} index */
@@ -52,15 +45,8 @@ export function renderQuestion({ model, el }) {
 
   const name = "Pick the first false line";
   const prompt = h(doc, "div", { class: "dc-reply dc-quiet" }, `${name}. You can try as often as you like.`);
-  const card = h(
-    doc,
-    "div",
-    { class: "dslab-card dc-lines mathjax_ignore", role: "group", "aria-label": name },
-    prompt,
-    buttons,
-    reply,
-    remark,
-  );
+  const card = h(doc, "div", { class: "dslab-card dc-lines mathjax_ignore", role: "group", "aria-label": name });
+  card.append(prompt, ...buttons, reply, remark);
   el.append(card);
   holdControlKeys(card);
   if (lines[model.get("picked")]) show(model.get("picked"));
