@@ -390,10 +390,10 @@ def splits(delays):
     return None
 
 Problem(
-    merge=Judged("delays in ms that merge two consecutive messages, like [20, 30]", lambda: [100, 0], merges,
+    merge=Judged("the network delays in ms of two messages that get merged, like [20, 30]", lambda: [100, 0], merges,
                  [([0, 100], "silence between"), ([200, 200], "silence between")]),
-    split=Judged("delays in ms of the two halves of a message that split it, like [20, 30]", lambda: [0, 60], splits,
-                 [([60, 60], "second half")]),
+    split=Judged("the delays in ms of the two halves of a message that gets split, like [20, 30]", lambda: [0, 60],
+                 splits, [([60, 60], "second half")]),
     longer_waits=Value("whether longer waits make the design correct: True or False", False,
                        "What is the longest delay that the system model allows?"),
 )

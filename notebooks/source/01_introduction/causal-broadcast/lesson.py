@@ -550,16 +550,16 @@ from dslab.problems import Problem, Value
 
 Problem(
     intro="Test your pseudocode on three separate cases. Vectors are lists in the order Ada, Ben, Cem.",
-    vector=Value("Ada has the clock [1, 2, 0] and has broadcast three messages. Her next one carries this vector",
+    vector=Value("the vector on Ada's next message if her clock is [1, 2, 0] and she has already broadcast three",
                  [3, 2, 0], "Which messages are in the causal past of her next one?",
                  [([1, 2, 0], "Are her messages that have not come back yet in its causal past?"),
                   ([2, 2, 0], "How many messages has she broadcast, and how many does her clock count?"),
                   ([4, 2, 0], "Is a message in its own causal past?")]),
-    clock=Value("Cem, at [1, 2, 0], receives Ben's [2, 2, 0] and then Ada's [1, 1, 0]. His clock ends as",
+    clock=Value("Cem's final clock if he has [1, 2, 0] and receives Ben's [2, 2, 0], then Ada's [1, 1, 0]",
                 [2, 3, 0], "Which entry does each delivery increment?",
                 [([1, 2, 0], "Do these vectors count the message itself?"),
                  ([2, 2, 0], "After a delivery, what happens to the clock and to the held messages?")]),
-    forum=Value("Ben's third post answers Ada's second. The lowest clock that passes its test is",
+    forum=Value("in the forum, the lowest clock that lets Ben's third post through if it answers Ada's second",
                 [2, 2, 0], "Which posts does it wait for?",
                 [([2, 3, 0], "Can a post wait for itself?"), ([0, 2, 0], "Must the post that it answers come first?")]),
 )

@@ -763,7 +763,7 @@ def kind(prompt, right, question):
     return Choice(prompt, right, dict.fromkeys(others, question))
 
 Problem(
-    provides=kind("the kind that it provides", "access", "Which difference between two photos can a program ignore?"),
+    provides=kind("the kind that it provides", "access", "What can a program ignore when it opens a photo?"),
     name=kind("the kind that the name rules out", "location", "What does the name tell you, besides the photo?"),
     old_photo=kind("the kind that the old photo rules out", "replication",
                    "How can the old photo appear again after the new one has been seen?"),

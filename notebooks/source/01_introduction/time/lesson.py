@@ -664,8 +664,9 @@ def medians(intervals):
     return [sorted(ends)[1] for ends in zip(*intervals)]
 
 def judge_rule(rule):
+    # The times are small because a student's rule may list every millisecond in an interval.
     for correct in ([(10, 20), (14, 26)], [(5000, 5040), (5010, 5020)]):
-        for faulty in [(17, 40), (15, 16), (0, 12), (-10**9, 1 - 10**9), (10**9, 10**9 + 1), (-10**9, 10**9)]:
+        for faulty in [(17, 40), (15, 16), (0, 12), (-10**4, 1 - 10**4), (10**4, 10**4 + 1), (-10**4, 10**4)]:
             for intervals in map(list, permutations([*correct, faulty])):
                 answer = rule(list(intervals))
                 if not hasattr(answer, "__len__") or len(answer) != 2:

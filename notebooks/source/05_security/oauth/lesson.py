@@ -518,7 +518,7 @@ Problem(
                  "R4": "Does the token have a wider scope than its user approved?",
                  "R6": "Does anybody log in to a client in this attack?"}),
     failure=Choice("what fails", "authorization", {"authentication": "Is the service wrong about whose token it is?"}),
-    fix=Choice("the missing check", "`NAME` is the token's subject.",
+    fix=Choice("the check that stops her", "`NAME` is the token's subject.",
                {"The token was issued by login.test.": "Who issued Mallory's token?",
                 "The client is registered at login.test.": "Could Mallory's application get a token if it were not?",
                 "`FILE` is one of the photos of `NAME`.": "Whose name and photo does Mallory's request contain?"}),

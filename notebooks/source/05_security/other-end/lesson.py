@@ -511,14 +511,14 @@ Problem(
     signer=Choice("whose private key signs the certificate for shop.test that the attacker sends", "evil.test",
                   {"the root": "Would an honest authority certify the attacker's key for that name?",
                    "shop.test": "Has any key been stolen?"}),
-    step=Value("the number of the first step that fails", 1, "Which is the first step that the attacker's list breaks?",
-               [(2, "Step 2 starts from a chain of trust. Does the attacker's list meet that definition?"),
-                (4, "Step 4 rests on earlier steps. Do they all hold for the attacker's list?")]),
-    fix=Choice("the missing check", "All certificates but the last are marked as an authority's.",
-               {"The last certificate in the list is marked as an authority's.":
+    step=Value("the number of the first step that fails", 1, "What does each step claim about the certificates?",
+               [(2, "Step 2 starts from a chain of trust. Do the attacker's certificates meet that definition?"),
+                (4, "Step 4 rests on earlier steps. Do they all hold for the attacker's certificates?")]),
+    fix=Choice("the check that stops the attack", "All certificates but the last are marked as an authority's.",
+               {"The last certificate is marked as an authority's.":
                     "Would the real shop's certificate pass this check?",
-                "No certificate in the list has been revoked by its issuer.":
-                    "Has anybody a reason to revoke the certificate for evil.test?",
+                "None of the certificates has been revoked by its issuer.":
+                    "Does anybody have a reason to revoke the certificate for evil.test?",
                 "The server has the private key that belongs to the last certificate.":
                     "Who chose the key in the attacker's last certificate?"}),
 )
@@ -557,7 +557,7 @@ FalseLine(
 
 # %% [markdown] name="tls-without-task" tags=["notes"]
 # In the next cell, the attacker answers in the shop's place, once with each key and certificate that it holds. The cell
-# plays out rows R6, M1 and M2, followed by a run in which all assumptions hold. Without M1, the attacker's own
+# drops R6, M1 and M2 in turn, and ends with a run in which all assumptions hold. Without M1, the attacker's own
 # certificate names shop.test. Run the cell and compare the four results.
 
 # %% name="tls-without" tags=["notes"]

@@ -456,7 +456,7 @@ FalseLine(
 )
 
 # %% [markdown] name="recording-without-task" tags=["notes"]
-# The next cell plays out rows M1 and R6 with real TLS. For R6, the browser writes its secrets to a log file, as
+# The next cell drops M1 and then R6, using real TLS. For R6, the browser writes its secrets to a log file, as
 # programmers do when debugging. Run the cell. Then set both values to `False` and see that both attacks fail.
 
 # %% name="recording-without" tags=["notes"]

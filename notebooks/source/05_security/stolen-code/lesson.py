@@ -682,7 +682,7 @@ Problem(
 from dslab.problems import Choice, Problem, Value
 
 Problem(
-    outcome=Choice("what happens if Mallory opens Ann's callback", "Mallory is logged in as Ann.",
+    outcome=Choice("the outcome if Mallory opens Ann's callback", "Mallory is logged in as Ann.",
                    {"The shop rejects the state.": "Is that state in the table, and does the table say whose it is?",
                     "login.test rejects the verifier.": "Whose verifier does the shop find under that state?"}),
     csrf_safe=Value("whether the shop is safe from CSRF: True or False", False,

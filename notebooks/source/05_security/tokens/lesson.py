@@ -337,7 +337,8 @@ Problem(
     token_1=verdict("token 1 from Ann", "accepted"),
     token_2=verdict("token 2", "A4", accepted="Is a token still valid at the time `exp`?"),
     token_3=verdict("token 3", "A2", accepted="Which parts of a token does the signature cover?"),
-    from_mail=verdict("token 1 from mail", "accepted", A3="Does the audience name the senders or the receivers?"),
+    from_mail=verdict("token 1 from the mail service", "accepted",
+                      A3="Does the audience name the senders or the receivers?"),
 )
 
 # %% [markdown] name="token-notes-argument" tags=["notes"]
@@ -435,8 +436,8 @@ FalseLine(
 
 # %% [markdown] name="token-without-task" tags=["notes"]
 # So that every run looks the same, the lab derives its keys from names, which lets Eve steal the login server's key
-# with `key_from_name`. The chart starts with a token that she has signed with her own key. Choose the settings for rows
-# A1, A4 and A5, one row at a time.
+# with `key_from_name`. The chart starts with a token that she has signed with her own key. Open the folded table above,
+# and try the settings in rows A1, A4 and A5.
 
 # %% name="token-without" tags=["notes"]
 show_token({"with Eve's key": bank.log_in("admin", audience="bank", key=visits.FORGER),
