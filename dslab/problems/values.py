@@ -187,7 +187,7 @@ class Choice(Blank):
         self.right = [right] if isinstance(right, str) else right
         if not wrong or (self.is_list and not question):
             raise DslabError("a `Choice` needs a wrong option and, if its answer is a list, a `question`")
-        options = sorted([*self.right, *wrong])
+        options = sorted([*self.right, *wrong], key=lambda option: re.sub(r"\d+", lambda n: n[0].zfill(9), option))
         self.spellings = {option: option for option in options}
         if max(map(len, options)) > _LONGEST_WORD_OPTION:
             self.spellings = letters_for(options)

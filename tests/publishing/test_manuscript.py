@@ -37,6 +37,7 @@ def test_models_claims_and_proofs_are_whole_and_in_order(parts):
     for part in parts.values():
         argued = part.notes.partition("#### System model")[2].partition("#### Drop an assumption")[0]
         assert argued
+        argued = re.sub(r"</?(details|summary)>", " ", argued)
         assert words(DRAWN.sub("", argued)) in words(text_of(part)), part.number
 
 

@@ -96,4 +96,4 @@ def notes(part: Part) -> list[str]:
                            if cell.kind == "markdown" and (after.kind != "code" or cell.text.startswith("#"))])
     for words in choices(part).keys.get("omit", ()):
         text = text.replace(passage(text, words), "")
-    return paragraphs(text)
+    return paragraphs(re.sub(r"(?<=<summary>Answer</summary>)\s*(?=\S)", "**Answer.** ", text))  # paper has no fold
