@@ -81,6 +81,13 @@ def highest_returns(world: World) -> bool:
     return all_send(world) and highest.number in highest.received
 
 
+@title("Step 7")
+def all_told(world: World) -> bool:
+    """The announcement of the highest server reaches every server."""
+    highest = max(world.servers, key=lambda server: getattr(server, "number", 0))
+    return all(getattr(server, "leader", None) == highest.id for server in world.servers)
+
+
 def _system(case: Case, server: type[protocol.Server] = protocol.Server, **options: Any) -> System:
     """The class keeps its name and module, so that "Copy as code" names one that can be imported."""
     watched = type(server.__name__, (Watched, server), {"__module__": server.__module__})
@@ -95,7 +102,7 @@ def _with(*faults: dict[str, Any]) -> Case:
 PROOF = Proof(
     _system,
     {"step 1": came_back, "step 2": went_round, "step 3": nothing_lower, "Theorem 1": highest_leads,
-     "step 4": all_send, "step 6": highest_returns, "Theorem 2": all_agree},
+     "step 4": all_send, "step 6": highest_returns, "step 7": all_told, "Theorem 2": all_agree},
     {"M2": Without(cases.TWO_STARTERS, {"numbers": (1, 6, 3, 6, 5, 2)}),
      "R2": Without(cases.LOWEST_STARTS, {"server": variants.BeatsNeighbour}),
      "R4": Without(cases.TWO_STARTERS, {"server": variants.ForwardsAll}),
@@ -105,7 +112,7 @@ PROOF = Proof(
                    kept=_with(at(25, "pause", node="n3"), at(150, "resume", node="n3"))),
      "M4": Without(_with(at(75, "drop_next", source="n2", target="n3")), {},
                    kept=_with(at(75, "delay_next", source="n2", target="n3", latency=100)))},
-    eventually=("step 4", "step 6", "Theorem 2"),
+    eventually=("step 4", "step 6", "step 7", "Theorem 2"),
     part="2.1",
     formerly={"A1": "M2", "A2": "R2", "A3": "R4", "A4": "R3", "A5": "R5", "A6": "M3", "A7": "M4"},
 )

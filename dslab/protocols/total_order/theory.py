@@ -13,6 +13,19 @@ def _known(*servers: Any) -> list[Entry]:
     return [entry for server in servers for entry in (*server.delivered, *server.queue)]
 
 
+@title("Step 1")
+def timestamps_increase(world: World) -> str | None:
+    """The timestamps that a server sends strictly increase."""
+    for server in running(world):
+        # A server sends its clock exactly when it queues an update (R1, R5).
+        count, last_sent = world.memory.get(server.id, (0, None))
+        if len(_known(server)) > count:
+            if last_sent is not None and server.clock <= last_sent:
+                return f"{server.id} sends timestamp {server.clock}, although it has already sent {last_sent}"
+            world.memory[server.id] = (len(_known(server)), server.clock)
+    return None
+
+
 @title("Step 2")
 def no_gaps(world: World) -> str | None:
     """A server has all of a sender's updates up to the latest timestamp received from that sender."""
@@ -65,8 +78,9 @@ def all_deliver(world: World) -> bool:
 
 PROOF = Proof(
     lambda case, **change: cluster(case.nodes, **change),
-    {"step 2": no_gaps, "step 3": clock_keeps_up, "step 4": only_stable, "step 5": queues_sorted,
-     "Theorem 1": same_order, "step 7": all_receive, "step 8": all_hear, "Theorem 2": all_deliver},
+    {"step 1": timestamps_increase, "step 2": no_gaps, "step 3": clock_keeps_up, "step 4": only_stable,
+     "step 5": queues_sorted, "Theorem 1": same_order, "step 7": all_receive, "step 8": all_hear,
+     "Theorem 2": all_deliver},
     {"M2": Without(cases.OVERTAKEN, {}, kept=cases.SLOW),
      "M3": Without(cases.ONE_DOWN, {}, kept=cases.CALM),
      "R2": Without(cases.CALM, {"server": variants.KeepsClock}),

@@ -414,7 +414,7 @@ Problem(
 # |---|---|---|
 # | M2 | n2 and n4 both have identifier 6. Each mistakes the other's for its own, and both become leader. | step 2 |
 # | M3 | n3 crashes, so no message reaches n4. | step 4 |
-# | M4 | n5 is elected, but its announcement is lost between n2 and n3. | Theorem 2.1.2 |
+# | M4 | n5 is elected, but its announcement is lost between n2 and n3. | step 7 |
 # | R2 | n2 becomes the leader as soon as it receives a lower identifier. | step 1 |
 # | R3 | n1 receives the highest identifier but sends its own instead. | step 6 |
 # | R4 | Every identifier is passed on, so 2 and 4 both come back. | step 3 |

@@ -332,7 +332,7 @@ Problem(
 # |---|---|---|
 # | M2 | n1's acknowledgement overtakes +50. Only n2 delivers ×2 first. | step 2 |
 # | M3 | n3 crashes at the start. Nobody delivers anything. | step 7 |
-# | R2 | Receiving leaves the clock unchanged. n3 acknowledges with 0, so n1 and n2 wait forever. | step 3 |
+# | R2 | Receiving leaves the clock unchanged. n3 acknowledges twice with 0, so n1 and n2 wait forever. | step 1 |
 # | R4 | Equal timestamps stay in order of arrival. n1 and n2 each deliver their own update first. | step 5 |
 # | R5 | Nobody acknowledges. n1 and n2 never hear from n3, so they wait forever. | step 8 |
 # | R6 | A majority is enough. n2 hears from n3 and delivers ×2 before the delayed +50 arrives. | step 4 |
