@@ -532,7 +532,7 @@ from dslab.problems import Choice, Problem, Value
 Problem(
     waits_for=Value("whom T, U and V wait for, as a list", ["U", "V", "T"], "Who holds the lock that each requests?",
                     [(["V", "T", "U"], "Does an edge start at the waiter or at the holder?")]),
-    probes=Value('the probes in order, as a list with items like "XYZ"', ["VVT", "VTU", "VUV"],
+    probes=Value('the probes in order, as a list; write (X, Y, Z) as "XYZ"', ["VVT", "VTU", "VUV"],
                  "Who is the initiator, the sender and the receiver of each probe?",
                  [(["VVT", "TTU", "UUV"], "Does forwarding a probe change its initiator?"),
                   (["VVT", "VTU"], "How does V learn of the cycle?")],

@@ -402,8 +402,7 @@ Lab.recorded(run.trace, system=system, title="Your Raft in five processes")
 
 # %% [markdown] name="commit-question-safe" tags=["notes"]
 # **Question.** How can n1 make `x=1` safe? Go back to step 3, where n1 is leader again and has just copied `x=1` to n3.
-# Which other servers have a log that lets them vote for n5? Which do if n1 also copies an entry from term 3 to n2 and
-# n3?
+# Which of n1 to n4 have a log that lets them vote for n5? Which do if n1 also copies an entry from term 3 to n2 and n3?
 #
 # <details><summary>Answer</summary>
 #

@@ -519,7 +519,7 @@ Problem(
 from dslab.problems import Choice, Problem, ProofLines, Value
 
 Problem(
-    intro="Support your verdict with a run, whose events you put in order.",
+    intro="Prove your verdict with a run, in which each line is one event.",
     run=ProofLines(
         {"c1 finds the line empty, chooses 0, and is delayed.": [],
          "c2 creates node 0.": [1],
@@ -528,7 +528,8 @@ Problem(
          "c1 creates node 0, reads the list, and starts its job.": [4]},
         {"c1 creates node 0 while c2's node still exists.": "What does `create` do if the path exists?",
          "c1 finds node 1 in its list and waits for c3.": "Which nodes does R2 make a client wait for?"}),
-    step=Value("the number of the first step that fails", 1, "In which order are the nodes created in your run?",
+    step=Value("the number of the first step that fails in the argument for the claims", 1,
+               "In which order are the nodes created in your run?",
                [(2, "Step 2 relies on lower nodes being gone permanently. Where is that shown?")]),
     fix=Choice("the fix", "Draw the number from an increasing counter as part of the `create`.",
                {"Read the line again just before the `create`, and start over if it has changed.":

@@ -531,9 +531,10 @@ Problem(
     consumer=Judged("your consumer, in Python", lambda: model, judge, stub="put_in_order",
                     mistakes=[(list, "already handled"), (lambda arrivals: list(dict.fromkeys(arrivals)), "early"),
                               (lambda arrivals: sorted(set(arrivals)), "may still arrive")]),
-    blocked=Choice("which later messages wait forever if one is never stored", "those of its key",
-                   {"those of any key": "Does one key's counter depend on another's?",
-                    "none of them": "Can the consumer tell a lost message from a slow one?"}),
+    blocked=Choice("what happens if a message is never stored", "Later messages with the same key wait forever.",
+                   {"Later messages wait forever, whatever their key.": "Does one key's counter depend on another's?",
+                    "The consumer skips it and handles the later ones.":
+                        "Can the consumer tell a lost message from a slow one?"}),
 )
 
 # %% [markdown] name="order-notes-real" tags=["notes"]
