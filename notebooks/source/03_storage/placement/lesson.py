@@ -756,7 +756,7 @@ def counted(n):
 
 
 def judge(means):
-    if missing := [n for n in SIZES if n not in means.keys()]:
+    if missing := [n for n in SIZES if n not in dict(means)]:
         return f"What is the mean for {missing[0]} servers?"
     for n in SIZES:
         if abs(means[n] - 1 - counted(n)) <= 0.06:

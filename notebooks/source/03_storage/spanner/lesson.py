@@ -551,7 +551,7 @@ Problem(
     survives=Choice("the theorem that survives", "3.6.2",
                     {"3.6.1": "Which assumption do steps 1 and 2 cite?",
                      "both": "Which steps cite M1?", "neither": "Does each of the two proofs cite M1?"}),
-    real=Choice("what else needs clocks in the real Spanner", "leader leases",
+    real=Choice("what also needs clocks in Spanner", "leader leases",
                 {"write locks": "Does a lock expire, or is it released?",
                  "Paxos quorums": "Does the overlap of two majorities depend on time?"}),
 )

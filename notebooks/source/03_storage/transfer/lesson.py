@@ -615,10 +615,11 @@ from dslab.problems import Choice, Problem, ProofLines
 Problem(
     proof=ProofLines(
         {"If the coordinator commits, all have voted yes, so nobody aborts before voting or by voting no.": [],
-         "In that case, the first participant to abort would have to adopt an earlier abort, so none aborts.": [1],
+         "If the coordinator commits, the first participant to abort must adopt an earlier abort, so none aborts.": [1],
          "If the coordinator never commits, it never sends a commit.": [],
-         "In that case, the first participant to commit would have to adopt an earlier commit, so none commits.": [3],
-         "In either case, only one decision occurs.": [2, 4]},
+         "If the coordinator never commits, the first participant to commit must adopt an earlier commit, so none "
+         "commits.": [3],
+         "Whether or not the coordinator commits, only one decision occurs.": [2, 4]},
         {"A prepared participant adopts only decisions that the coordinator has made.":
          "What does a participant that has not yet voted reply?",
          "If all participants have voted yes, the coordinator commits.": "What happens if a vote is lost?"}),

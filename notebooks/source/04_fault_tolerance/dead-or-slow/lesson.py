@@ -392,8 +392,8 @@ FalseLine(
          "see this."),
     Line("step 5", "The timeout has grown by 100 ms for each mistake that has ended.", "true",
          "No mistake ever ends, so the step requires only the initial 250 ms."),
-    Line("step 6", "From some point on, n2 does not suspect n1 while it is running.", "later",
-         "n2 does suspect the running n1 for good, but this step rests on an earlier one."),
+    Line("step 6", "After finitely many mistakes, n2 stops suspecting the running n1.", "later",
+         "n2 does keep suspecting the running n1, but this step rests on an earlier one."),
 )
 
 # %% [markdown] name="dead-without-task" tags=["notes"]

@@ -606,6 +606,7 @@ show_without(mapreduce.theory.PROOF, "R2")
 from dslab.problems import Choice, Problem, ProofLines
 
 Problem(
+    intro="In your run, the map worker runs no reduce task, and nothing else fails.",
     crash=Choice("the moment when the map worker crashes", "After r1 has fetched from it, but before r2 has.", {
         "After it has chosen a pair, but before any reduce task has fetched.":
             "From how many executions of the map task do the reduce tasks then get pairs?",

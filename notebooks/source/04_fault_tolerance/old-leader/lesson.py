@@ -350,8 +350,8 @@ print(late_writes.drifting_clocks(FencedStorage))
 
 # %% [markdown] name="lease-problem-arrivals" tags=["problem"]
 # **Problem 1 (4 marks).** Writes with tokens 7, 7, 9, 8, 9 reach a new storage server in that order. Tokens are not
-# announced. Which writes does it accept? Can any of these be late, and if so, how? What would go wrong if it tested
-# $k > h$ before raising $h$?
+# announced. Which writes does it accept? Can any of these be late, and if so, how? What would go wrong if it accepted
+# only tokens greater than $h$?
 #
 # <details><summary>Solution and marks</summary>
 #
@@ -373,7 +373,7 @@ Problem(
                     ([7, 7, 9], "Does a refused write change h?")]),
     can_be_late=Value("whether an accepted write can be late: True or False", True,
                       "How does the storage find out that a lease has ended?"),
-    with_strict_test=Value("the same list if the storage tested k > h", [7, 9],
+    with_strict_test=Value("the same list if a token had to exceed h", [7, 9],
                            "Which tokens are higher than every token before them?",
                            [([7, 9, 9], "What is h when the last write arrives?"),
                             ([9], "What is h on a new storage server?")]),
@@ -468,7 +468,7 @@ from dslab.problems import FalseLine, Line
 
 FalseLine(
     "M2",
-    "Without M2, the lock service restarts and forgets its counter while c1, which has token 33, is paused. Then c2 "
+    "c1 acquires token 33 and pauses. Without M2, the lock service restarts and forgets this grant. Then c2 "
     "acquires the lock and writes. Finally c1 wakes up, and its write is accepted.",
     Line("step 1", "The storage's highest token never decreases.", "true",
          "Only the lock service restarts. The storage keeps every token that it has seen."),

@@ -391,7 +391,9 @@ from dslab.problems import Choice, Judged, Problem, Value
 def judge_limit(limit):
     if float(limit) < 1:
         return "How many tries does the server then admit?"
-    if float(limit) >= 100:
+    if float(limit) == 100:
+        return "The last try in a full queue then needs the whole timeout. What if anything takes a moment longer?"
+    if float(limit) > 100:
         return "How long does the last try in a full queue take to be answered, compared with the timeout?"
 
 
@@ -405,7 +407,7 @@ Problem(
                   [(100, "Are the clients still waiting when these replies arrive?"),
                    (60, "Does the queue ever get shorter?")]),
     limit=Judged("a limit with which the service recovers, as a number", lambda: 50, judge_limit,
-                 [(100, "compared with the timeout"), (0, "admit")]),
+                 [(200, "compared with the timeout"), (100, "whole timeout"), (0, "admit")]),
 )
 
 # %% [markdown] name="storm-notes-limits" tags=["notes"]

@@ -616,7 +616,7 @@ from dslab.problems import FalseLine, Line
 
 FalseLine(
     "A4",
-    "Without A4, the users, who would send 90 requests per second, send nothing while five are outstanding. The "
+    "Without A4, the users hold back their 90 requests per second whenever five are unanswered. The "
     "balancer still uses round robin, yet the queue at the slow server s3 stays short.",
     Line("step 1", "s3 has received at least a third of the requests, minus one.", "true",
          "There are fewer requests, but s3 still gets one in every round."),

@@ -266,19 +266,6 @@ Lab(shop.cluster(decide=decide), schedule=shop.cases.CUT, start=400, until=2_500
 #
 # ![](pacelc.svg)
 
-# %% [markdown] name="shop-notes-claim" tags=["notes"]
-# #### The theorem
-#
-# **Theorem 4.3.1 (CAP; Gilbert and Lynch).** Suppose that two or more servers implement a register and that the network
-# may lose any number of messages between them. Then no protocol guarantees both of the following in every run:
-#
-# - Every request to a server that does not crash eventually receives an answer other than a refusal (availability).
-# - The history is linearizable (consistency).
-#
-# The idea is that a server that is cut off cannot know whether a client has written on the other side. To this server,
-# the runs with and without that write are indistinguishable, yet linearizability requires a read to return different
-# answers in the two.
-
 # %% [markdown] name="shop-problem-sides" tags=["problem"]
 # **Problem 1 (5 marks).** A quorum store has five fixed replicas. A partition separates three of them from the other
 # two, and there are clients on each side. With R = W = 3, which sides can read, and which can write? Which can do so
@@ -318,6 +305,19 @@ Problem(
     cap_available=Value("whether the store is available in the CAP sense: True or False", False,
                         "In which runs must that guarantee hold, and for which servers?"),
 )
+
+# %% [markdown] name="shop-notes-claim" tags=["notes"]
+# #### The theorem
+#
+# **Theorem 4.3.1 (CAP; Gilbert and Lynch).** Suppose that two or more servers implement a register and that the network
+# may lose any number of messages between them. Then no protocol guarantees both of the following in every run:
+#
+# - Every request to a server that does not crash eventually receives an answer other than a refusal (availability).
+# - The history is linearizable (consistency).
+#
+# The idea is that a server that is cut off cannot know whether a client has written on the other side. To this server,
+# the runs with and without that write are indistinguishable, yet linearizability requires a read to return different
+# answers in the two.
 
 # %% [markdown] name="shop-notes-assumptions" tags=["notes"]
 # #### Assumptions
@@ -475,7 +475,8 @@ WRITE = at(500, "request", client="c1", command="x=1", to="n1")
 READ = at(700, "request", client="c2", command="x", to="n3")
 
 Problem(
-    intro="In the lab, find the run that refutes the first claim. Clients may send the write `x=1` and the read `x`.",
+    intro="In the lab, n2 is the leader, and c1 and c2 may send the write `x=1` and the read `x`. Find a run that "
+          "refutes the first claim.",
     run=Run(lambda: raft.cluster(3, clients=2, server=TrustingServer).expecting(linearizable()),
             lambda: raft.cluster(3, clients=2).expecting(linearizable()),
             [at(450, "partition", groups=[["n3"]]), WRITE, READ],
