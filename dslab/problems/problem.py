@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import textwrap
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
@@ -13,6 +14,7 @@ from dslab.sim.wording import listed
 CELL_WIDTH = 100  # characters that an answer cell shows on a laptop
 _CONSTANTS: tuple[Any, ...] = (0, 1, True, False, [], "")
 _LONGEST_QUOTATION = 60
+_GLUE = "\N{NO-BREAK SPACE}"
 
 
 class WrongFormError(Exception):
@@ -178,4 +180,7 @@ class Problem:
 
 
 def _comment(prompt: str) -> str:
-    return textwrap.fill(prompt, CELL_WIDTH, initial_indent="    # ", subsequent_indent="    # ")
+    """Wrap a prompt, but never inside an option in quotes, which students copy."""
+    glued = re.sub(r'"[^"]*"', lambda option: option[0].replace(" ", _GLUE), prompt)
+    lines = textwrap.wrap(glued, CELL_WIDTH - len("    # "), break_on_hyphens=False)
+    return "\n".join(f"    # {line}" for line in lines).replace(_GLUE, " ")

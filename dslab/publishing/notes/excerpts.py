@@ -21,6 +21,7 @@ from dslab.authoring.quotations import (
 from dslab.authoring.settings import read_settings
 
 BOX_END = "#### End of the box"
+_ANSWER = re.compile(r"(?<=<summary>Answer</summary>)\s*")  # paper has no fold, so an answer needs a label
 _NOTEBOOK = re.compile(r"\b(?:cells?|labs?|charts?|tab|slider|[Pp]ress play|Click|Switch on|Answer the question|"
                        r"Work out both|You start from)\b")
 _TASK = re.compile(r"^(?:In this part,?|Then|You) (?:you )?will (?!study)")
@@ -91,9 +92,9 @@ def reading(part: Part) -> list[str]:
 def notes(part: Part) -> list[str]:
     """The paragraphs of its notes. A cell without a heading that introduces code is an instruction, and is left out."""
     cells = [cell for cell in part.cells if "notes" in cell.tags]
-    text = reworded(part, [f"{cell.text}\n\n{BOX_END}" if cell in part.boxes else cell.text
+    text = reworded(part, [f"{cell.text}\n\n{BOX_END}" if cell in part.boxes else _ANSWER.sub("**Answer.** ", cell.text)
                            for cell, after in zip(cells, cells[1:] + cells[:1])
                            if cell.kind == "markdown" and (after.kind != "code" or cell.text.startswith("#"))])
     for words in choices(part).keys.get("omit", ()):
         text = text.replace(passage(text, words), "")
-    return paragraphs(re.sub(r"(?<=<summary>Answer</summary>)\s*(?=\S)", "**Answer.** ", text))  # paper has no fold
+    return paragraphs(text)
