@@ -10,10 +10,17 @@ from typing import Any
 Fact = str | tuple[str, str]  # a line as it stands, or a row with a label and a value
 QUESTION = "Question: "
 ADVICE = "This advice does not affect your points."
+WARNING = "This answer may fail in the grader."
 _LABEL = len("Your server")  # the narrowest column of labels
 
 
-class Verbatim(str):
+class Row(str):
+    """A row that is laid out. It keeps its label and value, so that nobody has to parse it."""
+
+    fact: tuple[str, str] = ("", "")
+
+
+class Verbatim(Row):
     """A value or a piece of code, whose row is never folded."""
 
 
@@ -36,8 +43,9 @@ def feedback_lines(*facts: Fact, question: str = "") -> list[str]:
 
 
 def _row(label: str, value: str, width: int) -> str:
-    line = f"  {label + ':':{width + 1}} {value}"
-    return Verbatim(line) if isinstance(value, Verbatim) else line
+    row = (Verbatim if isinstance(value, Verbatim) else Row)(f"  {label + ':':{width + 1}} {value}")
+    row.fact = label, value
+    return row
 
 
 def with_question(text: str, question: str) -> str:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from functools import wraps
+from typing import ParamSpec
 
 from dslab.check.exercises.feedback import CheckFailed, folded
 from dslab.check.exercises.pointer import Pointer
 from dslab.check.exercises.printed import captured
 from dslab.check.grading_mode import is_grading, is_hidden_check, is_in_grader
 
+Arguments = ParamSpec("Arguments")
 IGNORED: tuple[type[Exception], ...] = (Exception,)  # a fault in a hint must not hide the verdict; tests set ()
 
 
@@ -18,10 +21,24 @@ def add_hint(failed: CheckFailed) -> None:
     if is_grading() or is_in_grader() or is_hidden_check() or failed.pointer or failed.clues is None:
         return
     for find in FINDERS:
-        with suppress(*IGNORED), captured():
-            failed.pointer = find(failed)
-        if failed.pointer:
-            return
+        if failed.pointer is None or find is _from_run:  # the lab needs the run's hint in any case
+            with suppress(*IGNORED), captured():
+                found = find(failed)
+                failed.pointer = failed.pointer or found
+
+
+def pointing(judge: Callable[Arguments, None]) -> Callable[Arguments, None]:
+    """Adds the pointer to the failures of a judge that shows its own outcome, and so does not use `reporting`."""
+
+    @wraps(judge)
+    def judge_and_point(*arguments: Arguments.args, **options: Arguments.kwargs) -> None:
+        try:
+            judge(*arguments, **options)
+        except CheckFailed as failed:
+            add_hint(failed)
+            raise
+
+    return judge_and_point
 
 
 def _from_slip(failed: CheckFailed) -> Pointer | None:
@@ -29,11 +46,15 @@ def _from_slip(failed: CheckFailed) -> Pointer | None:
 
 
 def _from_exception(failed: CheckFailed) -> Pointer | None:
-    return None
+    from dslab.debug.calls import point_at_exception
+
+    return point_at_exception(failed)
 
 
 def _from_call(failed: CheckFailed) -> Pointer | None:
-    return None
+    from dslab.debug.calls import point_at_call
+
+    return point_at_call(failed)
 
 
 def _from_run(failed: CheckFailed) -> Pointer | None:
@@ -45,11 +66,11 @@ def _from_run(failed: CheckFailed) -> Pointer | None:
         clues = {"stalled": stalled, "event": None if stalled else failed.verdict.event, **clues}
     from dslab.debug.suspects import find_hint
 
-    if hint := find_hint(**clues):
+    if hint := find_hint(**clues, exercise=failed.name):
         facts, gap, rest = str(failed).partition("\n\n")
         failed.args = (f"{facts}\n\n{folded(*hint.lines())}{gap}{rest}",)
         failed.hint = hint
-    return None
+    return hint.pointer if hint else None
 
 
 FINDERS: tuple[Callable[[CheckFailed], Pointer | None], ...] = (_from_slip, _from_exception, _from_call, _from_run)

@@ -108,7 +108,7 @@ def failed_lab() -> CheckLab:
 def _open(failed: CheckFailed, name: str, answer: Any) -> None:
     """Adds the hint, and shows the failing run below the text, where there is a notebook to show it in."""
     _latest.clear()
-    if callable(answer):
+    if callable(answer) or failed.error:
         add_hint(failed)
     if failed.system is None or failed.case is None:
         return

@@ -18,12 +18,13 @@ from dslab.sim.message import STAY_FROZEN
 from dslab.sim.watchdog import HandlerTimeout, watched
 
 from .attribute_advice import with_advice
-from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, wrong_answer
+from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, sentence, wrong_answer
 from .importer import importer
 from .printed import held_back
 from .stubs import not_answered, stub_used
 
 MAX_SHOWN = 300  # characters of a value
+MAX_IN_SENTENCE = 60  # characters of a call; a longer one gets a row of its own
 ROUNDING = 1e-12  # by which a result may differ from an expected float, relatively or absolutely
 
 # Values are equal only if they are of one kind: True is not 1, but 2.0 is 2 and a Counter is a dictionary.
@@ -262,8 +263,14 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     expected = f"raises {case.expected.__name__}" if _is_exception(case.expected) else _shown(case.expected)
     call = f"{getattr(answer, '__name__', 'your function')}({', '.join(map(_shown, case.arguments))})"
     rows = [("The call", call), ("Expected", expected), ("Your function", outcome_of(found)), *where(line)]
+    outcome = outcome_of(found) if isinstance(found, Raised) else f"returns {outcome_of(found)}"
+    is_short = len(call) <= MAX_IN_SENTENCE and "`" not in call
     failed = wrong_answer(name, case.story, *((label, Verbatim(value)) for label, value in rows),
-                          question=_question(case, found), answer_line=line)
+                          question=_question(case, found), answer_line=line,
+                          observed=sentence(f"`{call}` {outcome}" if is_short else f"Your function {outcome}"),
+                          call=lambda: call_answer(answer, case.arguments))
+    if is_short:
+        failed.details.remove(("The call", call))
     return failed.caused_by(found.error) if isinstance(found, Raised) else failed
 
 

@@ -7,12 +7,13 @@ import textwrap
 import traceback
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import Any
 
 from dslab import places
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
-from dslab.sim.feedback import Fact, Verbatim, feedback_lines, question_first
+from dslab.sim.feedback import QUESTION, Fact, Row, Verbatim, feedback_lines, question_first
 from dslab.sim.frames import is_cell, prepare_post_mortem, stack_lines
 from dslab.sim.node import remedy_for
 from dslab.sim.schedule import call
@@ -55,6 +56,7 @@ class CheckFailed(AssertionError):
     Attributes:
         observed, expected: what the answer did or failed to do, in one sentence, and what it should have done.
         setting, question: the story of the case, and a question that leads towards the mistake.
+        details: further facts that are shown after the setting, outside the folded report.
         call: repeats the one direct call that went wrong, or None.
         pointer: the student's lines to look at first, or None.
         system, case, verdict: the failing run and the property that it breaks, or None.
@@ -87,6 +89,7 @@ class CheckFailed(AssertionError):
     ) -> None:
         super().__init__(text)
         self.observed, self.expected, self.setting, self.question = observed, expected, setting, question
+        self.details: list[Fact] = []
         self.call = call
         self.pointer: Pointer | None = None
         self.system, self.case, self.verdict, self.start = system, case, verdict, start
@@ -104,26 +107,102 @@ class CheckFailed(AssertionError):
             self.args = ("\n".join([facts, *stack_lines(error)]) + gap + rest,)
         return self
 
+    @property
+    def name(self) -> str:
+        """The exercise's id, with which every report begins."""
+        return str(self).partition(": ")[0]
+
+    @property
+    def has_opening(self) -> bool:
+        """Whether the fields tell more than the beginning of the report does."""
+        return bool(self.observed and (self.pointer or self.expected or self.setting))
+
+    def facts(self) -> list[Fact]:
+        """Returns what follows the quoted lines."""
+        rows = [("Expected", self.expected), ("The case", " ".join(self.setting.split()))]
+        return [*(row for row in rows if row[1]), *self.details]
+
+    def report(self) -> str:
+        """Returns the full report without its question, which is shown as a hint."""
+        return re.sub(rf"\n\n{QUESTION}.+(\n.+)*", "", str(self), count=1) if self.question else str(self)
+
+    def plain_text(self) -> str:
+        """Returns all that the card shows, in the card's order."""
+        if not self.has_opening:
+            return question_first(str(self))
+        paragraphs = [[f"{self.name}: {self.observed}"], _quoted(self.pointer) if self.pointer else [],
+                      feedback_lines(*self.facts()), [QUESTION + self.question] if self.question else []]
+        return "\n\n".join([*(folded(*lines) for lines in paragraphs if lines), f"The full report:\n{self.report()}"])
+
     def _render_traceback_(self) -> list[str]:  # IPython calls this in place of its own traceback
         prepare_post_mortem(self, self.error or self.__context__)
-        return question_first(str(self)).splitlines()
+        return self.plain_text().splitlines()
+
+
+def _quoted(pointer: Pointer) -> list[str]:
+    lines: list[str] = []
+    for line in pointer.lines:
+        lines.append(Verbatim(f"{line.number:4} | {line.code}" + (f"    (in {line.file})" if line.file else "")))
+        if line.values:
+            lines.append(f"       {', '.join(line.values)}")
+    return [*lines, pointer.explanation]
 
 
 def wrong_answer(name: str, story: str, *facts: Fact, question: str = "", system: System | None = None,
                  case: Case | None = None, verdict: Verdict | None = None, start: float = 0,
-                 answer_line: tuple[int, str] | None = None) -> CheckFailed:
+                 answer_line: tuple[int, str] | None = None, observed: str = "",
+                 call: Callable[[], object] | None = None) -> CheckFailed:
     """The failure for a judge to raise.
 
     Args:
         name, story: the exercise's id and what has happened, which make the first line.
         facts: rows such as `("Expected", "3")`, and lines that bring their own indentation.
         question: leads towards the mistake.
-        system, case, verdict, start, answer_line: as in `CheckFailed`.
+        observed: what the answer did, if `story` only tells the setting. A row such as `("Your server", "sends 4")`
+            is the default.
+        system, case, verdict, start, answer_line, call: as in `CheckFailed`.
     """
-    failed = CheckFailed(folded(f"{name}: {story}", *feedback_lines(*facts, question=question)),
-                         system=system, case=case, verdict=verdict, start=start, observed=story, question=question)
+    lines = feedback_lines(*facts, question=question)
+    failed = CheckFailed(folded(f"{name}: {story}", *lines), system=system, case=case, verdict=verdict, start=start,
+                         call=call)
     failed.answer_line = answer_line
+    questions = [line.removeprefix(QUESTION) for line in lines if line.startswith(QUESTION)]
+    failed.question = questions[0] if len(questions) == 1 else ""
+    _sort_facts(failed, story, list(takewhile(bool, lines)), observed)
     return failed
+
+
+def _sort_facts(failed: CheckFailed, story: str, lines: list[str], observed: str) -> None:
+    """Distributes the first paragraph of a report over the fields of the opening."""
+    rows = dict(line.fact for line in lines if isinstance(line, Row) and line.fact[0])
+    failed.expected = rows.pop("Expected", "") or rows.pop("It says", "")
+    findings = [label for label in rows if label.startswith("Your ") or label in ("What happens", "Found")]
+    # Without an expectation, such a row may be just one of several measurements.
+    if findings and (failed.expected or findings[-1] == list(rows)[-1] or "What happens" in rows):
+        finding = _finding(findings[-1], rows.pop(findings[-1]))
+        observed = observed or finding
+    if "It raised" in rows:  # the rest follows from that
+        observed = f"Your code raises {sentence(rows.pop('It raised'))} {observed}".strip()
+    if not observed and failed.case and story == failed.case.shows:
+        observed = next((line.strip() for line in lines if not isinstance(line, Row)), "")
+    failed.observed, failed.setting = observed or story, story if observed and not failed.verdict else ""
+    rows.pop("Where", None)  # that line is quoted
+    for line in lines:
+        if isinstance(line, Row) and line.fact[0]:
+            failed.details += [line.fact] if line.fact[0] in rows else []
+        elif line.strip() != observed:
+            failed.details.append(line)
+
+
+def _finding(label: str, value: str) -> str:
+    """Returns a row as a sentence. Most values continue their label, as in "Your stub: keeps waiting"."""
+    value = sentence(value.removeprefix("it "))
+    if label == "What happens" or value.startswith("line "):
+        return value
+    if label == "Found":
+        return f"The check found: {value}"
+    continues = re.match(r"([a-z]+s|cannot|sent|still) ", value)
+    return f"{label} {value}" if continues else f"With {label.lower()}, {value}"
 
 
 def stopped_answer(name: str, error: BaseException) -> CheckFailed:
@@ -144,10 +223,11 @@ class WrongAnswerError(Exception):
     found: str
     question: str
 
-    def failed(self, name: str, who: str, *facts: Fact, answer_line: tuple[int, str] | None = None) -> CheckFailed:
+    def failed(self, name: str, who: str, *facts: Fact, answer_line: tuple[int, str] | None = None,
+               call: Callable[[], object] | None = None) -> CheckFailed:
         """As `wrong_answer`. `who` is the label of what was found, such as "Your server"."""
         return wrong_answer(name, self.story, ("Expected", self.expected), (who, self.found), *facts,
-                            question=self.question, answer_line=answer_line)
+                            question=self.question, answer_line=answer_line, call=call)
 
 
 def failure_text(name: str, case: Case, trace: Trace, verdict: Verdict, reference: Trace | None,
@@ -272,7 +352,7 @@ def _quoted_code(code: str | None) -> str:
     return f", `{code}`," if code else ""
 
 
-def sentence(error: BaseException) -> str:
+def sentence(error: BaseException | str) -> str:
     """An error's text with a full stop, unless it ends like a sentence already."""
     text = str(error)
     return text if text.endswith((".", "?", "!")) else text + "."

@@ -2,7 +2,16 @@
 
 from __future__ import annotations
 
+import linecache
+import re
 from dataclasses import dataclass
+from pathlib import Path
+
+from dslab.sim.frames import is_cell
+
+from .importer import importer
+
+_HEADING = re.compile(r"(?m)^\s*# -+ exercise: ([a-z0-9-]+)")
 
 
 @dataclass(frozen=True)
@@ -34,3 +43,24 @@ class Pointer:
     lines: tuple[Quotation, ...]
     reason: str
     is_guess: bool = True
+
+    @property
+    def explanation(self) -> str:
+        """The reason, with a warning if it is a guess."""
+        guess = "Our choice of lines is a guess: the mistake may be elsewhere, or a line may be missing."
+        return f"{self.reason} {guess}".strip() if self.is_guess else self.reason
+
+
+def place_of(file: str, exercise: str) -> str | None:
+    """Returns `Quotation.file` for code outside the package, or None for a cell that may be the course's."""
+    if file in importer.paths or not is_cell(file):
+        return importer.paths.get(file, Path(file).name)
+    if answered := _exercise_of(file):
+        return "" if answered == exercise else f"your answer to {answered}"
+    # If no cell has the exercise's heading, the student has removed it.
+    return None if any(_exercise_of(cell) == exercise for cell in list(linecache.cache) if is_cell(cell)) else ""
+
+
+def _exercise_of(cell: str) -> str:
+    heading = _HEADING.search("".join(linecache.getlines(cell)))
+    return heading[1] if heading else ""

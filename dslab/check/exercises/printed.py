@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from dslab.sim import Simulation
 from dslab.sim.debuggers import debugger_calls, hooks, is_muted, is_stepping, no_breakpoints
+from dslab.sim.feedback import Verbatim
 from dslab.sim.frames import is_graded
 from dslab.sim.guard import running
 
@@ -229,6 +230,7 @@ def _show(printed: Printed, error: Any) -> None:
         error.caused_by(error.__context__)
         if printed.lines:
             error.args = ("\n".join([str(error), "", *printed.before(error)]),)
+            error.details += ["", *map(Verbatim, printed.before(error))]
     elif lines := printed.shown(stopped=error is not None):
         print("\n".join(lines))
 

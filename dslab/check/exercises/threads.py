@@ -62,4 +62,4 @@ def _failure(name: str, story: str, found: Orders, questions: Mapping[str, str])
     what = f"  {'Then' if found.order else 'Here'} {found.text}."
     return wrong_answer(name, story, *found.steps(), what, question=question, system=found.system,
                         case=found.case._replace(name=name) if found.case else None, verdict=found.verdict,
-                        start=STEP_MS * len(found.order))
+                        start=STEP_MS * len(found.order), observed=f"In one order of the steps, {found.text}.")

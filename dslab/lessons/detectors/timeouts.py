@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from numbers import Real
 from types import ModuleType
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Situation, judged_result, try_calls
+from dslab.check.exercises.calls import Condition, Situation, call_answer, judged_result, try_calls
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import Printed, held_back
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
@@ -62,7 +63,7 @@ def _follow(name: str, answer: Callable[..., Any], steps: ModuleType, seed: int 
             printed.begin()
             timeout = float(judged_result(name, answer, case))
             if lines := steps.judge(recording, seen, timeout, seed):
-                raise wrong_answer(name, *lines)
+                raise wrong_answer(name, *lines, call=partial(call_answer, answer, case.arguments))
             again = again or _again(case, timeout)
         if again:
             printed.begin()

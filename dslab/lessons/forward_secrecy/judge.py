@@ -8,12 +8,14 @@ from typing import Any
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, folded
 from dslab.services.student.old_shop import OLD_VERSIONS
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .line import ECDHE, MODERN, PAYMENT, RSA, RSA_CIPHER
 from .settings import SettingsError, Survey, survey
 
 
+@pointing
 def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: bool = False,
                        offers: Sequence[str] = (), minutes: int = 10) -> None:
     """Checks the shop's settings with real handshakes, and prints that they are right or not answered yet.

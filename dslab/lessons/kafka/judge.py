@@ -16,6 +16,7 @@ from dslab.services.kafka import ServiceError
 from dslab.services.student.launch import LaunchError
 from dslab.services.student.troubles import SLIPS, is_stub
 from dslab.sim import DslabError
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from . import orders, words
@@ -33,6 +34,7 @@ _SLIPS = SLIPS | {
 }
 
 
+@pointing
 def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                 minutes: int = 20) -> None:
     """Checks a reader that counts orders into a database, and prints that it is right or not answered yet.
@@ -54,6 +56,7 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
     _judge(name, function, orders, trials, then, seed, minutes)
 
 
+@pointing
 def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                  minutes: int = 25) -> None:
     """As `judge_count`, for a `function(kafka)` that counts words: "plain", "crash", "broker" and "both".
@@ -113,8 +116,8 @@ def _outcome(name: str, function: Callable[..., Any], exercise: ModuleType, scri
 def _question(wrong: WrongError) -> str:
     log = wrong.log
     if log and log.error == "AttributeError" and "NoneType" in log.text:
-        return ("`poll` returns None once everything has been read, and a message may have no key. Which value is None "
-                "here?")
+        return ("`poll` can return None: in this check once everything has been read, and elsewhere whenever it times "
+                "out. A message may also have no key. Which value is None here?")
     if log and "'Consumer' object is not iterable" in log.text:
         return "You cannot iterate over a confluent-kafka consumer with a `for` loop. Can your loop call `poll`?"
     if log and "StoreOffsets failed" in log.text and "_INVALID_ARG" in log.text:

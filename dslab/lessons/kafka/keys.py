@@ -13,6 +13,7 @@ from dslab.check.exercises.calls import Condition, Situation, judged_result
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import held_back
 from dslab.sim import DslabError
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 Event = dict[str, Any]
@@ -53,6 +54,7 @@ def _with_awkward_values(day: list[Event]) -> list[Event]:
                      "order": 0 if event["order"] == zero else event["order"]} for event in day]
 
 
+@pointing
 def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> None:
     """Checks the keys that a function gives to a day's events, and prints that it is right or not answered yet.
 

@@ -11,6 +11,7 @@ import time
 from collections import Counter
 from typing import Any, NamedTuple
 
+from dslab.check.grading_mode import is_grading
 from dslab.lessons.clusters.lab import LabError
 from dslab.lessons.clusters.wrong import WrongError
 from dslab.services.kafka.disk import read_batches
@@ -99,6 +100,9 @@ class Life(Listener):
                 raise WrongError(_GOES_ON, f"It has been computing, sleeping or waiting for {waiting.PATIENCE:g} "
                                            "seconds.",
                                  self.clocks.cause or "Where does it sleep, loop forever, or poll without a topic?")
+            # A broker's fault can look like a known cause. The grader waits in full, so a long sleep costs no mark.
+            if self.clocks.is_stuck and not (self._idle or self.held or self._stage.faults or is_grading()):
+                raise WrongError(_GOES_ON, f"It has made no progress for {waiting.STUCK:g} seconds.", self.clocks.cause)
 
     # ---- crashes
 
@@ -226,6 +230,7 @@ class Life(Listener):
         elif kind == "read":
             if arguments[0] == world.source:
                 self.events.read(arguments[0], int(arguments[1]), int(arguments[2]))
+                self.clocks.note_input()
                 self._idle = 0
         elif kind == "put":
             if not self._is_held(entries := world.checked(*arguments)):

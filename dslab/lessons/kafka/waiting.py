@@ -12,6 +12,7 @@ from .relay import Listener, Relay
 from .wire import Exchange
 
 PATIENCE = 15.0  # seconds of its own in one life; a consumer that commits by itself needs 5 of them
+STUCK = 6.0  # seconds of its own for which it may hang once the cause is known
 LONGEST = 120.0  # seconds on the clock in one life
 _BACKOFF = 1.5  # after an error, librdkafka waits for up to a second before it tries again
 _SLOW_FETCH = 0.5  # the relay has told the broker to answer within a tenth of that
@@ -39,6 +40,11 @@ class Waiting(Listener):
         self._rests, self._stirred = 0, 0.0
         self._members, self.empty_polls = Counter[str](), Counter[str]()
         self._has_asked, self._missing = False, ""
+        self._suspect, self._suspected_at, self._harmless = "", 0.0, ""
+
+    def note_input(self) -> None:
+        """Records that it has read a message of its input, which the present `cause` has therefore not prevented."""
+        self._harmless = self.cause
 
     def stir(self) -> None:
         """It has done something, which may have more in its wake."""
@@ -48,6 +54,11 @@ class Waiting(Listener):
     def is_over(self) -> bool:
         """Whether its own time is used up."""
         return self.own > PATIENCE
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether the same `cause` has held it up for STUCK seconds of its own."""
+        return self._suspect not in ("", self._harmless) and self.own > self._suspected_at + STUCK
 
     @property
     def is_at_rest(self) -> bool:
@@ -102,6 +113,8 @@ class Waiting(Listener):
             self._reason, self.for_kafka = reasons[0], self.for_kafka + passed
         else:
             self.own += self._watch.seconds - before
+        if self.cause != self._suspect:
+            self._suspect, self._suspected_at = self.cause, self.own
         if owed:
             self.stir()
         elif not self.is_at_rest:

@@ -85,7 +85,7 @@ def _attempt(answer: Any, cluster: Callable[..., System], case: Case) -> Attempt
 
 def _failure(name: str, story: str, fault: Fault, **about: Any) -> CheckFailed:
     facts = [f"  {line}" for line in fault.facts.splitlines()]
-    return wrong_answer(name, story, *facts, question=fault.question, **about)
+    return wrong_answer(name, story, *facts, question=fault.question, observed=facts[0].strip(), **about)
 
 
 def _stopped(name: str, story: str, error: DslabError, budget: int) -> CheckFailed:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from itertools import combinations
 from typing import Any
 
@@ -50,7 +51,9 @@ def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: I
                 raise wrong_answer(name, story, ("Links", links), ("Machines", str(machines)),
                                    ("Your function", outcome_of(found)),
                                    *([f"  {fault[0]}"] if fault[0] else where(line)),
-                                   question=fault[1], system=trial.system, case=trial.case, answer_line=line)
+                                   question=fault[1], system=trial.system, case=trial.case, answer_line=line,
+                                   observed=fault[0],
+                                   call=partial(call_answer, answer, (network, machines)))
     return folded(f"{name}: right. Your crashes stopped the wave wherever possible, and fewer crashes would not have "
                   "been enough.")
 

@@ -18,6 +18,7 @@ from dslab.services.web import VisitError
 from dslab.services.web.browser import Browser, real_browser
 from dslab.sim import DslabError
 from dslab.sim.feedback import Verbatim, feedback_lines
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .login_trials import TRIALS, wrong_values
@@ -28,6 +29,7 @@ Function = Callable[..., Any]
 _RANDOM = re.compile(r"[\w-]{32,}(\.[\w-]+)*")  # codes and tokens, which differ in every run
 
 
+@pointing
 def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *, seed: int = 0,
                  minutes: int = 20) -> None:
     """Checks that a shop exchanges a code for a token and fetches the photos.
@@ -44,6 +46,7 @@ def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *,
     _judge(name, first_shop, [ask_for_access, fetch_photos], lambda trial: fetches_photos(trial, seed), minutes)
 
 
+@pointing
 def judge_login(name: str, login: Function, callback: Function, logout: Function, trial: str, *,
                 refused: Sequence[tuple[str, str]] = (), minutes: int = 25) -> None:
     """Checks one defence of a shop, with a real browser if one can be driven.
@@ -105,4 +108,12 @@ def _failure(name: str, trial: Trial, wrong: Exception) -> CheckFailed:
         question = ("Does your code contain an infinite loop?" if "in time" in str(wrong) else
                     "Which address does your function use here?")
     return wrong_answer(name, trial.story, ("Expected", Verbatim(trial.expected)),
-                        *(Verbatim(_RANDOM.sub("…", one)[:300]) for one in found), question=question, answer_line=line)
+                        *map(_without_random, found), question=question, answer_line=line)
+
+
+def _without_random(line: str) -> Verbatim:
+    """Returns a line of feedback that is the same in every run, and not too long."""
+    label, value = getattr(line, "fact", ("", ""))
+    row = Verbatim(_RANDOM.sub("…", line)[:300])
+    row.fact = label, _RANDOM.sub("…", value)[:300]
+    return row

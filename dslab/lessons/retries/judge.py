@@ -84,7 +84,7 @@ def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable
             question="What does it use besides `tries` and the functions in `random`, such as `random.uniform`?")
     for seed in [None, *seeds]:
         if wrong := exercise.judge(waits, seed):
-            raise wrong_answer(name, *wrong)
+            raise wrong_answer(name, *wrong, call=lambda: drawn(1))
     return with_advice(folded(f"{name}: right. {exercise.RIGHT}"), lambda: _expect_growth(name, waits))
 
 

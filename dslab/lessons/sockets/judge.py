@@ -20,6 +20,7 @@ from dslab.services.student.troubles import is_stub as is_stub  # released under
 from dslab.services.student.troubles import troubles as troubles  # likewise
 from dslab.sim import DslabError
 from dslab.sim.feedback import Verbatim
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 from dslab.widgets.report import reporting
 
@@ -31,6 +32,7 @@ _BINDS = re.compile(r"\bbind\(|create_server\(|TCPServer\(|already in use|(Errno
 judge_framing = reporting(framing.judge_framing)
 
 
+@pointing
 def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int = 0, minutes: int = 20) -> None:
     """Checks a counter server with real clients, and prints that it is right or not answered yet.
 

@@ -14,6 +14,7 @@ from dslab.services.student.process import Log
 from dslab.services.student.troubles import failed_with_log
 from dslab.services.tls import Authority
 from dslab.sim.feedback import Verbatim
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .steps import SHOP
@@ -35,6 +36,7 @@ _SLIPS = {
 _REFUSED = "SSLCertVerificationError"
 
 
+@pointing
 def judge_client(name: str, client: Callable[..., Any], *, seed: int = 0, minutes: int = 15) -> None:
     """Checks a TLS client with real servers, and prints that it is right or not answered yet.
 

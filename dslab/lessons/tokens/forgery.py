@@ -13,6 +13,7 @@ from dslab.services import tokens
 from dslab.services.tokens.keys import Key
 from dslab.view.words import UNANSWERED
 from dslab.widgets.charts.chart import Chart
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from .bank import BANK, NOW, PUBLIC, log_in
@@ -96,6 +97,7 @@ def show_forged(forge: Callable[..., Any]) -> Chart | None:
     return None
 
 
+@pointing
 def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve",), minutes: int = 15) -> None:
     """Checks that forge(bank, token, public_key) opens the account of admin at each bank.
 
@@ -114,7 +116,8 @@ def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve"
                 return
             if fault := _fault(bank, made, public_key):
                 raise WrongAnswerError(f"{user} has a genuine token and forges one for bank {bank}.",
-                                       "a token that opens admin's account", *fault).failed(name, "Your function")
+                                       "a token that opens admin's account", *fault).failed(
+                    name, "Your function", call=partial(call_answer, forge, (bank, token, public_key)))
     show_outcome(name, f"{name}: right. All four banks accepted you as admin, even though you do not have the login "
                        "server's key.")
 

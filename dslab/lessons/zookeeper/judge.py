@@ -17,6 +17,7 @@ from dslab.services.student.launch import LaunchError
 from dslab.services.student.troubles import SLIPS, is_stub
 from dslab.services.zookeeper import ServiceError
 from dslab.sim import DslabError
+from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
 from . import scripts
@@ -33,6 +34,7 @@ _SLIPS = SLIPS | {
 }
 
 
+@pointing
 def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 15) -> None:
     """Checks a lock on the node /lock, and prints that it is right or not answered yet.
 
@@ -51,11 +53,13 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
     _judge(name, function, _chosen(name, scripts.LOCK, trials, clients), clients, minutes, in_line=False)
 
 
+@pointing
 def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
     """As `judge_lock`, for clients that wait in line: "turns", "watches", "crash", "missed" and "exception"."""
     _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
 
 
+@pointing
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
     """As `judge_lock`, for a lock with tokens: "turns", "create", "delete", "leader", "pause", "session", "both"."""

@@ -291,5 +291,21 @@ class Trial:
         self._left_behind(f"{who} acquires the lock")
         for client in clients:
             self._in_its_own_way(client)
-        raise WrongError(f"{who} starts its job within {PATIENCE:g} seconds of its turn", "it does not start",
-                         question or "What is your function waiting for, and will that ever happen?")
+        first = [self.stage.owner(node) for node in self.lock_nodes()[:1]]
+        seen, hint = _diagnose(next((client for client in clients if client.name in first), clients[0]))
+        raise WrongError(f"{who} starts its job within {PATIENCE:g} seconds of its turn", f"it does not start{seen}",
+                         hint or question or "What is your function waiting for, and will that ever happen?")
+
+
+def _diagnose(client: Program) -> tuple[str, str]:
+    """Returns what a stuck client's requests show, as the end of a sentence, and a question if the cause is clear."""
+    name, tap = client.name, client.tap
+    if own := sorted(tap.watches.intersection(tap.created.values())):
+        return (f"; {name} watches its own node, {own[0]!r:.60}",
+                "`create` returns a full path, whereas `get_children` returns bare names. How does your function "
+                "recognise its own node?")
+    if tap.watches:
+        return f"; {name} watches {min(tap.watches)!r:.60}", ""
+    if not tap.asked_us:
+        return f"; {name} has sent no request", "Does an `except` hide an error in your first call to ZooKeeper?"
+    return "" if tap.created else f"; {name} has not created a node", ""

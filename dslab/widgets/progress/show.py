@@ -47,7 +47,7 @@ from .answers import (
 from .cards import Cards
 from .files import Workspace, with_files
 from .record import Record
-from .verdicts import advice_card, duplicate_card, open_card, right_card, wrong_card
+from .verdicts import advice_card, duplicate_card, failure_card, open_card, right_card
 
 _RIGHT = re.compile(r"[^:\n]*: right\b[.,]?\s*(.*)", re.DOTALL)
 _UNANSWERED = re.compile(r"(.* not answered yet\.)(.*)", re.DOTALL)
@@ -209,14 +209,14 @@ class _Check:
         closes = not was_right or self.id == list(self.exercise.checks)[-1]
         return Cards(self.course, record, self.notebook).right(self.exercise, tried, self.code, closes)
 
-    def failed(self, text: str) -> str:
+    def failed(self, failure: CheckFailed) -> str:
         """Notes it, and gives the card."""
         if self.id and not is_model_answer(self.code):
             record = _record(self.folder, self.course, {})
             with suppress(OSError):
                 record.add(self.id, date.today(), record.present(self.name), failed=True)
             record.export(self.course)
-        return wrong_card(text, self.hints, self.code, lead=f"{self.name}: ")
+        return failure_card(failure, self.hints, self.code)
 
     def show(self, text: str, html: str) -> None:
         """The course's extension marks the card when the answer is no longer the `judged` one."""
@@ -361,10 +361,16 @@ def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType
     if isinstance(error, NameError | NotJudged):
         check.show(text, open_card("Not checked.", text.removeprefix(f"{check.name}: "), stops=True))
         return f"{check.name}: not checked."
+    if not isinstance(error, CheckFailed):      # another explainer has asked for this kind of error
+        if not check.id:
+            return ""
+        error = CheckFailed(text)
     if _workspace and check.notebook and check.exercise:
+        note = _workspace.later_cell_note(check.notebook, check.exercise)
         facts, gap, rest = text.partition("\n\n")
-        text = facts + _workspace.later_cell_note(check.notebook, check.exercise) + gap + rest
-    check.show(text, check.failed(text))
+        error.args = (facts + note + gap + rest,)
+        error.details += note.splitlines()[1:]
+    check.show(error.plain_text(), check.failed(error))
     return f"{check.name}: not right yet."
 
 

@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from html import escape
 
 from dslab.check.exercises.attribute_advice import LISTING
-from dslab.check.exercises.feedback import WIDTH
-from dslab.sim.feedback import ADVICE, QUESTION, question_first
+from dslab.check.exercises.feedback import WIDTH, CheckFailed
+from dslab.check.exercises.pointer import Pointer
+from dslab.sim.feedback import ADVICE, QUESTION, Verbatim, feedback_lines, question_first
 
 from .pieces import card, with_code, words
 
@@ -47,13 +48,39 @@ def stopped_card(head: str, advice: str) -> str:
     return card("Advice", f'<div class="dc-line dc-stops">{_DASH}{words(head, advice)}</div>')
 
 
+def failure_card(failed: CheckFailed, hints: Sequence[str] = (), judged: str = "") -> str:
+    """Returns the card of a failed check: the finding, the student's lines, the facts, and then all that is folded."""
+    hints = [failed.question, *hints] if failed.question else hints
+    if not failed.has_opening:
+        return wrong_card(failed.report(), hints, judged, lead=f"{failed.name}: ")
+    report = "".join(map(_facts, _blocks(failed.report().removeprefix(f"{failed.name}: "))))
+    return _result(_wrong_head(failed.observed) + (_quotations(failed.pointer) if failed.pointer else "")
+                   + _facts([line for line in feedback_lines(*failed.facts()) if line])
+                   + _hints(hints, ("a", "another")) + _fold("Show the full report", report) + _judged(judged))
+
+
+def _wrong_head(story: str) -> str:
+    story = re.sub(r"^(the|your|line|puzzle|it|an?) ", lambda word: word[0].capitalize(), story)
+    # The names that an object has get a line of their own, so that the suggestion before them stands out.
+    return (f'<div class="dc-line dc-stops">{_CROSS}<div class="dc-words"><b>Not right yet.</b>'
+            f'<div>{with_code(LISTING.sub("", story))}</div></div></div>{_facts(LISTING.findall(story))}')
+
+
+def _quotations(pointer: Pointer) -> str:
+    items = []
+    for line in pointer.lines:
+        place = f' <span class="dc-quiet">(in {escape(line.file)})</span>' if line.file else ""
+        values = escape(", ".join(line.values))
+        items.append(f'<li><span class="dc-quiet"><span class="dc-spoken">Line </span>{line.number} </span>'
+                     f'<div><code>{escape(line.code)}</code>{place} <samp>{values}</samp></div></li>')
+    return (f'<ul class="dc-quoted" aria-label="Your code">{"".join(items)}</ul>'
+            f'<div class="dc-facts dc-reason"><div>{with_code(pointer.explanation)}</div></div>')
+
+
 def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str = "") -> str:
     """The text of a failure, as `check/exercises/feedback.py` lays it out; a `lead` before its story is left out."""
     first, *blocks = _blocks(question_first(text))
-    story = re.sub(r"^(the|your|line|puzzle|it|an?) ", lambda word: word[0].capitalize(), first[0].removeprefix(lead))
-    names = LISTING.findall(story)      # on a line of their own, so that the suggestion before them stands out
-    story = LISTING.sub("", story)
-    facts, asked, folded = [_facts([*names, *first[1:]])], False, ""
+    facts, asked, folded = [_facts(first[1:])], False, ""
     for block in blocks:
         if block[0].startswith(QUESTION):
             asked, question = True, " ".join(block).removeprefix(QUESTION)
@@ -62,8 +89,7 @@ def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str
             folded += _fold("Show the actions of this run", _facts(block))
         else:
             facts.append(_facts(block))
-    return _result(f'<div class="dc-line dc-stops">{_CROSS}<div class="dc-words"><b>Not right yet.</b>'
-                   f'<div>{with_code(story)}</div></div></div>{"".join(facts)}'
+    return _result(_wrong_head(first[0].removeprefix(lead)) + "".join(facts)
                    + _hints(hints, _ORDINALS if asked else ("a", "another")) + folded + _judged(judged))
 
 
@@ -143,9 +169,9 @@ def _facts(lines: list[str]) -> str:
     cells = []
     for line in lines:
         if row := _ROW.fullmatch(line):
-            value = f'<samp>{escape(row[2])}</samp>' if is_call else with_code(row[2])
+            value = f'<samp>{escape(row[2])}</samp>' if is_call or isinstance(line, Verbatim) else with_code(row[2])
             cells.append(f'<span class="dc-quiet">{escape(row[1])}: </span><span>{value}</span>')
-        elif re.search(r"\S  +\S|^ +\d+\. |^  \[|^ {6}|^ +[\w.<>]+, line \d", line):
+        elif isinstance(line, Verbatim) or re.search(r"\S  +\S|^ +\d+\. |^  \[|^ {6}|^ +[\w.<>]+, line \d", line):
             cells.append(f"<div><samp>{escape(line)}</samp></div>")
         else:
             cells.append(f"<div>{with_code(line.strip())}</div>")

@@ -106,6 +106,7 @@ export function activate({ app, NotebookActions, onNotebook, addStyle }) {
     for (const widget of widgets.filter((one) => one.model && !folded.has(one))) {
       folded.add(widget);
       widget.toggleClass("dslab-notes", widget.model.type === "markdown" && /^(<a id=.*\n+)?### Notes: /.test(sourceOf(widget.model)));
+      if (about(widget.model).role === "answer") widget.updateEditorConfig({ lineNumbers: true }); // feedback names lines
       if (onlyImports(widget.model)) fold(widget, "These imports run when you run a cell below them.");
       const label = about(widget.model).fold;
       if (label) fold(widget, label, runButton(() => selectAndRun(NotebookActions, panel, widget)));

@@ -1,0 +1,81 @@
+"""Quotes the student's lines behind an exception or a wrong call, with their values."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from types import FrameType
+from typing import Any
+
+from dslab.check.exercises.feedback import CheckFailed
+from dslab.check.exercises.pointer import Pointer, Quotation, place_of
+from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values_in
+
+from .suspects import OPERATION
+
+MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
+
+
+class _TooLong(BaseException):
+    """Ends a traced call. The answer's own `except Exception` does not catch it."""
+
+
+def point_at_exception(failed: CheckFailed) -> Pointer | None:
+    """Returns the student's line that raised or never ended, followed by the lines that called it."""
+    origin, entries = own_stack(failed.error)
+    loop = getattr(origin, "endless_loop", None)
+    lines: dict[tuple[str, int], Quotation] = {}
+    for entry in reversed(entries):
+        frame, number = entry.tb_frame, entry.tb_lineno
+        if (place := place_of(frame.f_code.co_filename, failed.name)) is not None:
+            code = source_line(frame, number)
+            # A timeout comes at any moment, so only the values that never change would be the same next time.
+            values = values_in(frame, code) if not loop else loop.unchanged if frame is loop.frame else ()
+            lines.setdefault((place, number), Quotation(place, number, code, tuple(values)))
+    if lines:
+        reason = "This loop never ends." if loop else "Your code stopped here."
+        return Pointer(tuple(lines.values())[:3], reason, is_guess=False)
+    if (line := failed.answer_line) and line[1]:  # it was raised in another process
+        return Pointer((Quotation(getattr(line, "file", ""), *line),), "Your code stopped here.", is_guess=False)
+    return None
+
+
+def point_at_call(failed: CheckFailed) -> Pointer | None:
+    """Repeats the wrong call, and returns the lines that ran. Late lines with many operations come first."""
+    lines = _trace(failed.call, failed.name) if failed.call else []
+    weights = {line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9 ** distance
+               for distance, line in enumerate(reversed(lines))}
+    likeliest = sorted(weights, key=lambda line: -weights[line])[:3]
+    return Pointer(tuple(likeliest), "This code computed the result.") if likeliest else None
+
+
+def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
+    """Returns the student's lines in the order in which they last ran, each with the values that it read then."""
+    lines: dict[tuple[str, int], Quotation] = {}
+    events = 0
+
+    def on_event(frame: FrameType, event: str, result: Any) -> Any:
+        nonlocal events
+        if not is_own_frame(frame) or frame.f_code.co_name.startswith("<"):  # a comprehension is part of its line
+            return None
+        if (events := events + 1) > MOST_EVENTS:
+            raise _TooLong
+        if (place := place_of(frame.f_code.co_filename, exercise)) is None:
+            return None
+        key, code = (place, frame.f_lineno), source_line(frame, frame.f_lineno)
+        if event == "line" and code:
+            lines.pop(key, None)
+            lines[key] = Quotation(*key, code, tuple(values_in(frame, code)))
+        elif event == "return" and code.startswith("return ") and key in lines:
+            lines[key] = Quotation(*key, code, (*lines[key].values, f"returns {brief(result)}"))
+        return on_event
+
+    before = sys.gettrace()
+    sys.settrace(on_event)
+    try:
+        with suppress(_TooLong, CheckFailed):
+            call()
+    finally:
+        sys.settrace(before)
+    return list(lines.values())
