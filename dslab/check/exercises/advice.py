@@ -1,12 +1,23 @@
 """Advice on a right answer: it fails in a case that its task does not demand, so it keeps its points."""
 
-from collections.abc import Callable
+import ast
+import linecache
+import re
+from collections.abc import Callable, Iterator
+from enum import EnumMeta
+from types import FunctionType
+from typing import Any
 
-from dslab.sim.feedback import ADVICE
+from dslab.sim.bytecode import reached_from
+from dslab.sim.feedback import ADVICE, WARNING
 
 from ..grading_mode import is_hidden_check, is_in_grader
-from .feedback import CheckFailed
+from .feedback import CheckFailed, folded
+from .modules import syntax_tree
+from .pointer import place_of
 
+COPIED = "compares with `is`, but equal strings and numbers are often separate objects in the grader. Use `==`."
+SHARED = "keeps state outside your nodes and calls, but the grader runs them in several processes that share nothing."
 given_advice: list[str] = []  # in the grader's kernel, which empties it after each check
 
 
@@ -27,3 +38,45 @@ def advised(verdict: str, text: str) -> str:
     if is_in_grader():
         given_advice.append(advice)
     return f"{verdict}\n\n{advice}"
+
+
+def with_warning(name: str, verdict: str, answers: list[Any]) -> str:
+    """Appends a warning to the text for a right answer that relies on running in a single process."""
+    for function, tree in definitions(name, answers):
+        for line, reason in _differences(function, tree):
+            place = place_of(function.__code__.co_filename, name) or "your answer"
+            return f"{verdict}\n\n{WARNING}\n{folded(f'Line {line} of {place} {reason}')}"
+    return verdict
+
+
+def _differences(function: FunctionType, tree: ast.FunctionDef) -> Iterator[tuple[int, str]]:
+    yield from ((line, SHARED) for line, _, _ in changed_defaults(function, tree))
+    names = {key: value for key, value in function.__globals__.items() if key not in function.__code__.co_varnames}
+    objects = {key for key, value in names.items() if type(value) not in (str, bytes, int, float, tuple)}
+    enums = [rf"{key}\.\w+" for key in objects if isinstance(names[key], EnumMeta)]
+    never_copied = "|".join([r"None|True|False|self|type\(.*", *objects, *enums])  # the objects include sentinels
+    for node in ast.walk(tree):
+        match node:
+            case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
+                if not any(re.fullmatch(never_copied, ast.unparse(side)) for side in (left, right)):
+                    yield node.lineno, COPIED
+            case ast.Attribute(owner, ctx=ast.Store()) | ast.Call(ast.Name("next"), [owner]):
+                if ast.unparse(owner) in {*objects, "type(self)", "self.__class__"}:
+                    yield node.lineno, SHARED
+
+
+def changed_defaults(function: FunctionType, tree: ast.FunctionDef) -> Iterator[tuple[int, str, object]]:
+    """Yields the line, parameter and value of each default that was empty until a call changed it."""
+    for arg, node, value in zip(tree.args.args[::-1], tree.args.defaults[::-1], (function.__defaults__ or ())[::-1]):
+        if ast.unparse(node) in ("[]", "{}", "set()", "list()", "dict()") and value:
+            yield node.lineno, arg.arg, value
+
+
+def definitions(exercise: str, answers: list[Any]) -> Iterator[tuple[FunctionType, ast.FunctionDef]]:
+    """Yields the student's own functions that these values can reach, each with its syntax tree."""
+    reached = (thing for answer in answers for thing in reached_from(answer) if type(thing) is FunctionType)
+    functions = {(function.__code__.co_filename, function.__code__.co_firstlineno): function for function in reached}
+    for file in dict.fromkeys(file for file, _ in functions if place_of(file, exercise) is not None):
+        for node in ast.walk(syntax_tree("".join(linecache.getlines(file)))):
+            if isinstance(node, ast.FunctionDef) and (function := functions.get((file, node.lineno))):
+                yield function, node

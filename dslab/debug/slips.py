@@ -1,0 +1,96 @@
+"""Finds Python's usual slips, such as `==` for `=`, and tests whether one takes effect in a failing call or run."""
+
+import ast
+import linecache
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from types import FrameType
+from typing import Any
+
+from dslab.check.exercises.advice import changed_defaults, definitions
+from dslab.check.exercises.pointer import Pointer, Quotation, place_of
+from dslab.sim.frames import values_in
+
+# A line, what to say about it, a statement, and an expression that is true before that statement if the slip does harm.
+Slip = tuple[int, str, ast.stmt, str]
+
+
+class _Confirmed(BaseException):
+    """Ends a replay, which might otherwise loop forever. A student's `except Exception` lets it through."""
+
+
+def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -> Pointer | None:
+    """Returns the first slip in the code of `answers` that takes effect during `replay`."""
+    slips: dict[str, list[Slip]] = {}
+    for function, tree in definitions(exercise, answers):
+        found = slips.setdefault(function.__code__.co_filename, [])
+        found += [*_unused_results(tree), *_loop_slips(tree)]
+        for line, name, value in changed_defaults(function, tree):
+            reason = f"All calls share the default value of `{name}`, so it keeps what earlier calls put there."
+            if f"return {name}[" not in ast.unparse(tree):  # a cache is meant to be shared
+                found.append((line, reason, tree, f"id({name}) == {id(value)}"))
+
+    def trace(frame: FrameType, *_: object) -> Any:
+        for line, reason, statement, witness in slips.get(file := frame.f_code.co_filename, ()):
+            if frame.f_lineno == statement.lineno and _may_hold(witness, frame):
+                code = linecache.getline(file, line).strip()
+                quoted = Quotation(place_of(file, exercise) or "", line, code, tuple(values_in(frame, code)))
+                raise _Confirmed(Pointer((quoted,), reason, is_guess=False))
+        return trace if slips.get(file) else None
+
+    previous = sys.gettrace()
+    try:
+        if any(slips.values()):
+            sys.settrace(trace)
+            with suppress(Exception):  # it is expected to fail again
+                replay()
+    except _Confirmed as confirmed:
+        return confirmed.args[0]
+    finally:
+        sys.settrace(previous)
+    return None
+
+
+def _may_hold(witness: str, frame: FrameType) -> bool:
+    with suppress(Exception):
+        return bool(eval(witness, {**frame.f_globals, **frame.f_locals}))
+    return True  # `x == 0` raises if it was meant to create x, and an iterator has no `len`
+
+
+def _unused_results(tree: ast.FunctionDef) -> Iterator[Slip]:
+    branches = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef | ast.If)]
+    ends = [block[-1] for node in branches for block in (node.body, getattr(node, "orelse", [])) if block]
+    for node in (node for node in ast.walk(tree) if isinstance(node, ast.Expr)):
+        line, code = node.lineno, ast.unparse(node)
+        may_return = node in ends and not tree.name.startswith("on_")  # nobody uses a handler's result
+        discarded = f"The value of `{code}` is discarded. Did you mean to assign or return it?"
+        match node.value:
+            case ast.Compare(ast.Name() | ast.Attribute() | ast.Subscript(), [ast.Eq()]):
+                yield line, "`==` compares, but does not assign. Did you mean `=`?", node, f"not {code}"
+            case ast.Call(ast.Attribute(old, "strip" | "rstrip" | "replace" | "lower" | "union" | "_replace")):
+                subject = ast.unparse(old)  # it must be a string or a collection: a path's `replace` has an effect
+                yield line, discarded, node, f"hasattr({subject}, '__len__') and {code} != {subject}"
+            case ast.BinOp(old) | ast.Call(ast.Name("sorted" | "reversed" | "max" | "min" | "sum"), [old, *_]):
+                yield line, discarded, node, f"{may_return} or ({code}) != ({ast.unparse(old)})"
+            case ast.Name() | ast.Attribute() | ast.Compare() | ast.Tuple():
+                yield line, f"`{code}` is not called, because `()` is missing.", node, f"callable(({code}))"
+                yield line, discarded, node, f"{may_return} and ({code}) is not None"
+
+
+def _loop_slips(tree: ast.FunctionDef) -> Iterator[Slip]:
+    for loop in (node for node in ast.walk(tree) if isinstance(node, ast.For | ast.While)):
+        items, item = map(ast.unparse, (loop.iter, loop.target)) if isinstance(loop, ast.For) else ("()", "")
+        if isinstance(last := loop.body[-1], ast.Return) and ast.Continue not in map(type, ast.walk(loop)):
+            reason = "This `return` is inside the loop, so it runs in the first iteration, or never if there is none."
+            yield last.lineno, reason, loop, f"len({items}) != 1"
+        items = re.sub(r"^enumerate\((.*)\)$|\.(items|keys|values)\(\)$", r"\1", items)
+        removal = re.compile(rf"del {re.escape(items)}\[|(.* = )?{re.escape(items)}\.(remove|pop|discard|insert)\(")
+        # A list skips the next item, which matters only if the loop would have done something with it.
+        test = ast.unparse(last.test) if loop.body == [last] and isinstance(last, ast.If) and not last.orelse else True
+        witness = f"any(({test}) for {item} in {items}[{items}.index({item}) + 1 :][:1])"
+        for block in (node.body for node in ast.walk(loop) if isinstance(node, ast.For | ast.If)):
+            for node in block:
+                if removal.match(ast.unparse(node)) and not isinstance(block[-1], ast.Break | ast.Return):
+                    yield loop.lineno, f"Line {node.lineno} changes `{items}` during this loop over it.", node, witness
