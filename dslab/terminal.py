@@ -25,6 +25,12 @@ def command_line(arguments: str) -> str:
     return f"{_python()} -m dslab {arguments}"
 
 
+def terminal_commands(folder: Path, commands: list[str]) -> list[str]:
+    """Return a `cd` to the folder, and the commands with this very Python in place of a leading `python`."""
+    place = f'"{folder.resolve()}"' if sys.platform == "win32" else shlex.quote(str(folder.resolve()))
+    return [f"cd {place}", *(re.sub(r"^python(?= )", lambda _: _quote(sys.executable), line) for line in commands)]
+
+
 def _python() -> str:
     with contextlib.suppress(OSError):  # the current folder is gone, or a sandbox hides the programs
         folder = Path.cwd().resolve()

@@ -28,7 +28,7 @@ _SECTION = re.compile(r"\d\d(?:_[a-z0-9]+)+\.py")
 _WORKSHOP = re.compile(r"[a-z][a-z0-9]*(?:_[a-z0-9]+)*\.py")
 _BAD_TAGS = re.compile(r"\btags=(?!\[)")
 _UNNAMED_TEXT = re.compile(r"(?m)^\ufeff?# %% \[(?:markdown|md)\](?!.*(?:\bname\b|written|hints))")
-_PROGRAM = "# %%program"
+_PROGRAM, _TAKE_AWAY = "# %%program", "# %%take_away"
 _JUPYTEXT = ("lines_to_next_cell", "cell_marker")  # its own notes, not the author's
 
 
@@ -38,14 +38,14 @@ def _headers(text: str) -> list[tuple[int, str]]:
 
 
 def _with_program(path: Path, cell: SourceCell, lines: list[str], end: int) -> SourceCell:
-    """A `%%program` cell as the notebook has it. In the source, all that is not Python is a comment.
+    """A `%%program` or `%%take_away` cell as the notebook has it. In the source, all that is not Python is a comment.
 
     It is read from the file's own lines: jupytext takes some comments for magics, and changes them.
     """
     first, *body = "\n".join(lines[cell.line : end]).strip("\n").split("\n")
-    if cell.kind != "code" or not first.startswith(_PROGRAM):
+    if cell.kind != "code" or not first.startswith((_PROGRAM, _TAKE_AWAY)):
         return cell
-    if not re.match(rf"{_PROGRAM} +\S+\.py\b", first):
+    if not re.match(rf"{_PROGRAM} +\S+\.py\b|{_TAKE_AWAY}", first):
         for at, line in enumerate(body, start=cell.line + 2):
             if line not in ("", "#") and not line.startswith("# "):
                 raise BuildError(path, at, f'this line of the program "{cell.name}" is not Python: begin it with "# "')

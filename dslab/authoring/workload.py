@@ -87,7 +87,7 @@ def _study_minutes(cells: Iterable[SourceCell], rates: dict[str, float],
     """Add up the words, proofs, marks, questions, written pages and labs of the cells that students get."""
     minutes = 0.0
     for cell in cells:
-        if set(BUILD_TAGS) & set(cell.tags):
+        if set(BUILD_TAGS) & set(cell.tags) or "-take-away" in cell.name:  # such a program is optional
             continue
         if keys and cell.name in keys:
             minutes += _key_minutes(cell, keys[cell.name], rates)

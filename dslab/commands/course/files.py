@@ -29,7 +29,7 @@ _FOR_ALL = ("notebooks", "LICENSE", ".gitattributes", ".gitignore", RELEASED)
 _LOCAL = {
     STATE, BACKUPS, ".git", ".venv", "venv", ".jupyter", ".ipynb_checkpoints", ".virtual_documents", ".hypothesis",
     ".mypy_cache", ".pytest_cache", ".ruff_cache", ".ds_store", "__macosx", "__pycache__", "node_modules",
-    ".dslab-progress", ".dslab-practice", "dslab-ticks.json", "dslab-place.json", RECORD,
+    ".dslab-progress", ".dslab-practice", "dslab-ticks.json", "dslab-place.json", "my-programs", RECORD,
 }  # fmt: skip
 
 

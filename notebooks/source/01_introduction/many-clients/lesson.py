@@ -110,6 +110,9 @@ show_note(f"Shared memory: {shared}\nMessages: {sent}")
 # - Keep a silent client's connection open, however long you have to wait.
 # - Close a connection when `recv` returns `b""`, which means that the client has disconnected.
 #
+# Don't send a reply while you hold a lock. Our checks tolerate it, but `sendall` blocks once a client stops reading its
+# replies, and every other client would then wait for the lock.
+#
 # You can start from `serve_counter` in part 1.1 and use these building blocks:
 #
 # - `connection, _ = server_socket.accept()` waits for the next client.
@@ -654,6 +657,48 @@ server.ask("anna 1 add 5")
 
 # %% name="many-stop" tags=["play"]
 server.stop()
+
+# %% [markdown] name="many-take-away-task" tags=["explain"]
+# ### Take your server with you
+#
+# This step is optional. The next cell saves itself and your answer as a program that needs only Python, and prints the
+# commands that run it. Start the server and two clients, and type the same requests as before. Ctrl-C stops them.
+
+# %% name="many-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away serve-clients counter/counter.py
+"""A counter server, and a client that sends it each line that you type.
+
+$ python counter.py server 7001
+$ python counter.py client 7001
+"""
+import argparse
+import contextlib
+import socket
+import sys
+import threading
+
+from answer import serve
+
+parser = argparse.ArgumentParser()
+parser.add_argument("role", choices=["server", "client"])
+parser.add_argument("port", type=int)
+parser.add_argument("--host", default="127.0.0.1")  # other computers can't reach this address
+args = parser.parse_args()
+
+with contextlib.suppress(KeyboardInterrupt):
+    if args.role == "server":
+        server_socket = socket.create_server((args.host, args.port))
+        print("Listening on", server_socket.getsockname(), flush=True)
+        # Daemon threads, and the threads that they start, don't keep the program alive after Ctrl-C.
+        thread = threading.Thread(target=serve, args=[server_socket], daemon=True)
+        thread.start()
+        while thread.is_alive():
+            thread.join(0.5)
+    else:
+        with socket.create_connection((args.host, args.port)) as connection, connection.makefile() as replies:
+            for request in sys.stdin:
+                connection.sendall(request.strip().encode() + b"\n")
+                print(replies.readline().strip() or sys.exit("The server has closed the connection."), flush=True)
 
 # %% [markdown] name="many-summary" tags=["reflect"]
 # ### In short

@@ -1,0 +1,115 @@
+"""The cell magic `%%take_away`, which saves a student's answer as a program that runs outside the notebook."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+import shutil
+import sys
+from collections.abc import Sequence
+from importlib import import_module
+from importlib.util import find_spec
+from itertools import chain
+from pathlib import Path
+from typing import Any
+
+from dslab.contents import CELLS, read_data
+from dslab.host import current_host
+from dslab.outputs import OutputError, write_file
+from dslab.terminal import terminal_commands
+
+from .definitions import Statement, _needed, _statements
+from .progress.answers import last_run, normalized
+
+_USES_DSLAB = re.compile(r"(?m)^\s*(?:from|import) +(?:dslab\b|\.).*")
+
+
+class Refusal(Exception):
+    """Says why the program was not written, and what the student can do."""
+
+
+def take_away(shell: Any, line: str, frame: str) -> None:
+    """Saves the cell as a program, with the answer beside it in `answer.py`, and prints the commands that run it.
+
+    `line` is `EXERCISE FOLDER/FILE [needs=PROGRAM] [FILE=VARIABLE]`; docs/source-format.md explains it.
+    """
+    exercise, place, *options = line.split()
+    program, settings = Path("my-programs", place), dict(option.split("=") for option in options)
+    needs = [name for name in settings.pop("needs", "").split(",") if name]
+    imported = re.findall(r"\w+", " ".join(re.findall(r"(?m)^from answer import (.*)", frame)))
+    try:
+        code = _answer_code(shell, exercise, [*imported, *settings.values()])
+        files = {name: str(shell.user_ns[variable]) for name, variable in settings.items()}
+        files = {program.name: frame} | (files or _modules(code, frame))
+    except Refusal as refusal:
+        print(refusal)
+        return
+    program.parent.mkdir(parents=True, exist_ok=True)
+    for path, text in ((program.with_name(name), text) for name, text in files.items()):
+        try:
+            write_file(path, text, receipt=True)
+            print(f"Wrote {path}")
+        except OutputError as error:
+            print(f"Kept {path}, which you have edited. Delete it to get a new one." if path.is_file() else error)
+    if missing := [name for name in needs if not shutil.which(name) and not find_spec(name)]:
+        print(f"These commands need {' and '.join(missing)}, which you must install first.")
+    commands = terminal_commands(program.parent, re.findall(r"(?m)^ *\$ (.*)", frame))
+    print("\nOpen a terminal for each command, and run the `cd` line in it first:", *commands, sep="\n    ")
+
+
+def _answer_code(shell: Any, exercise: str, names: list[str]) -> str:
+    """Returns the answer cell as this kernel last ran it, with the imports and definitions that it needs."""
+    if current_host() == "site":
+        raise Refusal("This program needs a terminal, so run this cell in a course that is installed on a computer.")
+    run, history = last_run(shell, exercise, names), shell.history_manager
+    originals = (cell for cells in read_data(Path.cwd(), CELLS).values() for cell in cells)
+    stubs = [normalized(cell["source"]) for cell in originals if cell["id"] == f"{exercise}-exercise"]
+    if not run or run.error or normalized(run.code) in stubs:
+        raise Refusal("Answer the exercise and run its cell, and then run this cell again.")
+    place = max(at for at, code in enumerate(history.input_hist_raw) if code == run.code)
+    cells = [_statements(cell) for cell in history.input_hist_parsed]
+    # What the answer defines replaces its earlier versions, including the stub.
+    replaced = set().union(*(statement.binds - statement.reads for statement in cells[place]))
+    before = [statement for statement in chain(*cells[:place]) if not statement.binds or statement.binds - replaced]
+    answer = range(len(before), len(before) + len(cells[place]))
+    return _extract([*before, *chain(*cells[place:])], set(names), answer)
+
+
+def _modules(code: str, frame: str) -> dict[str, str]:
+    """Returns `answer.py`, and `helpers.py` with copies of the course's functions that the answer calls."""
+    if re.search(r"(?m)^\s*raise NotImplementedError", code):
+        raise Refusal("Your answer still raises NotImplementedError. Finish it, and then run this cell again.")
+    modules = re.findall(r"(?m)^\s*(?:from|import) +(\w+)", code)
+    if "get_ipython()" in code or any(Path(f"{name}.py").is_file() or any(Path(name).glob("*.py")) for name in modules):
+        raise Refusal("This cell can copy only an answer that is plain Python in this notebook, without files or `%`.")
+    if _USES_DSLAB.search(frame):
+        return {"answer.py": code}
+    helpers = []
+    for imported in re.finditer(r"(?m)^from (dslab\S*) import (\w+)", code):
+        value = getattr(import_module(imported[1]), imported[2], None)
+        if inspect.isfunction(value) or inspect.isclass(value):
+            source = _extract(_statements(inspect.getsource(sys.modules[value.__module__])), {imported[2]})
+            if not _USES_DSLAB.search(source):
+                helpers.append(source)
+                code = code.replace(imported[0], f"from helpers import {imported[2]}")
+    if used := _USES_DSLAB.search(code):
+        raise Refusal(f"This program runs without dslab, so rewrite your answer not to need `{used[0].strip()}`.")
+    return {"answer.py": code} | ({"helpers.py": "\n\n".join(helpers)} if helpers else {})
+
+
+def _extract(statements: Sequence[Statement], wanted: set[str], whole: Sequence[int] = ()) -> str:
+    """Returns a module with the statements at the places `whole`, and all that they and the `wanted` names need."""
+    wanted = wanted.union(*(statements[at].reads for at in whole))
+    kept = [statements[at] for at in sorted({*_needed(statements, wanted), *whole})]
+    used = wanted.union(*(statement.reads for statement in kept))
+    lines: list[str] = []
+    for statement in kept:
+        node = ast.parse(statement.text).body[0]
+        if isinstance(node, ast.Import | ast.ImportFrom):  # the set-up imports much that the answer does not use
+            start = f"from {'.' * node.level}{node.module} " if isinstance(node, ast.ImportFrom) else ""
+            aliases = [name for name in node.names if (name.asname or name.name).split(".")[0] in {*used, "*"}]
+            lines += [line for name in aliases if (line := f"{start}import {ast.unparse(name)}") not in lines]
+        else:
+            lines.append(f"\n\n{statement.text}" if statement.late else statement.text)
+    return "\n".join(lines).strip() + "\n"
