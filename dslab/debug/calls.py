@@ -44,10 +44,12 @@ def point_at_exception(failed: CheckFailed) -> Pointer | None:
 def point_at_call(failed: CheckFailed) -> Pointer | None:
     """Repeats the wrong call, and returns the lines that ran. Late lines with many operations come first."""
     lines = _trace(failed.call, failed.name) if failed.call else []
-    weights = {line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9 ** distance
-               for distance, line in enumerate(reversed(lines))}
+    weights = {
+        line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9**distance
+        for distance, line in enumerate(reversed(lines))
+    }
     likeliest = sorted(weights, key=lambda line: -weights[line])[:3]
-    return Pointer(tuple(likeliest), "This code computed the result.") if likeliest else None
+    return Pointer(tuple(likeliest), "The values are from one call.") if likeliest else None
 
 
 def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:

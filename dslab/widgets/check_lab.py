@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from IPython.display import display
 from ipywidgets import Box
 
+from dslab.check.exercises.attribute_advice import LISTING
 from dslab.check.exercises.divergence import first_change
 from dslab.check.exercises.feedback import CheckFailed, folded, sentence
 from dslab.check.exercises.printed import captured
@@ -22,7 +23,7 @@ from .hints import add_hint
 from .lab import Lab
 from .note import WIDGET, Note
 from .onpage import InCell
-from .progress.verdicts import main_fact, retry_card
+from .progress.verdicts import retry_card
 
 MORE_SEEDS = 6      # for a steered scenario that passes, since other timing alone can hide a mistake
 NO_FULL_CHECK = "This is not the full check, so it does not earn a tick."
@@ -74,7 +75,9 @@ class CheckLab(CounterexampleLab):
                 self.spec = {**self.spec, "definitions": COPY_NOTE}
             if failed:
                 broken = failed.verdict.title if failed.verdict else None
-                text = main_fact(str(failed), case.shows)
+                # With a verdict, `observed` may be about a direct call, which is not a part of this run.
+                violation = failed.verdict.violation if failed.verdict else None
+                text = f"{violation.text}." if violation else LISTING.sub("", failed.observed)
                 self.spec = {**self.spec, "failure": {"title": broken, "text": text, "actions": self._branch_actions()}}
             if failed and (hint := failed.hint):
                 with suppress(Exception):       # the lab is of use without it

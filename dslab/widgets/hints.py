@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from functools import wraps
+from functools import partial, wraps
 from typing import ParamSpec
 
 from dslab.check.exercises.feedback import CheckFailed, folded
 from dslab.check.exercises.pointer import Pointer
 from dslab.check.exercises.printed import captured
 from dslab.check.grading_mode import is_grading, is_hidden_check, is_in_grader
+from dslab.sim import simulate
 
 Arguments = ParamSpec("Arguments")
 IGNORED: tuple[type[Exception], ...] = (Exception,)  # a fault in a hint must not hide the verdict; tests set ()
@@ -20,7 +21,9 @@ def add_hint(failed: CheckFailed) -> None:
     """Sets `failed.pointer` from the best evidence there is. In the grader and in hidden checks, it does nothing."""
     if is_grading() or is_in_grader() or is_hidden_check() or failed.pointer or failed.clues is None:
         return
-    for find in FINDERS:
+    from dslab.debug.calls import point_at_call, point_at_exception  # a right answer need not load the debugger
+
+    for find in (_from_slip, point_at_exception, point_at_call, _from_run):
         if failed.pointer is None or find is _from_run:  # the lab needs the run's hint in any case
             with suppress(*IGNORED), captured():
                 found = find(failed)
@@ -42,19 +45,16 @@ def pointing(judge: Callable[Arguments, None]) -> Callable[Arguments, None]:
 
 
 def _from_slip(failed: CheckFailed) -> Pointer | None:
+    from dslab.debug.slips import find_slip
+    from dslab.debug.suspects import MOST_EVENTS
+
+    if call := failed.call:
+        return find_slip(failed.name, [call, *getattr(call, "args", ())], call)
+    clues = failed.clues or {}
+    if (system := clues.get("system", failed.system)) and (case := clues.get("case", failed.case)):
+        run = partial(simulate, system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS)
+        return find_slip(failed.name, [*system.classes.values()], run)
     return None
-
-
-def _from_exception(failed: CheckFailed) -> Pointer | None:
-    from dslab.debug.calls import point_at_exception
-
-    return point_at_exception(failed)
-
-
-def _from_call(failed: CheckFailed) -> Pointer | None:
-    from dslab.debug.calls import point_at_call
-
-    return point_at_call(failed)
 
 
 def _from_run(failed: CheckFailed) -> Pointer | None:
@@ -66,11 +66,8 @@ def _from_run(failed: CheckFailed) -> Pointer | None:
         clues = {"stalled": stalled, "event": None if stalled else failed.verdict.event, **clues}
     from dslab.debug.suspects import find_hint
 
-    if hint := find_hint(**clues, exercise=failed.name):
+    if hint := find_hint(**clues, exercise=failed.name, ignored=IGNORED):
         facts, gap, rest = str(failed).partition("\n\n")
         failed.args = (f"{facts}\n\n{folded(*hint.lines())}{gap}{rest}",)
         failed.hint = hint
     return hint.pointer if hint else None
-
-
-FINDERS: tuple[Callable[[CheckFailed], Pointer | None], ...] = (_from_slip, _from_exception, _from_call, _from_run)

@@ -75,8 +75,8 @@ dslab.verify("start-echo", echo_back, dslab.echo.echoing, like=dslab.echo.cluste
 # %% [markdown] name="start-checks" tags=["explain"]
 # ## What a check tells you
 #
-# If your answer is wrong, the check explains what happened and asks you a question. It often offers further hints and
-# opens the failing run in a lab. A correct answer gets a tick, which stays until you change the answer.
+# If your answer is wrong, the check explains what happened and quotes the lines to look at first. It often offers hints
+# and opens the failing run in a lab. A correct answer gets a tick, which stays until you change the answer.
 #
 # To start again in JupyterLab, press *Restore this cell* below a code cell that you have changed. Your own version is
 # kept.

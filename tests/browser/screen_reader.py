@@ -78,7 +78,7 @@ def test_the_first_lab_guides_by_speech(student: Listener) -> None:
 
 
 def test_each_verdict_is_spoken_once(student: Listener) -> None:
-    wrong = ("Not right yet", "The echo is the call")
+    wrong = ("Not right yet", "but replied with")
     for value, verdict in [("1", wrong), ("2", wrong), ("command", ["answered every message"])]:
         go_to(student, START, "start-echo-exercise")
         student.press("Return")

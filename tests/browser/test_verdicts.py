@@ -90,7 +90,9 @@ def test_a_check_judges_what_is_on_the_screen(student: Student, run_notebook):
     expect(verdict.get_by_text("Right.")).to_be_hidden()
     expect(student.cell("start-progress")).to_contain_text("1 answer passed earlier")
     expect(student.run("start-echo-check")).to_contain_text("replied with 0")
-    expect(speech).to_have_text('Not right yet. The property "The echo is the call" is violated.')
+    expect(speech).to_contain_text("Not right yet. n1 received")
+    expect(speech).to_contain_text("Line 2 return 0")
+    expect(student.cell("start-echo-exercise").locator(".cm-lineNumbers")).to_be_visible()
 
     student.run("start-echo-exercise", ECHO)
     expect(student.run("start-echo-exercise", ECHO + "\nif True\n")).to_contain_text("SyntaxError")
@@ -152,10 +154,12 @@ def test_a_wrong_answer_gets_a_card_with_hints_one_by_one(student: Student, run_
     verdict = student.run("start-echo-check")
     expect(verdict.locator(".dslab-card")).to_contain_text("replied with '<i>hello'")
     expect(verdict.get_by_text("start-echo: not right yet.")).to_be_hidden()
-    expect(verdict.get_by_text("Show a third hint")).to_be_hidden()
-    verdict.get_by_text("Show a second hint").click()
-    verdict.get_by_text("Show a third hint").click()
-    expect(verdict.locator("details details p")).to_be_visible()
+    expect(verdict.locator(".dc-quoted code")).to_have_text("return '<i>' + str(command)")
+    expect(verdict.get_by_text("Show another hint").first).to_be_hidden()
+    verdict.get_by_text("Show a hint").click()
+    verdict.get_by_text("Show another hint").first.click()
+    expect(verdict.locator("details details p").first).to_be_visible()
+    expect(verdict.locator("details details details p")).to_be_hidden()
     student.page.add_script_tag(path=axe)
     assert axe_violations(student.page, ".dslab-card:has(.dc-cross)") == []
 

@@ -2,10 +2,11 @@
 
 import pytest
 
-from dslab import CheckFailed, failed_lab, judge_decisions
+from dslab import Case, CheckFailed, failed_lab, judge_decisions
 from dslab.check.exercises.feedback import wrong_answer
 from dslab.protocols import shop
-from dslab.widgets.progress.verdicts import main_fact, wrong_card
+from dslab.widgets.progress.pieces import with_code
+from dslab.widgets.progress.verdicts import wrong_card
 
 SETTING = "c1 sends a request, and its reply is lost. " * 3
 
@@ -13,17 +14,19 @@ SETTING = "c1 sends a request, and its reply is lost. " * 3
 @pytest.mark.parametrize(
     ("story", "facts", "said"),
     [
-        (SETTING, [("Seen", "3"), ("Expected", "15"), ("Your server", "20.")], "Expected: 15. Your server: 20."),
-        (SETTING, [("Your stub", "raises KeyError"), "  on_reply, line 3"], "Your stub: raises KeyError."),
-        ("Six servers form a ring.", [("Your function", "[]"), "  That splits nothing."], "That splits nothing."),
+        (SETTING, [("Seen", "3"), ("Expected", "15"), ("Your server", "c1 gets 20")], "With your server, c1 gets 20."),
+        (SETTING, [("Expected", "b'1'"), ("Your server", "no reply")], "With your server, the result is no reply."),
+        (SETTING, [("Your stub", "raises KeyError"), "  on_reply, line 3"], "Your stub raises KeyError."),
         ("your action breaks no property.", ["  The run has seed 1."], "your action breaks no property."),
         ("the property is broken.", [("It says", "All reply."), ("What happens", "c1 waits.")], "c1 waits."),
         (SETTING, ["  At 100 ms: n1 sends twice."], "At 100 ms: n1 sends twice."),
+        ("The backup takes over.", [("Your timeout", "19 ms"), ("Next gap", "22 ms")], "The backup takes over."),
         ("Nobody has the news.", [], "Nobody has the news."),
     ],
 )
 def test_it_is_the_finding_and_not_the_setting(story, facts, said):
-    assert main_fact(str(wrong_answer("task", story, *facts, question="Why?")), SETTING) == said
+    case = Case("lost", SETTING, [], until=100)
+    assert wrong_answer("task", story, *facts, question="Why?", case=case).observed == said
 
 
 def test_the_lab_of_a_shop_names_the_refused_request():
@@ -40,12 +43,12 @@ def test_the_sentence_is_whole_wherever_its_line_is_wrapped(error):
     for length in range(120):
         story = f"line 3 of your answer, `if {'x' * length} is None: return`, stops with {error}".replace("  ", " ")
         failed = wrong_answer("task", f"{story} This node has `y`, `z`.", ("When", "At 3 ms."))
-        assert main_fact(str(failed), SETTING) == story
+        assert f"<div>{with_code('L' + story[1:])}</div>" in wrong_card(str(failed), lead="task: ")
 
 
-def test_the_question_is_shown_between_the_finding_and_the_details():
+def test_without_an_opening_the_question_is_shown_between_the_finding_and_the_details():
     facts = [("What happens", "c1 waits."), ("The case", "n1 crashes."), "", "The first step that differs:"]
     failed = wrong_answer("task", "it is broken.", *facts, question="Why?")
-    for shown in (wrong_card(str(failed)), "\n".join(failed._render_traceback_())):
+    for shown in (wrong_card(str(failed)), CheckFailed(str(failed)).plain_text()):
         assert shown.index("c1 waits") < shown.index("Why?") < shown.index("n1 crashes") < shown.index("first step")
     assert str(failed).endswith("Question: Why?")

@@ -1,31 +1,111 @@
-"""Where a lab opens: its tab, its form, and the moment of a project's first false answer."""
+"""A failed check opens with its finding and the student's own lines, in plain text and on its card."""
 
-import re
+import linecache
+import sys
+from html import unescape
 
 import pytest
 
-from dslab import DslabError, Lab, raft, watch_project
-from dslab.widgets.bundle import PARTS, modules_of, source
-from dslab.widgets.spec import TABS, TABS_OF_PARTS
+from dslab import CheckFailed, judge_calls, judge_server
+from dslab.check.exercises.importer import importer
+from dslab.check.exercises.modules import NO_MODULES
+from dslab.widgets import hints
+from dslab.widgets.progress.verdicts import failure_card
+
+HEADING = "# ---- exercise: votes (write your answer in this cell) ----\n"
+FOUR = ("Four servers vote.", (4,), 3, {2: "Do two halves share a server?"})
 
 
-def test_a_tab_that_the_lab_lacks_is_refused_with_those_that_it_has():
-    with pytest.raises(DslabError, match="no tab 'Merges'; choose from 'Cluster', 'Log', "):
-        Lab(raft.cluster(3), until=10, tab="Merges")
-    with pytest.raises(DslabError, match="request must be a command"):
-        Lab(raft.cluster(3), until=10, request=1)
+@pytest.fixture
+def run_cell(monkeypatch):
+    """Runs a text as a notebook's cell and returns the notebook's names. A fault in a hint is raised."""
+    monkeypatch.setattr(hints, "IGNORED", ())
+    names = {"__name__": "__main__"}
+
+    def run(text):
+        file = f"<cell {len(linecache.cache)}>"
+        monkeypatch.setitem(linecache.cache, file, (len(text), None, text.splitlines(keepends=True), file))
+        exec(compile(text, file, "exec"), names)
+        return names
+
+    return run
 
 
-@pytest.mark.parametrize("part", PARTS)
-def test_python_knows_the_titles_of_the_tabs(part):
-    program = source(modules_of((part,)))
-    assert all(f'"{title}"' in program for title in (*TABS, *TABS_OF_PARTS.get(part, ())))
-    titles = re.findall(r'tabs: ?\([^)]*\) ?=>[^;]*?\[\["\w+", ?"([^"]+)"\]\]', program)
-    assert set(titles) <= set(TABS_OF_PARTS.get(part, ()))
+def failure(answer, situation=FOUR):
+    with pytest.raises(CheckFailed) as caught:
+        judge_calls("votes", answer, [situation])
+    return caught.value
 
 
-def test_a_project_opens_just_before_its_first_false_answer():
-    lab = watch_project()
-    assert lab.state()["n1"]["state"] == {"s2": "c1"} and lab.state()["n2"]["state"] == {"s2": "c2"}
-    following = lab.trace().events[lab.cursor["event"] + 1]
-    assert (following.kind, following.node) == ("deliver", "c1")
+def quoted(failed):
+    return [(line.file, line.number, line.code, *line.values) for line in failed.pointer.lines]
+
+
+def test_the_card_and_the_plain_text_have_one_order(run_cell):
+    failed = failure(run_cell(HEADING + "def votes(n):\n    print('half')\n    return n // 2")["votes"])
+    parts = ["returns 2.", "return n // 2", "n = 4", "guess", "Expected", "Four servers", "Your code printed"]
+    parts += ["two halves", "full report"]
+    for shown in ("\n".join(failed._render_traceback_()), unescape(failure_card(failed).partition("</style>")[2])):
+        places = [shown.index(part) for part in parts]
+        assert places == sorted(places)
+        assert shown.count("two halves") == 1
+    assert str(failed).startswith("votes: Four servers vote.\n  The call:      votes(4)")
+
+
+def test_an_exception_is_no_guess_and_quotes_its_callers(run_cell):
+    text = "def half(n):\n    return {3: 2}[n]\ndef votes(n):\n    return half(n)"
+    failed = failure(run_cell(HEADING + text)["votes"])
+    assert quoted(failed) == [("", 3, "return {3: 2}[n]", "n = 4"), ("", 5, "return half(n)", "n = 4")]
+    assert "guess" not in failed.plain_text()
+
+
+@pytest.mark.parametrize("result", ["n // 2", "n // 0"])
+def test_a_given_cell_is_not_quoted(run_cell, result):
+    run_cell(f"def given(n):\n    return {result}")
+    failed = failure(run_cell(HEADING + "def votes(n):\n    return given(n)")["votes"])
+    assert [line[:3] for line in quoted(failed)] == [("", 3, "return given(n)")]
+
+
+def test_an_earlier_answer_is_named(run_cell):
+    run_cell(HEADING.replace("votes", "halves") + "def half(n):\n    return n // 0")
+    failed = failure(run_cell(HEADING + "def votes(n):\n    return half(n)")["votes"])
+    assert "   3 | return n // 0    (in your answer to halves)" in failed.plain_text()
+
+
+def test_a_module_is_named(run_cell):
+    importer.serve(NO_MODULES._replace(files={"voting.py": "def votes(n):\n    return n // 2\n"}))
+    try:
+        failed = failure(run_cell(HEADING + "from voting import votes")["votes"])
+    finally:
+        importer.serve(NO_MODULES)
+    assert quoted(failed) == [("voting.py", 2, "return n // 2", "n = 4", "returns 2")]
+
+
+def test_code_and_values_stay_text(run_cell):
+    failed = failure(run_cell(HEADING + "def votes(n):\n    tag = '<img src=x>'\n    return tag")["votes"])
+    card = failure_card(failed)
+    assert "<img" not in card
+    assert "tag = '<img src=x>', returns '<img src=x>'" in unescape(card)
+
+
+def test_a_repeated_call_that_never_ends_is_cut_short(run_cell):
+    text = "calls = []\ndef votes(n):\n    calls.append(n)\n    while len(calls) > 1:\n        pass\n    return 2"
+    tracer = sys.gettrace()
+    assert failure(run_cell(HEADING + text)["votes"]).observed == "`votes(4)` returns 2."
+    assert sys.gettrace() is tracer
+
+
+@pytest.mark.parametrize("variable", ["DSLAB_GRADING", "DSLAB_HIDDEN_CHECK"])
+def test_a_grader_gets_only_the_report(run_cell, monkeypatch, variable):
+    monkeypatch.setenv(variable, "1")
+    failed = failure(run_cell(HEADING + "def votes(n):\n    return n // 2")["votes"])
+    assert failed.pointer is None
+    assert failed.plain_text() == str(failed)
+
+
+@pytest.mark.slow
+def test_a_real_server_opens_with_the_line_that_raised(run_cell):
+    with pytest.raises(CheckFailed) as caught:
+        judge_server("votes", run_cell(HEADING + "def serve(listener):\n    listener.accept()[2]")["serve"], "lines")
+    assert caught.value.observed == "Your code raises IndexError: tuple index out of range."
+    assert quoted(caught.value) == [("", 3, "listener.accept()[2]")]

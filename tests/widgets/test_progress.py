@@ -161,6 +161,13 @@ def test_advice_stands_below_the_tick(passes, tmp_path):
     assert list(Record(tmp_path).passed) == ["a-check"]
 
 
+def test_a_warning_has_a_card_of_its_own_beside_advice(passes):
+    advice, warning = "This advice does not affect your points.", "This answer may fail in the grader."
+    card = passes("a", said=f"right. Good.\n\n{advice}\na: It reads.\n\n{warning}\nLine 3 uses `is`.")
+    parts = ["dc-tick", f"{advice}<", ">It reads.<", f"{warning}<", "Line 3 uses <code>is</code>."]
+    assert sorted(parts, key=card.index) == parts
+
+
 def test_workshops_share_the_file_of_the_course(passes, tmp_path, monkeypatch):
     (tmp_path / "workshops").mkdir()
     monkeypatch.chdir(tmp_path / "workshops")
@@ -239,7 +246,7 @@ def test_the_side_panel_gets_the_ticks_of_the_cards(passes, tmp_path):
     show.Progress("01-one", personal=False)
     assert json.loads(file.read_text()) == {"a": [crc32(b"f = 1")], "d": []}
     assert "data/dslab-ticks.json" not in names_below(tmp_path)
-    show._Check("a", {"content": {}}).failed("a: wrong")
+    show._Check("a", {"content": {}}).failed(show.CheckFailed("a: wrong"))
     assert json.loads(file.read_text())["a"] == []
     (tmp_path / FILE).unlink()
     says()

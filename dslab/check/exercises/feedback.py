@@ -14,7 +14,7 @@ from dslab import places
 from dslab.sim import DslabError, System, Trace
 from dslab.sim.case import Case
 from dslab.sim.feedback import QUESTION, Fact, Row, Verbatim, feedback_lines, question_first
-from dslab.sim.frames import is_cell, prepare_post_mortem, stack_lines
+from dslab.sim.frames import is_cell, is_graded, prepare_post_mortem, stack_lines
 from dslab.sim.node import remedy_for
 from dslab.sim.schedule import call
 from dslab.sim.watchdog import HandlerTimeout
@@ -103,6 +103,8 @@ class CheckFailed(AssertionError):
         """Adds the student's calls behind an error to the first paragraph, once. `%debug` then enters them."""
         if self.error is None:
             self.error = error
+            if isinstance(error, DslabError) and not self.observed:
+                self.observed = re.sub("^it ", "your answer ", without_place(error))
             facts, gap, rest = str(self).partition("\n\n")
             self.args = ("\n".join([facts, *stack_lines(error)]) + gap + rest,)
         return self
@@ -114,8 +116,8 @@ class CheckFailed(AssertionError):
 
     @property
     def has_opening(self) -> bool:
-        """Whether the fields tell more than the beginning of the report does."""
-        return bool(self.observed and (self.pointer or self.expected or self.setting))
+        """Whether the fields tell more than the beginning of the report does. A grader shows only the report."""
+        return bool(self.observed and (self.pointer or self.expected or self.setting)) and not is_graded()
 
     def facts(self) -> list[Fact]:
         """Returns what follows the quoted lines."""
@@ -177,15 +179,15 @@ def _sort_facts(failed: CheckFailed, story: str, lines: list[str], observed: str
     rows = dict(line.fact for line in lines if isinstance(line, Row) and line.fact[0])
     failed.expected = rows.pop("Expected", "") or rows.pop("It says", "")
     findings = [label for label in rows if label.startswith("Your ") or label in ("What happens", "Found")]
-    # Without an expectation, such a row may be just one of several measurements.
-    if findings and (failed.expected or findings[-1] == list(rows)[-1] or "What happens" in rows):
+    if "It raised" in rows:  # all other findings follow from this one
+        observed = f"Your code raises {sentence(rows.pop('It raised'))}"
+    # Without an expectation, a row that begins with "Your" may be just one of several measurements.
+    elif findings and (failed.expected or findings[-1] == list(rows)[-1] or "What happens" in rows):
         finding = _finding(findings[-1], rows.pop(findings[-1]))
         observed = observed or finding
-    if "It raised" in rows:  # the rest follows from that
-        observed = f"Your code raises {sentence(rows.pop('It raised'))} {observed}".strip()
-    if not observed and failed.case and story == failed.case.shows:
+    elif not observed and failed.case and story == failed.case.shows:
         observed = next((line.strip() for line in lines if not isinstance(line, Row)), "")
-    failed.observed, failed.setting = observed or story, story if observed and not failed.verdict else ""
+    failed.observed, failed.setting = observed or story, story if observed else ""
     rows.pop("Where", None)  # that line is quoted
     for line in lines:
         if isinstance(line, Row) and line.fact[0]:
@@ -201,8 +203,10 @@ def _finding(label: str, value: str) -> str:
         return value
     if label == "Found":
         return f"The check found: {value}"
-    continues = re.match(r"([a-z]+s|cannot|sent|still) ", value)
-    return f"{label} {value}" if continues else f"With {label.lower()}, {value}"
+    if re.match(r"([a-z]+s|cannot|sent|still) ", value):
+        return f"{label} {value}"
+    is_noun = re.match(r"(an?|no|nothing)\b|b?['\"]", value)
+    return f"With {label.lower()}, the result is {value}" if is_noun else f"With {label.lower()}, {value}"
 
 
 def stopped_answer(name: str, error: BaseException) -> CheckFailed:

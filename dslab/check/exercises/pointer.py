@@ -47,7 +47,7 @@ class Pointer:
     @property
     def explanation(self) -> str:
         """The reason, with a warning if it is a guess."""
-        guess = "Our choice of lines is a guess: the mistake may be elsewhere, or a line may be missing."
+        guess = "The lines are only our guess, so the mistake may be elsewhere."
         return f"{self.reason} {guess}".strip() if self.is_guess else self.reason
 
 

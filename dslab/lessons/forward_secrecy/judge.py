@@ -6,8 +6,9 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, folded
+from dslab.check.exercises.feedback import WrongAnswerError, folded, wrong_answer
 from dslab.services.student.old_shop import OLD_VERSIONS
+from dslab.sim.feedback import Verbatim
 from dslab.widgets.hints import pointing
 from dslab.widgets.progress.show import show_outcome
 
@@ -36,7 +37,7 @@ def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: 
         show_outcome(name, not_answered(name, minutes))
         return
     except SettingsError as error:
-        raise CheckFailed(f"{name}: {error}") from None
+        raise wrong_answer(name, *map(Verbatim, str(error).split("\n"))) from None
     for fault in _faults(found):
         raise WrongAnswerError(*fault).failed(name, "Your server")
     show_outcome(name, folded(f"{name}: right. Your server rejected SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "

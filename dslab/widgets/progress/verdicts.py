@@ -21,7 +21,6 @@ _DASH = _SIGN.format("dc-dash", "M10 16h12")
 _ROW = re.compile(r" +([A-Za-z][\w ]{0,23}): +(\S.*)")
 _ACTIONS = re.compile(r"(The (shortest )?|Its )schedule ")
 _PLACE = re.compile(r" +\S+, lines? \d")      # a function of a hint or of a stack
-_COMPARED = ("Expected", "A right ", "Your ")      # how the labels of such rows begin
 _ORDINALS = ("a second", "a third")
 
 
@@ -93,12 +92,12 @@ def wrong_card(text: str, hints: Sequence[str] = (), judged: str = "", lead: str
                    + _hints(hints, _ORDINALS if asked else ("a", "another")) + folded + _judged(judged))
 
 
-def advice_card(text: str, name: str) -> str:
+def advice_card(text: str, name: str, head: str = ADVICE) -> str:
     """For a failure that costs no points. It stands below the card of the right answer."""
     (story, *rows), *blocks = _blocks(text)
     story = story.removeprefix(f"{name}: ")
     facts = "".join(map(_facts, [rows, *blocks]))
-    return card("Advice", f'<div class="dc-line">{_DASH}{words(ADVICE, story)}</div>{facts}')
+    return card("Advice", f'<div class="dc-line">{_DASH}{words(head, story)}</div>{facts}')
 
 
 def duplicate_card(note: str) -> str:
@@ -111,26 +110,6 @@ def retry_card(head: str, advice: str, text: str) -> str:
     facts = "".join(_fold("Show the actions of this run", _facts(block)) if _ACTIONS.match(block[0]) else _facts(block)
                     for block in _blocks(text))
     return card("Result of trying again", f'<div class="dc-line">{_DASH}{words(head, advice)}</div>{facts}')
-
-
-def main_fact(text: str, setting: str) -> str:
-    """Returns what went wrong, from the text of a failure. Its first line may only tell the `setting` of its case."""
-    story, *facts = (LISTING.sub("", line) for line in _blocks(text)[0])    # too long for a banner
-    rows = {row[1]: row[2] for row in map(_ROW.fullmatch, facts) if row}
-    if "What happens" in rows:
-        return _sentence(rows["What happens"])
-    story = story.partition(": ")[2] or story
-    if story[:1].islower() and story.split() != setting.split():     # such as "your 4 actions break no property."
-        return _sentence(story)
-    sentences = [line.strip() for line in facts if line.endswith(".")]
-    compared = [_sentence(f"{label}: {value}") for label, value in rows.items() if label.startswith(_COMPARED)]
-    if sentences and len(compared) < 2:
-        return sentences[0]
-    return " ".join(compared) or _sentence(story)
-
-
-def _sentence(text: str) -> str:
-    return text if text.endswith((".", "?", "!")) else text.removesuffix(":") + "."
 
 
 def _blocks(text: str) -> list[list[str]]:

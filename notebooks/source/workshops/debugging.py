@@ -129,8 +129,8 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # %% [markdown] name="seats-steps" tags=["explain"]
 # ### Work back from the symptom
 #
-# The second ticket is the *symptom*: the part that the check can see. Under "Where to look first", the check names up
-# to three of your functions, but that is only a hint, so you need evidence.
+# The second ticket is the *symptom*: the part that the check can see. The check quotes up to three of your lines, but
+# they are only a guess, so you need evidence.
 #
 # The check's lab opens on the *Code* tab, which shows the lines that ran during one *event*, such as the arrival of a
 # message.
@@ -283,7 +283,7 @@ dslab.lessons.debugging.judge.judge_repair("stuck-queue", Dispatcher)
 # %% [markdown] name="stuck-steps" tags=["explain"]
 # ### Look for what did not happen
 #
-# 1. Read what the check says under "Where to look first". Which stage does c1's request fail to reach?
+# 1. Open the full report, and read "Where to look first". Which stage does c1's request fail to reach?
 # 2. In the *Code* tab, switch on *Whole source*. Find the lines marked "never ran". Which `if` keeps `Resize` from
 #    being sent?
 # 3. Find the "never read" marker. Why would a server write a value that it never reads?
