@@ -15,21 +15,37 @@ from itertools import count
 from pathlib import Path, PureWindowsPath
 from typing import NamedTuple
 
+from dslab.check.exercises.divergence import Divergence
+from dslab.check.exercises.pointer import Pointer, place_of
 from dslab.check.invariants import first_violation
 from dslab.sim import BudgetError, DslabError, System
 from dslab.sim.case import Case
+from dslab.sim.frames import is_cell
 from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import listed
 
 from .anomalies import Anomaly, anomalies, missing_results
+from .pointing import point_at
 from .recording import Recording, Step
 from .replays import record, replay
-from .symptoms import Monitor, Symptom, blocked_lines, error_symptoms, safety_symptoms, stall_symptoms, steps_in
+from .symptoms import (
+    Monitor,
+    Symptom,
+    blocked_lines,
+    divergence_symptom,
+    error_symptoms,
+    novel_symptoms,
+    safety_symptoms,
+    stall_symptoms,
+    steps_in,
+)
 
 MOST_SUSPECTS, MOST_LINES, MOST_ANOMALIES = 3, 3, 2
 MOST_EVENTS = 100_000       # that a hint waits for, if an answer spins
 DECAY, CLOSE, NEGLIGIBLE = 0.4, 0.02, 0.0001        # of a step's relevance, which is 1 at the first symptom
 CONTRAST = 1.4      # so that many remote lines do not outweigh a close one
+NEIGHBOUR = 0.8     # the part of a line's weight that counts for the lines beside it
+PASSED = 0.1        # for a line in the cell of an earlier exercise
 WEIGHTS = {
     "slice": 1.5,       # the statements on which a symptom depends
     "stack": 2,         # those of the symptom itself, and their callers
@@ -72,6 +88,7 @@ class Hint(NamedTuple):
     ms: float
     observations: tuple[str, ...]
     suspects: tuple[Suspect, ...]
+    pointer: Pointer | None = None
 
     def lines(self) -> list[str]:
         """The hint as lines of a check's reply."""
@@ -82,20 +99,23 @@ class Hint(NamedTuple):
 
 def find_hint(system: System, case: Case, *, event: int | None = None, stalled: bool = False,
               monitor: Monitor | None = None, is_students: Callable[[str], bool] | None = None,
-              error: DslabError | None = None) -> Hint | None:
+              error: DslabError | None = None, divergence: Divergence | None = None,
+              exercise: str = "", budget: int = MOST_EVENTS,
+              ignored: tuple[type[Exception], ...] = (Exception,)) -> Hint | None:
     """Replays a failed run for `hint_in`. It gives None if that fails, because no verdict may be lost over a hint."""
-    try:        # an error brings its own run, so that an endless loop is not waited for again
+    with suppress(*ignored):        # an error brings its own run, so that an endless loop is not waited for again
         recording = (replay(system, error.trace, error=error) if error else
-                     record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS))
+                     record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget))
         if event is not None and event < recording.events.start:       # of a long run, only the end is kept
             recording = replay(system, recording.trace, error=recording.error, event=event)
-        return hint_in(recording, event=event, stalled=stalled, monitor=monitor, is_students=is_students)
-    except Exception:
-        return None
+        return hint_in(recording, event=event, stalled=stalled, monitor=monitor, is_students=is_students,
+                       divergence=divergence, exercise=exercise)
+    return None
 
 
 def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = False,
-            monitor: Monitor | None = None, is_students: Callable[[str], bool] | None = None) -> Hint | None:
+            monitor: Monitor | None = None, is_students: Callable[[str], bool] | None = None,
+            divergence: Divergence | None = None, exercise: str = "") -> Hint | None:
     """The hint for a failed run, or None if none of the student's code ran.
 
     Args:
@@ -103,17 +123,27 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
         stalled: the failure is that something does not happen.
         monitor: knows the protocol's rules and stages.
         is_students: tells by a file's name whether it may be named; by default all outside the course's package.
+        divergence: the first step that differs from a right run, which explains more than its consequences.
+        exercise: the exercise's id. Its own cell is preferred to earlier ones, which have passed their checks.
     """
     files = set(filter(is_students or _is_outside_package, recording.sources))
     own = [step for step in recording.steps if step.file in files]
     if not own:
         return None
     symptoms, odd = _symptoms(recording, event, stalled, monitor), anomalies(recording, own)[:MOST_ANOMALIES]
-    suspects = _ranked(_evidence(recording, symptoms, odd), own)
+    if divergence and steps_in(recording, divergence.event):
+        symptoms = [divergence_symptom(recording, divergence), *symptoms]
+    places = {file: place_of(file, exercise) for file in files}
+    earlier = {file for file in files if is_cell(file) and places[file] != ""}
+    scores = _scores(_evidence(recording, symptoms, odd), _priors(own, earlier))
     sentences = [symptom.sentence for symptom in symptoms if symptom.sentence]
-    sentences += [anomaly.sentence for anomaly in odd]
     first = recording.trace.events[symptoms[0].event]
-    return Hint(first.id, first.time_us / 1000, tuple(sentences), suspects)
+    quoted = _likeliest({step: score for step, score in scores.items() if places[step.file] is not None})
+    lines = set(map(_line, quoted))
+    reasons = sentences[:1] + [anomaly.sentence for anomaly in odd if lines.intersection(map(_line, anomaly.steps))]
+    pointer = point_at(recording, quoted, reasons, exercise) if quoted else None
+    sentences += [anomaly.sentence for anomaly in odd]
+    return Hint(first.id, first.time_us / 1000, tuple(sentences), _ranked(scores), pointer)
 
 
 def _is_outside_package(file: str) -> bool:
@@ -131,6 +161,8 @@ def _symptoms(recording: Recording, event: int | None, stalled: bool, monitor: M
             event = verdict.event
         if event is None and error:
             return error_symptoms(recording)
+        if event is None and not monitor:
+            return novel_symptoms(recording) + safety_symptoms(recording, len(trace) - 1)
         event = len(trace) - 1 if event is None else min(event, len(trace) - 1)
     with suppress(Exception):       # a faulty node may show any state, and the general symptoms still apply
         if monitor and (found := monitor(recording, event)):
@@ -186,7 +218,10 @@ def _dependences(step: Step, callees: list[Step]) -> Iterator[tuple[Step, float]
     Its nearest condition and the functions whose results it uses count almost as much as the step itself.
     """
     for source in (*step.data, *step.control):
-        yield source, DECAY if source.event == step.event or source in step.data else DECAY ** 2
+        if source.event == step.event:
+            yield source, 2 * DECAY if source in step.data else DECAY
+        else:
+            yield source, DECAY if source in step.data else DECAY ** 2
     for condition in step.control[:1]:
         if condition.event == step.event:
             yield condition, 0.7 if condition is step.caller else 0.9
@@ -212,14 +247,15 @@ def _slice(recording: Recording, criterion: Relevance) -> Relevance:
     return found
 
 
-def _priors(steps: list[Step]) -> dict[tuple[str, int], float]:
+def _priors(steps: list[Step], earlier: set[str]) -> dict[tuple[str, int], float]:
     """A line with more operations allows more mistakes. One that runs in nearly every event is seldom at fault."""
     events = defaultdict(set)
     for step in steps:
         events[_line(step)].add(step.event)
     total = len({step.event for step in steps})
     latest = {_line(step): step for step in steps}
-    return {line: _complexity(step) * (1 - 0.8 * len(events[line]) / total) for line, step in latest.items()}
+    return {line: _complexity(step) * (1 - 0.8 * len(events[line]) / total) * (PASSED if step.file in earlier else 1)
+            for line, step in latest.items()}
 
 
 def _complexity(step: Step) -> float:
@@ -230,16 +266,44 @@ def _complexity(step: Step) -> float:
     return (1.5 + operations) * (2 if step.source.startswith("return ") else 1)
 
 
-def _ranked(evidence: Iterable[tuple[str, Relevance]], own: list[Step]) -> tuple[Suspect, ...]:
+def _scores(evidence: Iterable[tuple[str, Relevance]], priors: dict[tuple[str, int], float]) -> Relevance:
     """A line counts once in each piece of evidence, with its most relevant execution."""
-    priors = _priors(own)
-    functions: dict[tuple[str, str], Relevance] = defaultdict(lambda: defaultdict(float))
+    totals: Relevance = defaultdict(float)
     for kind, relevance in evidence:
         best = {_line(step): step for step in sorted(relevance, key=relevance.__getitem__)
                 if _line(step) in priors and "<lambda>" not in step.function}
         scores = {step: relevance[step] ** CONTRAST * priors[line] for line, step in best.items()}
         for step, score in scores.items():
-            functions[step.file, step.function][step] += WEIGHTS[kind] * score / sum(scores.values())
+            totals[step] += WEIGHTS[kind] * score / sum(scores.values())
+    return totals
+
+
+def _likeliest(scores: Relevance) -> list[Step]:
+    """Returns the best execution of each of the lines to quote.
+
+    A line gains from its function and its neighbours, because a wrong condition or a missing line shows beside it.
+    """
+    by_line: dict[tuple[str, int], float] = defaultdict(float)
+    by_function: dict[str, float] = defaultdict(float)
+    for step, score in scores.items():
+        by_line[_line(step)] += score
+        by_function[step.function] += score
+    best = {_line(step): step for step in sorted(scores, key=scores.__getitem__)}
+    weights = {line: (by_line[line] * by_function[step.function]) ** 0.5 for line, step in best.items()}
+    chosen = []
+    while best and len(chosen) < MOST_LINES:
+        file, line = max(best, key=lambda place: weights[place] + NEIGHBOUR * sum(
+            weights.get((place[0], place[1] + offset), 0) for offset in (-1, 1)))
+        chosen.append(best.pop((file, line)))
+        for offset in (-1, 0, 1):       # the next quotation should show something else
+            weights[file, line + offset] = weights.get((file, line + offset), 0) * (1 - NEIGHBOUR) * abs(offset)
+    return chosen
+
+
+def _ranked(scores: Relevance) -> tuple[Suspect, ...]:
+    functions: dict[tuple[str, str], Relevance] = defaultdict(dict)
+    for step, score in scores.items():
+        functions[step.file, step.function][step] = score
     ranking = sorted(functions.values(), key=lambda scores: -sum(scores.values()))
     return tuple(map(_suspect, ranking[:MOST_SUSPECTS]))
 

@@ -8,11 +8,13 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from dslab.check.exercises.divergence import Divergence
 from dslab.sim import Trace
 from dslab.sim.trace import MessageRecord
 
 from .recording import Recording, Step
 from .statements import statements
+from .visibility import course_module
 from .watchpoints import Path
 
 
@@ -91,6 +93,15 @@ def blocked_lines(recording: Recording) -> dict[tuple[str, int], list[int]]:
     return dict(found)
 
 
+def divergence_symptom(recording: Recording, divergence: Divergence) -> Symptom:
+    """Returns the statements that wrote the attribute, set the timer or sent the message in which a step differs."""
+    event, moment, (name, mine, right) = divergence
+    steps = writers(recording, event, [name]) or [
+        step for step in steps_in(recording, event)
+        if name.removeprefix("@") in step.timers or any(send.message.startswith(f"{name}(") for send in step.sends)]
+    return Symptom(event, f"{moment} With your answer, {mine}, but with a correct answer, {right}.", steps)
+
+
 def error_symptoms(recording: Recording) -> list[Symptom]:
     """The statement that raised the run's error, or else what the last handler did."""
     last = recording.steps[-1]
@@ -108,11 +119,24 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
     while cause is not None:
         happened = trace.events[cause]
         if happened.node in trace.servers and steps_in(recording, cause):
-            return [Symptom(cause, steps=writers(recording, cause, [change[0] for change in happened.patch]))]
+            return [Symptom(cause, steps=writers(recording, cause, [change[0] for change in happened.patch])),
+                    *sending(recording, cause)]
         if happened.message is not None and (sender := recording.senders.get(happened.message)):
             return [Symptom(sender.event, steps=[sender])]
         cause = happened.cause
     return [Symptom(max((number for number in recording.executions if number <= event), default=event))]
+
+
+def novel_symptoms(recording: Recording) -> list[Symptom]:
+    """Returns the last event in which a handler of the student's takes a new path.
+
+    This stands in if a judge names no event. A case adds something to those that have passed, and then it goes wrong.
+    """
+    firsts: dict[frozenset[int], int] = {}
+    for event, execution in recording.executions.items():
+        if path := frozenset(step.line for step in execution.steps if course_module(step.file) is None):
+            firsts.setdefault(path, event)
+    return [Symptom(event) for event in sorted(firsts.values(), reverse=True)[:2]]
 
 
 def stall_symptoms(recording: Recording, since: int | None = None) -> list[Symptom]:
@@ -146,7 +170,8 @@ def stall_symptoms(recording: Recording, since: int | None = None) -> list[Sympt
         sentence += f" {m.target} handles it but does not send anything."
     blocked = blocked_lines(recording)
     unsent = [line for step in steps_in(recording, furthest) for line in blocked.get((step.file, step.line), ())
-              if re.search(r"\.(send|broadcast)\(", recording.sources[step.file][line - 1])]
+              if course_module(step.file) is None
+              and re.search(r"\.(send|broadcast)\(", recording.sources[step.file][line - 1])]
     if unsent:
         sentence += f" Line {unsent[-1]}, which sends a message, never runs."
     return [Symptom(furthest, sentence), *sending(recording, furthest)]

@@ -5,8 +5,8 @@ A check looks at properties, never at printed text or at the way the answer is w
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from functools import partial, wraps
 from typing import Any, NamedTuple
 
@@ -20,14 +20,14 @@ from ..emptiness import note_case
 from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
-from ..grading_mode import is_hidden_check
+from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, check_trace, first_violation
 from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
 from ..shrink import Minimiser, Spent
 from .calls import try_calls
-from .divergence import limits_of_hint
+from .divergence import find_divergence, limits_of_hint
 from .earlier import is_ready_made
 from .feedback import (
     CheckFailed,
@@ -39,6 +39,7 @@ from .feedback import (
     wrong_answer,
 )
 from .printed import Printed, held_back
+from .questions import ANY_QUESTION, QUESTIONS
 from .retry import timed_retry
 from .search_results import failure_of
 from .silence import try_without_faults, with_gaps
@@ -120,7 +121,7 @@ def verify(
     try:
         model = like or partial(cluster, answer, clients=1)
         runs = [*cases, *(random_case(model(3 if seed % 2 else 5), seed, faults) for seed in seeds)]
-        with in_check() as replies:
+        with in_check() as replies, _opening_with_wrong_call(name, answer, cluster):
             _try_runs(name, answer, cluster, like, runs, properties)
         if hasattr(cluster, "small_inputs"):
             _try_small_inputs(name, answer, *cluster.small_inputs)
@@ -175,6 +176,22 @@ def _try_small_inputs(name: str, answer: Callable[..., Any], situations: Callabl
                       through: Callable[..., Any] | None) -> None:
     """Calls the answer directly, because runs reach only some of the inputs that a task allows."""
     try_calls(name, wraps(answer, ["__name__"], [])(partial(through, answer)) if through else answer, situations())
+
+
+@contextmanager
+def _opening_with_wrong_call(name: str, answer: Callable[..., Any], cluster: Callable[..., System]) -> Iterator[None]:
+    """Lets a failed run open with the smallest wrong call, which is easier to follow. The report keeps the run."""
+    try:
+        yield
+    except CheckFailed as failed:
+        if failed.verdict and hasattr(cluster, "small_inputs") and not (is_grading() or is_hidden_check()):
+            try:
+                with suppress(NotImplementedError):
+                    _try_small_inputs(name, answer, *cluster.small_inputs)
+            except CheckFailed as wrong:
+                for field in ("observed", "expected", "setting", "details", "question", "call", "error"):
+                    setattr(failed, field, getattr(wrong, field))
+        raise
 
 
 def _tried(cases: Sequence[Case], seeds: list[int], faults: Sequence[str]) -> str:
@@ -274,8 +291,15 @@ def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Prin
     reference = simulate(right, seed=case.seed, schedule=case.schedule, until=end) if right else None
     if broken.trace.until_us < case.until * 1000 or all(action["at"] < end for action in case.schedule):
         case = case._replace(until=end)  # otherwise the lab also shows the rest of the story
-    text = failure_text(name, case, broken.trace, broken.verdict, reference, *limits_of_hint(system, right or system))
-    return CheckFailed(text, system=system, case=case, verdict=broken.verdict, start=start_of(broken))
+    trace, verdict = broken
+    limits = limits_of_hint(system, right or system)
+    failed = CheckFailed(failure_text(name, case, trace, verdict, reference, *limits), system=system, case=case,
+                         verdict=verdict, start=start_of(broken), expected=verdict.sentence, setting=case.shows,
+                         observed=f"{verdict.violation.text}." if verdict.violation else "",
+                         question=case.question or QUESTIONS.get(verdict.title, ANY_QUESTION))
+    if reference is not None:
+        failed.clues = {"divergence": find_divergence(trace, reference, *limits)}
+    return failed
 
 
 def _shortened(first: Failure, trace: Trace, system: System, right: System | None,

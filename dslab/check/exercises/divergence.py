@@ -25,6 +25,14 @@ class Difference(NamedTuple):
     right: str
 
 
+class Divergence(NamedTuple):
+    """The first step with another effect than in a right run: its event, its time and cause in words, and how."""
+
+    event: int
+    moment: str
+    difference: Difference
+
+
 def limits_of_hint(mine: System, right: System) -> tuple[list[str], Collection[str] | None, Choices | None]:
     """Returns the last three arguments of `first_divergence`, as the classes of two systems declare them."""
     classes = [*mine.classes.values(), *right.classes.values()]
@@ -35,7 +43,16 @@ def limits_of_hint(mine: System, right: System) -> tuple[list[str], Collection[s
 
 def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (),
                      named: Collection[str] | None = None, optional: Choices | None = None) -> str | None:
-    """The first event with another effect than in the reference, in three lines; None if there is none to tell.
+    """Returns the result of `find_divergence` in three lines, or None."""
+    if (found := find_divergence(mine, reference, private, named, optional)) is None:
+        return None
+    return (f"{found.moment}\nWith your answer:      {found.difference.mine}.\n"
+            f"With a correct answer: {found.difference.right}.")
+
+
+def find_divergence(mine: Trace, reference: Trace, private: Collection[str] = (),
+                    named: Collection[str] | None = None, optional: Choices | None = None) -> Divergence | None:
+    """Returns the first event with another effect than in the reference, or None if there is none to tell.
 
     Runs whose timers were drawn differently soon differ in every time, so the comparison ends there.
 
@@ -59,8 +76,7 @@ def first_divergence(mine: Trace, reference: Trace, private: Collection[str] = (
             found += _messages(sent, expected)
         for one in found:
             if (named is None or one.name in named) and one.name not in _choices(reference, there, optional):
-                return (f"At {here.time_us / 1000:g} ms, {occasion(mine, here)}.\n"
-                        f"With your answer:      {one.mine}.\nWith a correct answer: {one.right}.")
+                return Divergence(here.id, _moment(mine, here), one)
         if found or len(sent) != len(expected):
             return None  # any later difference may only be a consequence of this one
     return None

@@ -20,7 +20,7 @@ from dslab.programs.support import NEEDS_WSL
 from dslab.sim import DslabError, Trace
 from dslab.sim.case import Case
 from dslab.sim.errors import BudgetError, StormError
-from dslab.sim.feedback import Verbatim
+from dslab.sim.feedback import Fact, Verbatim
 from dslab.sim.wording import count, listed
 from dslab.widgets.shell import show_after_cell
 
@@ -261,6 +261,18 @@ def _power_failures(case: Case) -> list[tuple[str, str]]:
     return [("Power fails", said)] if said else []
 
 
+def _opening(finding: Finding) -> tuple[str, str, list[Fact]]:
+    """Returns what was observed, what was expected, and further details."""
+    match finding.rule, [f"  {line}" for line in finding.lines]:
+        case "linearizable", [*_, last] as requests:
+            return (f"{last.strip()} That is not linearizable.", "One ordering of the requests explains all results.",
+                    ["  The requests that conflict:", *(f"  {request}" for request in requests)])
+        case "keeps running", [stop, *details]:
+            return stop.strip(), "", [*details]
+        case _, details:
+            return finding.what, "", [*details]
+
+
 def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
     finding, case = played.finding, _case(played)._replace(name=step.name)
     assert finding is not None
@@ -272,8 +284,11 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
         facts += ["  The shortest schedule found:", *schedule_lines(case)]
     start = max(0, case.until - 100) if finding.since_ms is None else finding.since_ms
     if not _why_real(store):
-        return wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
-                            start=start).caused_by(finding.error)
+        failed = wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
+                              start=start)
+        failed.observed, failed.expected, failed.details = _opening(finding)
+        failed.setting, failed.details = story, []
+        return failed.caused_by(finding.error)
     title = f"{step.name}: a recording in real time"
     show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title, start=start))
     facts.append("  This run took place in real time and cannot be repeated.")

@@ -5,6 +5,7 @@ It knows no name of a message or an attribute. It gives hints: no mark depends o
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -17,6 +18,8 @@ from dslab.sim.wording import listed
 
 from .findings import server_of
 
+COMPARES_SIZE = re.compile(r"[<>]|len\(|sum\(")
+
 
 def monitor(recording: Recording, event: int | None) -> list[Symptom]:
     """The symptoms of a wrong result in this event, or with None, of a request without a result."""
@@ -25,8 +28,9 @@ def monitor(recording: Recording, event: int | None) -> list[Symptom]:
     for completed, sentence in alarms(recording.trace):
         if completed <= event:
             reply = safety_symptoms(recording, completed)[0]
-            conditions = [step for sent in reply.steps for call in sent.stack() for step in call.control[:1]
+            conditions = [step for sent in reply.steps for call in sent.stack() for step in call.control
                           if step.event == reply.event and step is not call.caller]
+            conditions = [step for step in conditions if COMPARES_SIZE.search(step.source)][:1] or conditions[:1]
             sizes = [step for condition in conditions for step in condition.data
                      if recording.trace.events[step.event].kind in ("start", "restart")]
             return [Symptom(reply.event, sentence, conditions + sizes or reply.steps)]

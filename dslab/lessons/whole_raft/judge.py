@@ -44,8 +44,8 @@ QUESTIONS = {
     "Election Safety": "Which votes did each of the two leaders count?",
     "Leader Append-Only": "Which message made the leader change its log, and should it still be leader after that "
                           "message?",
-    "Log Matching": "What does a follower compare before storing entries, and what does it delete when there is a "
-                    "conflict?",
+    "Log Matching": "Which entries did the leader send for which index? What did the follower compare and delete "
+                    "before storing them?",
     "Leader Completeness": "Why was this entry committed, and why did the voters accept a log without it?",
     "State Machine Safety": "Which part of its log does this server know to be the same as the leader's?",
     "Votes": "What does a server check before it grants or counts a vote, and when may it forget its own?",
@@ -174,9 +174,11 @@ def _failure(name: str, system: System, scenario: Scenario, case: Case, wrong: W
     if found.index is not None:
         facts += [f"    expected: {found.expected}", f"    found:    {found.found}"]
     facts += _requests(wrong) if verdict.kind == "always" else _servers(wrong.trace)
-    return wrong_answer(name, f'the property "{verdict.title}" is violated.', *facts, *schedule,
-                        question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
-                        start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
+    failed = wrong_answer(name, f'the property "{verdict.title}" is violated.', *facts, *schedule,
+                          question=QUESTIONS[verdict.title], system=system, case=case, verdict=verdict,
+                          start=start if verdict.kind == "always" else wrong.ms - BOUND_MS)
+    failed.observed, failed.expected, failed.details = f"{found.text}.", verdict.sentence, []
+    return failed
 
 
 def _attempt(name: str, scenario: Scenario, step: str, answer: Any, seed: int, printed: Printed) -> Attempt:
@@ -194,6 +196,7 @@ def _attempt(name: str, scenario: Scenario, step: str, answer: Any, seed: int, p
     case, wrong = _shortened(system, attempt.case, wrong, printed)
     failed = _failure(name, system if is_grading() else build(answer), scenario, case, wrong)
     failed.retry = Retry(attempt, again, "steered")
+    failed.setting = scenario.story or scenario.function.__doc__ or ""
     failed.clues = {"monitor": monitor}
     if wrong.error and (failed.system is None or isinstance(wrong.error.__context__, HandlerTimeout)):
         failed.clues |= {"system": system, "error": wrong.error}       # no lab shows the event that fails
@@ -223,24 +226,29 @@ def _step(name: str, answer: Any, step: str, seeds: Iterable[int], printed: Prin
 
 
 def _measure(name: str, answer: Any, target: Target, printed: Printed, step: str) -> str:
-    measured: list[tuple[float, Case, str]] = []
+    measured: list[tuple[float, Case, str, str]] = []
 
     def for_a_target(run: Run) -> None:
         value, details = inf, ""
         with suppress(Missed):
             value, details = target.measure(run), target.details(run)
-        measured.append((value, run.case("measurement"), details))
+        measured.append((value, run.case("measurement"), details, run.disturbance))
 
     for seed in target.seeds:
         _try(name, answer, Scenario(for_a_target, 5, target not in TIMERS, target.story), seed, printed, step)
-    value, case, details = sorted(measured, key=lambda one: one[0])[len(measured) // 2]
+    value, case, details, disturbance = sorted(measured, key=lambda one: one[0])[len(measured) // 2]
     if value > target.most:
         story = "your timers are slower than the task allows." if target in TIMERS else "your Raft misses a target."
         found = f"{round(value, 1):g}" if isfinite(value) else f"we gave up waiting at {case.until:,} ms"
-        failed = wrong_answer(name, story, ("Allowed", f"at most {target.most} {target.what}"), ("Your Raft", found),
+        allowed = f"at most {target.most} {target.what}"
+        failed = wrong_answer(name, disturbance or story, ("Allowed", allowed), ("Your Raft", found),
                               *[("Most sent", details)] * bool(details),
                               question=target.question, system=cluster(answer, 5), case=case,
                               start=case.schedule[:2][-1]["at"] if case.schedule else 0)
+        failed.expected, failed.setting = allowed, target.story
+        failed.details = [("Most sent", details)] if details else []
+        if not disturbance:
+            failed.observed = f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}."
         from .monitors import FOR_TARGETS
 
         failed.clues = {"monitor": FOR_TARGETS[target.kind], "stalled": True}
@@ -256,6 +264,7 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
             except CheckFailed as failed:
                 failed.args = (f"{name}: the targets count only after step {number} has passed. "
                                "See that step's check for details.",)
+                failed.setting = f"This run belongs to step {number}, which must pass before the targets count."
                 raise
             _passed.setdefault(answer, set()).add(earlier)
     needs = [_measure(name, answer, target, printed, step) for target in TARGETS[step]]

@@ -41,6 +41,7 @@ class Run(Steering):
         self.random, self.faults = Random(f"whole-raft/{seed}"), Faults()
         self.keys: dict[str, None] = {}
         self.reached = True     # the state that its scenario aims at
+        self.disturbance = ""   # what has spoilt a measurement
         self._numbers = count(1)
         self._offsets: dict[str, float] = {}
 

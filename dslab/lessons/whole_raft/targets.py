@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from itertools import pairwise
+from math import inf
 from typing import NamedTuple
 
 from .cluster import texts_in
 from .steering import Run
 
 WRITES, EVERY_MS = 20, 100
+MOST_MESSAGES = 400
 
 
 class Target(NamedTuple):
@@ -46,18 +48,24 @@ def _silence_ms(run: Run) -> float:
 def _heartbeat_ms(run: Run) -> float:
     leader = _settled(run)
     start, first = run.now, len(run.recorder.messages)
+    term = run[leader].term
     run.wait(400)
+    if any(run[server].term > term for server in run.servers):
+        run.disturbance = f"a new election interrupts {leader}'s term as leader, although nothing has failed."
     sent = {follower: [one[4] / 1000 for one in run.recorder.messages[first:] if one[:2] == [leader, follower]]
             for follower in run.others(leader)}
     return max(after - before for times in sent.values() for before, after in pairwise([start, *times, run.now]))
 
 
-def _steady(run: Run) -> None:
-    """A client writes to the leader at a steady pace."""
+def _steady(run: Run, most_messages: float = inf) -> None:
+    """A client writes to the leader at a steady pace. It stops early once the servers have sent too many messages."""
     _settled(run)
-    for _ in range(WRITES):
+    for written in range(1, WRITES + 1):
         run.ask("c1", "x=#", run.leader())
         run.wait(EVERY_MS)
+        if most_messages < len(run.recorder.messages) and most_messages < len(_sent(run)):
+            run.disturbance = f"your servers send over {most_messages} messages by write {written}, so we stopped."
+            break
     run.answered("c1")
 
 
@@ -78,7 +86,7 @@ def _most_sent(run: Run) -> str:
 
 
 def _messages(run: Run) -> float:
-    _steady(run)
+    _steady(run, 2 * MOST_MESSAGES)
     return len(_sent(run))
 
 
@@ -106,11 +114,11 @@ TIMERS = (
            "Is your election timeout at most 600 ms, and is its timer always running on a follower?",
            story="A client writes. Then we cut all links between servers, purely to measure the election timeouts."),
     Target("heartbeat", "ms between consecutive messages from an idle leader to a follower", 150, _heartbeat_ms, (1,),
-           "Does your leader send a heartbeat at least every 100 ms?"))
+           "Does your leader send a heartbeat at least every 100 ms, and does each restart the election timer?"))
 _STEADY = f"during {WRITES} writes in {WRITES * EVERY_MS:,} ms"
 TARGETS = {
     "few messages": (
-        Target("messages", f"messages between servers {_STEADY}", 400, _messages, (1,),
+        Target("messages", f"messages between servers {_STEADY}", MOST_MESSAGES, _messages, (1,),
                "Are heartbeats at least 75 ms apart? Which messages tell their receiver nothing new?", _most_sent),
         Target("messages", f"copies of commands in messages between servers {_STEADY}", 160, _copies, (1,),
                "Which entries does a follower receive even though it already has them?")),
