@@ -22,13 +22,14 @@ from zlib import crc32
 from IPython.core.getipython import get_ipython
 from IPython.display import display
 
+from dslab.check.exercises.advice import with_warning
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.stubs import NOT_CHECKED
 from dslab.check.grading_mode import is_in_grader
 from dslab.contents import Exercise, Notebook, course_folder, read_contents, read_outline
 from dslab.host import cell_id, has_extension
 from dslab.sim import DslabError
-from dslab.sim.feedback import ADVICE
+from dslab.sim.feedback import ADVICE, WARNING
 from dslab.terminal import command_line
 
 from ..error_cards import explain_errors
@@ -320,6 +321,9 @@ def show_outcome(name: str, text: str) -> None:
         return
     if _workspace and _workspace.has_modules() and (note := _Check(name, {"content": {}}).hand_in):
         text += f"\n{note}"
+    if _RIGHT.match(text) and not is_in_grader():
+        cells = [frame for frame, _ in walk_stack(sys._getframe()) if frame.f_globals.get("__name__") == "__main__"]
+        text = with_warning(name, text, [cell.f_globals.get(key) for cell in cells for key in cell.f_code.co_names])
     request, right, unanswered = request_of_person(), _RIGHT.match(text), _UNANSWERED.match(text)
     unchecked = text.startswith(f"{name}: {NOT_CHECKED}")
     if request is None or not (right or unanswered or unchecked):
@@ -328,9 +332,10 @@ def show_outcome(name: str, text: str) -> None:
     check = _Check(name, request)
     check.refuse_failed_answer()
     if right:
-        verdict, _, advice = right[1].partition(f"\n\n{ADVICE}\n")
+        verdict, *advice = re.split(f"\n\n({ADVICE}|{WARNING})\n", right[1])
+        cards = [advice_card(body, name, head) for head, body in zip(advice[::2], advice[1::2])]
         tried = " ".join(verdict.split())
-        check.show(text, check.passed(tried[:1].upper() + tried[1:]) + (advice_card(advice, name) if advice else ""))
+        check.show(text, check.passed(tried[:1].upper() + tried[1:]) + "".join(cards))
     elif unchecked:
         because = " ".join(text.partition(NOT_CHECKED)[2].split())
         check.show(text, open_card("Not checked here.", f"This check cannot judge your answer, because {because}"))
