@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from dslab.authoring.cells import Source, SourceCell
+from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import read_course
 from dslab.authoring.expected import expected_problems, problem_number
 from dslab.authoring.settings import read_settings
@@ -18,11 +18,13 @@ from dslab.contents import PROBLEMS
 from dslab.grading.reading.cell_names import defined_names
 from dslab.problems import FalseLine, Problem
 from dslab.problems.answering import run_in
-from dslab.problems.keys import KEY_FILE, run_key
+from dslab.problems.keys import run_key
+from dslab.problems.problem import KEY_FILE
 from dslab.sim.wording import count
+from dslab.widgets.needed import Cell
 
 _DROP = re.compile(r"(?ms)(.*?^#+ [^\n]*\n+)((?:(?!^#).)*^\| without \|.*?)(?=^#|\Z)(.*)")
-_SOLUTION = re.compile(r"(?m)^(?=<details\b)")
+_SOLUTION = re.compile(r"(?m)^(?=<details\b(?![^>]*>\s*<summary>\s*Hint))")  # a hint stays above the answer
 _TEST_YOURSELF = "### Test yourself (optional)\n\nEach run of this cell gives you fresh questions, with explanations."
 
 
@@ -40,12 +42,12 @@ def keys_in(source: Source) -> dict[str, Problem | FalseLine]:
             frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename == KEY_FILE]
             line = getattr(error, "lineno", None) or (frames[-1].lineno if frames else None) or 0
             raise source.error(key_cell, f'the key "{key_cell.name}" cannot be read: {error}', line) from None
-        if mistake := _misfit(cell, key):
+        if mistake := _misfit(source, cell, key):
             raise source.error(key_cell, f'the key "{key_cell.name}" does not fit its cell: {mistake}')
     return keys
 
 
-def _misfit(cell: SourceCell, key: Problem | FalseLine) -> str:
+def _misfit(source: Source, cell: SourceCell, key: Problem | FalseLine) -> str:
     if isinstance(key, Problem):
         is_question = cell.tags in (("problem",), ("notes",))
         return "" if is_question else 'a `Problem` belongs to a cell whose only tag is "problem" or "notes"'
@@ -54,6 +56,9 @@ def _misfit(cell: SourceCell, key: Problem | FalseLine) -> str:
         return f'below a heading, that cell needs a table that begins "| without |" and has a row for {key.assumption}'
     if row[1].casefold() != key.first.label.casefold():
         return f'the first false line is "{row[1]}" in the table, but "{key.first.label}" in the key'
+    labs = (other.text for part in source.parts if cell in part for other in part)
+    if any(re.search(rf"show_without\([^)]*[\"']{re.escape(key.assumption)}[\"']", code) for code in labs):
+        return f"the saved picture of `show_without` gives the answer away: ask about a row other than {key.assumption}"
     return ""
 
 
@@ -138,7 +143,12 @@ def _false_line_cells(cell: SourceCell, question: FalseLine) -> Iterator[SourceC
 def problems_of(folder: Path) -> str | None:
     """Return the text of data/problems.json, which has the code of each key; None if no problem is checked."""
     course = read_course(folder)
-    keys = {cell.name: key.text for path in course.sources for cell, key in read_source(path, course).checked}
+    keys: dict[str, str] = {}
+    for source in (read_source(path, course) for path in course.sources):
+        for cell, key in source.checked:
+            if keys.setdefault(cell.name, key.text) != key.text:
+                words = f'the checked problem "{cell.name}" of {source.name} has a namesake in another notebook'
+                raise BuildError(folder / PROBLEMS, 1, f"{words}: rename one of them, and its key")
     if not keys and not (folder / PROBLEMS).exists():  # an old file may hold the key of a reserved problem
         return None
     return json.dumps(keys, indent=1, ensure_ascii=False) + "\n"
@@ -150,7 +160,10 @@ def problem_flaws(source: Source) -> Iterator[str]:
     graded = [*source.tagged("exercise"), *(cell for cell in source.cells if cell.kind == "code" and not cell.tags)]
     taken = {name for cell in graded for name in defined_names(cell.text)} if problems else set()
     for name, problem in problems.items():
-        own = re.sub(r"(?m)^(?:from|import) .*", "", problem.starter)  # importing a name again does no harm
-        for clash in sorted({"problems", *defined_names(own)} & taken):
+        assigned, _ = Cell(problem.answer_cell(name)).names()
+        for clash in sorted(assigned & taken):
             yield f'the problem "{name}" would overwrite `{clash}`, which a set-up or answer cell defines: rename one'
-        yield from (f'the problem "{name}": {flaw}' for flaw in problem.flaws(name))
+        try:
+            yield from (f'the problem "{name}": {flaw}' for flaw in problem.flaws(name))
+        except Exception as error:  # in the key's functions or its starter, which `build` does not run
+            yield f'the problem "{name}": its key raises {type(error).__name__}: {error}'

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import cached_property
 from pathlib import Path
 
 from dslab.authoring.build_titles import build_labels
@@ -26,6 +28,9 @@ _RATES = ("A lecture is estimated at {slide:g} minutes per heading in its deck, 
           "{exercise:g} per minute of an exercise's stated time.\n"
           "A proof adds {proof:g}, and a problem adds {mark:g} per mark. Reading a page of a paper takes "
           "{paper_page:g}, and writing a page takes {written_page:g}.")
+_WEEKLY_RULE = ("A week's hours include its lectures and required parts. Longer work is divided evenly among the weeks "
+                "that list it.\nThe hours for an exam, including revision, are divided evenly between its week "
+                "and the one before.")
 
 
 def teaching_page_of(folder: Path) -> str | None:
@@ -95,12 +100,21 @@ def _rounded(minutes: float) -> int:
     return 5 * round(minutes / 5)
 
 
+def _whole_hours(hours: Sequence[float]) -> list[int]:
+    """Round by the largest remainder method, so that every breakdown of the same work has the same total."""
+    whole = [int(share) for share in hours]
+    total = round(round(sum(hours), 6))  # the order of the additions must not decide how half an hour is rounded
+    for at in sorted(range(len(hours)), key=lambda at: whole[at] - hours[at])[:total - sum(whole)]:
+        whole[at] += 1
+    return whole
+
+
 def _called(work: Work) -> str:
     return work.name[:2] if work.kind == "exercises" else f"**{work.name}**"
 
 
 class _Page:
-    """Each public method returns the Markdown of one table, with the sentences that depend on the course."""
+    """A method named after a table returns its Markdown, with the sentences that depend on the course."""
 
     def __init__(self, schedule: Schedule) -> None:
         self.schedule, self.course = schedule, schedule.course
@@ -121,6 +135,39 @@ class _Page:
 
     def _minutes(self, work: Work) -> int:
         return sum(exercise.minutes for name in work.notebooks for exercise in self._counted(work, name))
+
+    @cached_property
+    def _part_minutes(self) -> dict[str, PartMinutes]:
+        return {number: part_minutes(part, self.schedule) for number, part in self.schedule.parts.items()}
+
+    def _required_minutes(self, numbers: Iterable[str]) -> list[PartMinutes]:
+        return [self._part_minutes[number] for number in numbers if not self.schedule.parts[number].elective]
+
+    def _workshop_hours(self, build: Work, name: str) -> float:
+        workshop = replace(build, notebooks=[name])
+        rest = minutes_beside_exercises(workshop, self.schedule)
+        if "build" in self.schedule.hours:  # a fixed time is for the whole build
+            rest /= len(build.notebooks)
+        return (self._minutes(workshop) * self.schedule.minutes["exercise"] + rest) / 60
+
+    def weekly_hours(self) -> list[float]:
+        """Return a student's hours in each week, before rounding. The course must have weeks."""
+        weeks, rates, hours = self.schedule.weeks, self.schedule.hours, []
+        for week in weeks:
+            parts = self._required_minutes(week.parts)
+            slides = sum(part.lecture for part in parts) / 60
+            hours.append(sum(map(sum, parts)) / 60 - slides + max(slides, rates["lectures"]))
+        for work in self._work("builds", "project"):
+            for name in work.notebooks:
+                total = self._workshop_hours(work, name) if work.kind == "builds" else rates["project"]
+                taken = [at for at, week in enumerate(weeks) if name in week.notebooks] or [(work.week or 1) - 1]
+                for at in taken:
+                    hours[at] += total / len(taken)
+        for exam in self._work("midterm", "quiz", "final"):
+            at = (exam.week or 1) - 1
+            hours[at] += rates[exam.kind] / 2
+            hours[max(0, at - 1)] += rates[exam.kind] / 2
+        return hours
 
     def outcomes(self) -> str:
         served, dropped = self.schedule.served_outcomes(), dropped_subjects(self.schedule)
@@ -155,7 +202,7 @@ class _Page:
     def weeks(self) -> str:
         longer = [name for work in self._work("builds", "project") for name in work.notebooks]
         labels = {PROJECT: "project", **build_labels(self.course)}
-        rows = []
+        rows, hours = [], _whole_hours(self.weekly_hours()) if self.schedule.weeks else []
         for number, week in enumerate(self.schedule.weeks, 1):
             others = [name for name in week.notebooks if name not in (*longer, MIDTERM, FINAL)]
             optional = [name for name in others if self.notebooks[name].is_workshop]
@@ -166,7 +213,7 @@ class _Page:
             links = [self._link(name, labels[name]) for name in week.notebooks if name in longer]
             due = [_called(work) for work in self.schedule.work if work.week == number]
             rows.append([str(number), _ranges(parts) or "no new part", ", ".join(links), ", ".join(due),
-                         ", ".join(map(self._link, optional))])
+                         str(hours[number - 1]), ", ".join(map(self._link, optional))])
         lines = [f"The course takes {count(len(rows), 'week')}." if rows else "This course has no weekly schedule."]
         for exam in self._work("midterm", "final"):
             sections = dict.fromkeys(part.path.name[:2] for part in self.schedule.covered_by(exam.notebooks[0]))
@@ -174,7 +221,8 @@ class _Page:
                          f"{listed(sections)}.")
         lines += map(self._quiz, self._work("quiz"))
         if rows:
-            lines += ["", _table(["week", "parts", "longer work", "due at end of week", "optional"], rows)]
+            heading = ["week", "parts", "longer work", "due at end of week", "estimated hours", "optional"]
+            lines += ["", _table(heading, rows), "", _WEEKLY_RULE]
         return "\n".join(lines)
 
     def _quiz(self, quiz: Work) -> str:
@@ -206,19 +254,17 @@ class _Page:
 
     def hours(self) -> str:
         parts, hours = self.schedule.parts, self.schedule.hours
-        minutes = {number: part_minutes(part, self.schedule) for number, part in parts.items()}
-        required = {part.number: minutes[part.number] for part in self.schedule.required}
-        decks = [sum(required[number].lecture for number in week.parts if number in required)
-                 for week in self.schedule.weeks]
+        required = self._required_minutes(parts)
+        decks = [sum(part.lecture for part in self._required_minutes(week.parts)) for week in self.schedule.weeks]
         slot = 60 * hours["lectures"]
-        lectures = sum(max(slot, deck) for deck in decks) or sum(part.lecture for part in required.values())
-        blocks = [self._total_hours(list(required.values()), lectures)]
+        lectures = sum(max(slot, deck) for deck in decks) or sum(part.lecture for part in required)
+        blocks = [self._total_hours(required, lectures)]
         if longer := [deck for deck in decks if slot < _rounded(deck)]:
             blocks.append(f"In {count(len(longer), 'week')}, the slides need more than {hours['lectures']:g} h. The "
                           f"busiest week has {_rounded(max(longer))} minutes of lectures.")
         blocks.append(_RATES.format_map(self.schedule.minutes))
         if rows := [[parts[number].heading, *(str(_rounded(time) or "") for time in times), f"{sum(times) / 60:.1f}"]
-                    for number, times in minutes.items()]:
+                    for number, times in self._part_minutes.items()]:
             blocks.append(_table(["minutes per part", *PartMinutes._fields, "total hours"], rows))
         return "\n\n".join(blocks)
 
@@ -229,7 +275,8 @@ class _Page:
             ("lectures", f"the slides, but at least {rates['lectures']:g} h per week", lectures / 60),
             ("lessons", fixed.get("lesson", f"the text, labs and exercises of {count(len(parts), 'part')}"),
              sum(part.lesson for part in parts) / 60),
-            ("notes and problems" if "notes" in fixed else "notes", fixed.get("notes", "their text, proofs and questions"),
+            ("notes and problems" if "notes" in fixed else "notes",
+             fixed.get("notes", "their text, proofs and questions"),
              sum(part.notes for part in parts) / 60),
             ("expected problems", "their marks and length", sum(part.problems for part in parts) / 60),
             ("expected reading", "the page count", sum(part.papers for part in parts) / 60),
@@ -243,9 +290,10 @@ class _Page:
             items.append(("project", "per team member", rates["project"]))
         exams = [exam.kind for exam in self._work("midterm") + self._work("quiz") + self._work("final")]
         items.append(("exams", f"{listed(exams)}, including revision", sum(rates[exam] for exam in exams)))
-        rows = [[name, text, str(max(1, round(hours)))] for name, text, hours in items if hours]
-        total = sum(int(row[2]) for row in rows)
-        return _table(["work", "basis of the estimate", "hours"], [*rows, ["**total**", "", f"**{total}**"]])
+        whole = _whole_hours([hours for _, _, hours in items])
+        rows = [[name, text, str(rounded or "under 1")]
+                for (name, text, hours), rounded in zip(items, whole, strict=True) if hours]
+        return _table(["work", "basis of the estimate", "hours"], [*rows, ["**total**", "", f"**{sum(whole)}**"]])
 
     def builds(self) -> str:
         paths = {notebook_name(path): path for path in self.course.sources}

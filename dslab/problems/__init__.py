@@ -4,7 +4,7 @@ A lecturer describes a problem's answer in a cell tagged `key`, which ends in a 
 writes the students' cells from it, and those cells call `check`, `lab`, `clicks` and `first_false_line`.
 """
 
-from dslab.problems.answering import check, clicks, first_false_line, lab
+from dslab.problems.answering import check, clicks, first_false_line, lab, system
 from dslab.problems.false_line import FalseLine, Line
 from dslab.problems.problem import Judged, Problem
 from dslab.problems.proof_lines import ProofLines
@@ -24,4 +24,5 @@ __all__ = [
     "clicks",
     "first_false_line",
     "lab",
+    "system",
 ]

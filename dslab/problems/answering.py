@@ -8,6 +8,7 @@ from dslab.problems.false_line import FATES, FalseLine
 from dslab.problems.keys import find_key
 from dslab.problems.problem import Problem
 from dslab.problems.runs import Run
+from dslab.sim import DslabError, System
 from dslab.sim.schedule import Action, check_schedule
 
 _labs: dict[str, tuple[Run, Any]] = {}  # the latest lab of each problem
@@ -34,15 +35,24 @@ def lab(problem_id: str) -> Any:
     from dslab.problems.cards import show_missing
     from dslab.widgets import Lab
 
-    problem = find_key(problem_id)
-    run = run_in(problem) if isinstance(problem, Problem) else None
+    run = run_in(find_key(problem_id))
     if run is None:
         return show_missing(problem_id)
     # The lab's own proposal for a request may be one that the problem forbids.
     request = next((command for command in run.commands if isinstance(command, str)), None)
     options = {"title": "Find the run", "details": False, "request": request, **run.lab}
-    _labs[problem_id] = run, Lab(run.flawed(), seed=run.seed, schedule=list(run.given), **options)
+    _labs[problem_id] = run, Lab(system(problem_id), seed=run.seed, schedule=list(run.given), **options)
     return _labs[problem_id][1]
+
+
+def system(problem_id: str) -> System:
+    """Return the flawed system in a problem's lab."""
+    if (run := run_in(find_key(problem_id))) is None:
+        raise DslabError(f'this course has no problem "{problem_id}" with a lab')
+    # A key's classes belong to no module, so the lab's script calls this function instead of importing them.
+    flawed = run.flawed().replace(code=f'problems.system("{problem_id}")')
+    flawed.imports = "from dslab import problems"
+    return flawed
 
 
 def clicks(problem_id: str) -> list[Action]:
@@ -65,6 +75,7 @@ def first_false_line(problem_id: str) -> Any:
     return LinePicker(problem_id, [line._asdict() | {"verdict": FATES[line.fate]} for line in question.lines])
 
 
-def run_in(problem: Problem) -> Run | None:
+def run_in(problem: Problem | FalseLine | None) -> Run | None:
     """Return the blank of a problem that needs a lab, if it has one."""
-    return next((blank for blank in problem.blanks.values() if isinstance(blank, Run)), None)
+    blanks = problem.blanks.values() if isinstance(problem, Problem) else ()
+    return next((blank for blank in blanks if isinstance(blank, Run)), None)

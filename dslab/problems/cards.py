@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Any
 
 from IPython.display import display
 
-from dslab.check.exercises.break_it import judge_schedule
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.problems.problem import Problem, WrongFormError
 from dslab.problems.runs import Run
@@ -27,14 +25,12 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
     results = problem.results(answers)
     runs = {name: blank for name, blank in problem.blanks.items() if isinstance(blank, Run)}
     right = [f"`{name}`" for name, result in results.items() if result is True]
-    facts = [_violation(run, answers[name]) for name, run in runs.items() if results[name] is True]
+    facts = [run.violation for name, run in runs.items() if results[name] is True]
     so_far = " ".join([f"Right so far: {listed(right)}.", *facts]) if right else ""
     find_run = f"{_FIND_RUN} {_CLICKS_GO}" if any(results[name] is False for name in runs) else ""
     name, result = next(((name, result) for name, result in results.items() if isinstance(result, Exception)), ("", 0))
     if isinstance(result, CheckFailed):
-        # Exercises share the judge of runs, and it speaks of them.
-        failure = re.sub(r"(because\s+this\s+)exercise", r"\1problem", str(result))
-        story, gap, rest = failure.removeprefix(f"{name}: ").partition("\n\n")
+        story, gap, rest = str(result).removeprefix(f"{name}: ").partition("\n\n")
         text = "\n  ".join(filter(None, [f"In `{name}`, {story[:1].lower()}{story[1:]}", so_far])) + gap + rest
         _show(f"Not right yet. {text}", wrong_card(text))
     elif isinstance(result, WrongFormError):
@@ -50,13 +46,6 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
         tick = {"tick": record_question(problem_id), "judged": ""} if request_of_person() else {}
         text = " ".join([*facts, problem.afterwards])
         _show(f"Right. {text}", right_card("Right.", text), **tick)
-
-
-def _violation(run: Run, answer: Any) -> str:
-    """Say which property a right answer violates, and how."""
-    actions = [answer] if isinstance(answer, Mapping) else list(answer)
-    verdict = judge_schedule("run", actions, run.flawed(), run.sound(), seed=run.seed, given=run.given)
-    return verdict.replace("run: right. Your schedule", "Your run", 1)
 
 
 def show_missing(problem_id: str) -> None:

@@ -9,10 +9,9 @@ from typing import Any
 
 from dslab.contents import PROBLEMS, read_data
 from dslab.problems.false_line import FalseLine
-from dslab.problems.problem import Problem
+from dslab.problems.problem import KEY_FILE, Problem
 from dslab.sim import DslabError
-
-KEY_FILE = "<key>"  # names a key's code in a traceback
+from dslab.widgets.shell import notebook_shell
 
 
 @lru_cache(maxsize=512)
@@ -28,6 +27,7 @@ def run_key(code: str) -> Problem | FalseLine:
 
 
 def find_key(problem_id: str) -> Problem | FalseLine | None:
-    """Return the key of a problem in the course around the working directory, or None if it has no such problem."""
-    code = read_data(Path.cwd(), PROBLEMS).get(problem_id)
+    """Return the key of a problem in the course around the notebook, or None if it has no such problem."""
+    folder = getattr(notebook_shell(), "starting_dir", None) or Path.cwd()  # a cell may have changed directory
+    code = read_data(Path(folder), PROBLEMS).get(problem_id)
     return run_key(code) if code else None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import textwrap
+import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -11,9 +12,11 @@ from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_an
 from dslab.sim import DslabError
 from dslab.sim.wording import listed
 
+KEY_FILE = "<key>"  # names a key's code in a traceback
 CELL_WIDTH = 100  # characters that an answer cell shows on a laptop
 _CONSTANTS: tuple[Any, ...] = (0, 1, True, False, [], "")
 _LONGEST_QUOTATION = 60
+_IMPORTS = re.compile(r"\A((?:(?:from|import) [^(\n]*\n+)*)")  # at the top of a starter
 _GLUE = "\N{NO-BREAK SPACE}"
 
 
@@ -73,7 +76,8 @@ class Blank:
     def flaws(self, name: str) -> Iterator[str]:
         """Yield a sentence if the model answer fails, or if a listed mistake does not get its feedback."""
         if (result := self.result(name, self.model())) is not True:
-            yield f"the model answer for `{name}` does not pass: {result or 'it counts as unanswered'}"
+            reason = getattr(result, "__cause__", None) or result  # a bug in a judge looks like an unreadable answer
+            yield f"the model answer for `{name}` does not pass: {reason or 'it counts as unanswered'}"
         for answer, words in self.mistakes:
             result = self.result(name, answer)
             if isinstance(result, bool) or " ".join(words.split()) not in " ".join(str(result).split()):
@@ -115,9 +119,10 @@ class Judged(Blank):
         except (NotImplementedError, CheckFailed):
             raise
         except Exception as error:
-            if callable(answer):
+            if callable(answer) and traceback.extract_tb(error.__traceback__)[-1].filename != KEY_FILE:
                 raise stopped_answer(name, error) from None
-            raise WrongFormError(f"{quote(answer)} does not have the right form. Write {self.prompt}.") from None
+            subject = "Your function, or its result," if callable(answer) else quote(answer)
+            raise WrongFormError(f"{subject} does not have the right form. Write {self.prompt}.") from error
         if question:
             raise wrong_answer(name, "this is not right yet.", question=question)
 
@@ -154,7 +159,9 @@ class Problem:
         if max(map(len, rows)) > CELL_WIDTH:
             rows = [f"{_comment(prompt)}\n{stub}" for stub, prompt in stubs.items()]
         call = "\n".join(["problems.check(", f'    "{problem_id}",', *rows, ")"])
-        return "\n\n".join(filter(None, ["from dslab import problems", self.starter, call]))
+        _, imports, code = _IMPORTS.split(f"{self.starter}\n", maxsplit=1)
+        blocks = [f"{imports.strip()}\nfrom dslab import problems", code, call]
+        return "\n\n".join(filter(None, map(str.strip, blocks)))
 
     def results(self, answers: Mapping[str, Any]) -> dict[str, Result]:
         """Return the verdict on each blank, after one on each name that the problem does not have."""

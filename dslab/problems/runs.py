@@ -46,6 +46,7 @@ class Run(Blank):
     seed: int = 1
     lab: Mapping[str, Any] = field(default_factory=dict)
     prompt = "what you did in the lab above, or a list of actions"
+    violation = ""  # what the latest right answer broke, and how
 
     def stub(self, problem_id: str) -> str:
         return f'problems.clicks("{problem_id}")'
@@ -60,7 +61,7 @@ class Run(Blank):
             raise WrongFormError(f"Write a list of actions, such as `{example}`, instead of {quote(answer)}.")
         if not actions:
             raise NotImplementedError
-        judge_schedule(
+        verdict = judge_schedule(
             name,
             list(actions),
             self.flawed(),
@@ -71,6 +72,7 @@ class Run(Blank):
             commands=self.commands,
             given=self.given,
         )
+        self.violation = verdict.replace(f"{name}: right. Your schedule", "Your run", 1)
 
     def flaws(self, name: str) -> Iterator[str]:
         yield from super().flaws(name)

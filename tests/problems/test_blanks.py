@@ -9,6 +9,7 @@ import pytest
 from dslab import at, quorum
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.problems import Choice, Judged, Problem, ProofLines, Run, Value
+from dslab.problems.keys import run_key
 from dslab.problems.problem import WrongFormError
 
 NUMBER = Value("a share", 0.19, "General?", [(0.1, "Aimed?")], within=0.005)
@@ -90,6 +91,12 @@ def test_no_answer_raises_or_passes_by_accident(blank):
     assert not any(blank.result("x", answer) is True for answer in ODD_ANSWERS)
 
 
+def test_a_function_is_blamed_only_for_its_own_lines():
+    key = run_key('from dslab.problems import *\nProblem(f=Judged("a function", None, lambda f: f()[0]))')
+    assert "its result, does not have the right form" in str(key.results({"f": lambda: None})["f"])
+    assert "ZeroDivisionError" in str(key.results({"f": lambda: 1 / 0})["f"])
+
+
 def test_a_proof_accepts_exactly_the_orders_that_respect_its_dependencies():
     proof = ProofLines({"a": [], "b": [], "c": [1], "d": [2, 3]}, {"trap": "Why?"})
     letters = dict(zip("abcd", proof.model(), strict=True)) | {"t": next(iter(proof.traps))}
@@ -130,6 +137,7 @@ def test_a_run_must_break_the_flawed_design_within_the_model():
         ({"a": Value("a", 5, "?", [(5.1, "Aimed?")], within=0.2)}, "but passes"),
         ({"a": Value("a", 1 / 3, "?")}, "allow for rounding"),
         ({"a": Judged("a", lambda: 3, lambda answer: "Why?")}, "the model answer for `a` does not pass"),
+        ({"a": Judged("a", lambda: 3, lambda answer: answer / 0)}, "does not pass: division by zero"),
         ({"a": Judged("a", lambda: 3, lambda answer: None, stub="3")}, "does not count as unanswered"),
         pytest.param(
             {"a": stale_read([*SLOW_WRITE, FIRST_READ, CRASH, SECOND_READ], [at(1, "heal")])},

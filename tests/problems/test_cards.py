@@ -3,16 +3,17 @@
 import json
 import re
 import shutil
+from types import SimpleNamespace
 
 import pytest
 
-from dslab import at, problems
+from dslab import problems
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.questions import required_questions
 from dslab.authoring.source import read_source
 from dslab.contents import OUTLINE, PROBLEMS, read_outline
-from dslab.problems import cards
+from dslab.problems import cards, keys
 from dslab.widgets.progress.record import FILE
 from dslab.widgets.progress.show import Progress
 
@@ -101,10 +102,19 @@ def test_a_solved_run_names_the_violation_and_outlasts_its_clicks(shown):
     assert "forgets your clicks" in shown[-1]["text/plain"]
 
 
-def test_a_refused_run_is_not_called_an_exercise(shown):
-    problems.check("stale", run=[at(50, "request", command="y=1")])
-    assert "not allowed" in shown[0]["text/plain"]
-    assert "exercise" not in shown[0]["text/plain"]
+def test_the_script_of_a_lab_runs(shown):
+    lab, names = problems.lab("stale"), {}
+    lab.crash("n1", at=120)
+    exec(lab.code(), names)
+    assert [action["do"] for action in names["lab"].schedule()].count("crash") == 1
+    assert 'Lab(problems.system("stale")' in lab.code()
+
+
+def test_a_key_is_found_after_a_cell_has_changed_directory(shown, tmp_path, monkeypatch):
+    monkeypatch.setattr(keys, "notebook_shell", lambda: SimpleNamespace(starting_dir=str(tmp_path)))
+    monkeypatch.chdir(tmp_path.parent)
+    problems.check("sum", a=2)
+    assert "Right so far" in shown[0]["text/plain"]
 
 
 def test_only_the_first_false_line_is_recorded_and_a_saved_question_has_no_verdict(shown):

@@ -11,12 +11,13 @@ import pytest
 from dslab.authoring import cli
 from dslab.authoring.cells import BuildError
 from dslab.authoring.notebooks import student_notebook
-from dslab.authoring.questions import problem_flaws
+from dslab.authoring.questions import problem_flaws, problems_of
 from dslab.authoring.source import parse_source
 from dslab.commands.course.cells import parse
 from tests.commands.test_update import cells, edit, put, update
 from tests.manuals.pages import PAGES, blocks
 from tests.manuals.test_adapting import ROOT, read, run, write, write_small_course
+from tests.problems.test_cards import KEYS
 
 [EXAMPLE] = blocks(PAGES["dslab/docs/writing-exercises.md"].partition("## Checked problems")[2], "text")
 PROBLEM = "ring-election-messages"
@@ -61,9 +62,40 @@ def test_a_mistake_in_a_key_is_named(old, new, error):
         student_notebook(source_of(EXAMPLE.replace(old, new)))
 
 
-def test_starter_code_may_not_overwrite_what_the_grader_needs():
-    text = '# %% name="ring-setup"\nsize = 4\n\n' + EXAMPLE.replace("Problem(sent", 'Problem(starter="size = 5", sent')
+@pytest.mark.parametrize("starter", ["size = 5", "from numpy import size"])
+def test_starter_code_may_not_overwrite_what_the_grader_needs(starter):
+    text = '# %% name="ring-setup"\nsize = 4\n\n' + EXAMPLE.replace(
+        "Problem(sent", f'Problem(starter="{starter}", sent'
+    )
     assert "would overwrite `size`" in "".join(problem_flaws(source_of(text)))
+
+
+def test_a_function_of_a_key_that_raises_is_named():
+    text = EXAMPLE.replace("Problem(sent", 'Problem(starter="size = sise", sent')
+    assert "its key raises NameError: name 'sise'" in "".join(problem_flaws(source_of(text)))
+
+
+def test_a_hint_stays_above_the_answer_and_imports_stay_together():
+    text = EXAMPLE.replace("# <details>", "# <details><summary>Hint</summary>Draw it.</details>\n#\n# <details>")
+    text = text.replace("Problem(sent", 'Problem(starter="import math\\nsize = 4", sent')
+    question, answer_cell, _ = student_notebook(source_of(text)).cells[1:]
+    assert "Draw it." in question.source
+    assert answer_cell.source.startswith("import math\nfrom dslab import problems\n\nsize = 4\n\nproblems.check(")
+
+
+def test_the_lab_below_a_false_line_may_not_show_its_answer():
+    text = '# %% [markdown] name="drop" tags=["notes"]\n# #### Drop\n# | without | line |\n# | M1 | A run | step 2 |\n'
+    text += f'# %% name="drop-key" tags=["key"]\n{KEYS["line"]}\n# %% name="lab" tags=["notes"]\n'
+    student_notebook(source_of(text + 'show_without(PROOF, "M11")'))
+    with pytest.raises(BuildError, match="gives the answer away"):
+        student_notebook(source_of(text + 'show_without(PROOF, "M1")'))
+
+
+def test_two_notebooks_may_not_give_two_problems_one_name(tmp_path):
+    for name, text in [("11_rings.py", EXAMPLE), ("workshops/rings.py", EXAMPLE.replace(" 4, ", " 5, "))]:
+        write(tmp_path, name, OPENING + text)
+    with pytest.raises(BuildError, match="namesake"):
+        problems_of(tmp_path / "notebooks")
 
 
 def test_update_keeps_an_answer_when_its_problem_moves(tmp_path):

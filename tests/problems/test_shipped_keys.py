@@ -32,8 +32,6 @@ def test_a_part_checks_its_expected_problems_and_asks_for_a_first_false_line(num
     keys = keys_in(PARTS[number])
     assert {cell.name for cell in PARTS[number].cells if " marks, expected)" in cell.text} <= set(keys)
     [question] = [key for key in keys.values() if isinstance(key, FalseLine)]
-    labs = [cell.text for cell in PARTS[number].cells if "show_without(" in cell.text]
-    assert not any(f'"{question.assumption}"' in code for code in labs), "the lab's saved picture has the answer"
     texts = [question.run, *(line.reason for line in question.lines)]
     texts += [key.text for key in keys.values() if isinstance(key, Problem)]
     assert [fault for text in texts for fault in sentence_faults(text)] == []

@@ -536,8 +536,8 @@ missed_prepare = at(55, "drop_next", "p2", "a3")
 missed_accept = at(75, "drop_next", "p2", "a1")
 
 Problem(
-    intro="In the lab, p1 tries twice, and p2 once in between. p1 cannot reach a2, and its first `Accept` to a1 is "
-          "lost. Drop or delay further messages until two values are chosen.",
+    intro="In the lab, p1 starts ballots at 10 and 160 ms, and p2 starts one at 60 ms. p1 cannot reach a2, and its "
+          "first `Accept` to a1 is lost. Drop or delay further messages until two values are chosen.",
     run=Run(lambda: paxos.cases.stage(acceptor=RecordsOnlyPromises), paxos.cases.stage,
             [late_accept, missed_prepare, missed_accept],
             "How can an acceptor accept w without having promised its ballot, and what may it accept afterwards? "

@@ -389,7 +389,7 @@ from dslab.problems import Choice, Judged, Problem, Value
 
 
 def judge_limit(limit):
-    if float(limit) < 1:
+    if not float(limit) >= 1:
         return "How many tries does the server then admit?"
     if float(limit) == 100:
         return "The last try in a full queue then needs the whole timeout. What if anything takes a moment longer?"
