@@ -100,7 +100,7 @@ def as_python(answer: str) -> str:
 
 def syntax_tree(text: str) -> ast.Module:
     """Parses a cell or module without its magics. The tree is empty if it is not Python, or only writes a file."""
-    if not re.match(r"\s*%%(writefile|file|program)\b", text):
+    if not re.match(r"\s*%%(writefile|file|program|take_away)\b", text):
         for attempt in (text, _MAGIC.sub(r"\1pass;", text)):
             with suppress(SyntaxError, ValueError, RecursionError, MemoryError), warnings.catch_warnings():
                 warnings.simplefilter("ignore")

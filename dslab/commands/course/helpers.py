@@ -17,7 +17,7 @@ _MAGIC = re.compile(r"^([ \t]*(?:\w+ *= *)?)(?:%time +|[%!?][%\w].*)", re.MULTIL
 def _python(cell: Cell) -> str:
     """A cell's code without IPython's magics."""
     text = cell["source"] if cell["cell_type"] == "code" else ""
-    if program_cell(text):
+    if program_cell(text) or text.startswith("%%take_away"):
         return ""
     return _MAGIC.sub(lambda found: found[1] + ("" if found[0].rstrip().endswith("%time") else "None"), text)
 

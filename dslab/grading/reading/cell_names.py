@@ -13,6 +13,8 @@ from dslab.grading.reading.program_cells import program_cell
 
 
 def _parsed(text: str) -> tuple[str, ast.Module] | None:
+    if text.lstrip().startswith("%%take_away"):  # its code is saved, never run
+        text = ""
     if program := program_cell(text):
         text = f"{program.name} = ..." if program.name.isidentifier() else ""
     for attempt in (lambda: text, lambda: _without_magics(text)):

@@ -2,6 +2,9 @@
 
 import pytest
 
+from dslab.check.exercises.modules import imported_names
+from dslab.commands.course.selection.decision import select
+from dslab.grading.reading.cell_names import defined_names, import_statements
 from tests.lessons.take_away.programs import Lesson, press_ctrl_c, wait_until_listening
 
 pytestmark = pytest.mark.slow
@@ -45,6 +48,19 @@ def test_two_clients_share_the_counter(tmp_path, answer):
             print("get", file=client.stdin, flush=True)
             assert client.stdout.readline() == "13\n"
             assert press_ctrl_c(server) == 0  # although a client is still connected
+
+
+def test_the_grader_and_the_hand_in_see_no_code_in_the_cell():
+    assert not import_statements(LESSON.frame)
+    assert not defined_names(LESSON.frame)
+    assert not imported_names(LESSON.frame)
+
+
+def test_students_do_not_get_a_lecturers_program(tmp_path):
+    (notebooks := tmp_path / "notebooks").mkdir()
+    LESSON.write(notebooks, with_dslab=True)
+    (notebooks / "handout.txt").write_text("for students")
+    assert list(select(tmp_path, ["notebooks"]).files) == ["notebooks/handout.txt"]
 
 
 def test_an_edited_file_is_kept_and_the_others_are_renewed(tmp_path):
