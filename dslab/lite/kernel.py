@@ -22,7 +22,7 @@ from IPython.display import clear_output, display
 from dslab.places import PACKAGE
 from dslab.sim import watchdog
 from dslab.widgets.needed import Cell
-from dslab.widgets.shell import cell_errors, watch_cells
+from dslab.widgets.shell import cell_errors, register_take_away, watch_cells
 
 from . import browser, recorded
 from .elsewhere import NotHere, Refusals
@@ -126,6 +126,7 @@ def start() -> None:
     shell.kernel.run, shell.run_cell, shell.get_parent = runner.run, runner.run_cell, shell.kernel.get_parent
     shell.Completer.use_jedi = False    # the site leaves it out
     watch_cells()
+    register_take_away()
     runner.refusals.guard_calls()
     sys.meta_path.insert(0, OnDemand(runner.refusals))
     sys.path[:] = [*filter(None, sys.path), ""]     # each look into the working folder is a question to the page

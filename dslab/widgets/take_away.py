@@ -22,6 +22,7 @@ from dslab.terminal import terminal_commands
 from .definitions import Statement, _needed, _statements
 from .progress.answers import last_run, normalized
 
+_FUTURE = "from __future__ import annotations"  # must come first in a module
 _USES_DSLAB = re.compile(r"(?m)^\s*(?:from|import) +(?:dslab\b|\.).*")
 
 
@@ -32,11 +33,12 @@ class Refusal(Exception):
 def take_away(shell: Any, line: str, frame: str) -> None:
     """Saves the cell as a program, with the answer beside it in `answer.py`, and prints the commands that run it.
 
-    `line` is `EXERCISE FOLDER/FILE [needs=PROGRAM] [FILE=VARIABLE]`; docs/source-format.md explains it.
+    `line` is `EXERCISE FOLDER/FILE [needs=PROGRAM] [server=NAME] [FILE=VARIABLE]`; see docs/source-format.md.
     """
     exercise, place, *options = line.split()
     program, settings = Path("my-programs", place), dict(option.split("=") for option in options)
     needs = [name for name in settings.pop("needs", "").split(",") if name]
+    server = settings.pop("server", "")
     imported = re.findall(r"\w+", " ".join(re.findall(r"(?m)^from answer import (.*)", frame)))
     try:
         code = _answer_code(shell, exercise, [*imported, *settings.values()])
@@ -53,7 +55,9 @@ def take_away(shell: Any, line: str, frame: str) -> None:
         except OutputError as error:
             print(f"Kept {path}, which you have edited. Delete it to get a new one." if path.is_file() else error)
     if missing := [name for name in needs if not shutil.which(name) and not find_spec(name)]:
-        print(f"These commands need {' and '.join(missing)}, which you must install first.")
+        print(f"These commands need {' and '.join(missing)}, which is not installed or not on your PATH.")
+    if server:
+        print(f"You need a running {server} server. Replace the address below with your server's.")
     commands = terminal_commands(program.parent, re.findall(r"(?m)^ *\$ (.*)", frame))
     print("\nOpen a terminal for each command, and run the `cd` line in it first:", *commands, sep="\n    ")
 
@@ -68,7 +72,7 @@ def _answer_code(shell: Any, exercise: str, names: list[str]) -> str:
     if not run or run.error or normalized(run.code) in stubs:
         raise Refusal("Answer the exercise and run its cell, and then run this cell again.")
     place = max(at for at, code in enumerate(history.input_hist_raw) if code == run.code)
-    cells = [_statements(cell) for cell in history.input_hist_parsed]
+    cells = [list(chain(*map(_unguarded, _statements(cell)))) for cell in history.input_hist_parsed]
     # What the answer defines replaces its earlier versions, including the stub.
     replaced = set().union(*(statement.binds - statement.reads for statement in cells[place]))
     before = [statement for statement in chain(*cells[:place]) if not statement.binds or statement.binds - replaced]
@@ -76,22 +80,32 @@ def _answer_code(shell: Any, exercise: str, names: list[str]) -> str:
     return _extract([*before, *chain(*cells[place:])], set(names), answer)
 
 
+def _unguarded(statement: Statement) -> Sequence[Statement]:
+    """Splits a set-up's `try` around imports into those imports, so that a library's names come without dslab's."""
+    if statement.text.startswith("try:") and _USES_DSLAB.search(statement.text):
+        match ast.parse(statement.text).body:
+            case [ast.Try(body)] if all(isinstance(node, ast.Import | ast.ImportFrom) for node in body):
+                return _statements("\n".join(map(ast.unparse, body)))
+    return [statement]
+
+
 def _modules(code: str, frame: str) -> dict[str, str]:
     """Returns `answer.py`, and `helpers.py` with copies of the course's functions that the answer calls."""
     if re.search(r"(?m)^\s*raise NotImplementedError", code):
         raise Refusal("Your answer still raises NotImplementedError. Finish it, and then run this cell again.")
     modules = re.findall(r"(?m)^\s*(?:from|import) +(\w+)", code)
-    if "get_ipython()" in code or any(Path(f"{name}.py").is_file() or any(Path(name).glob("*.py")) for name in modules):
+    in_files = any(Path(f"{name}.py").is_file() or any(Path(name).glob("*.py")) for name in modules)
+    if in_files or "get_ipython()" in code or "from dslab.programs " in code:
         raise Refusal("This cell can copy only an answer that is plain Python in this notebook, without files or `%`.")
     if _USES_DSLAB.search(frame):
         return {"answer.py": code}
-    helpers = []
+    helpers: list[str] = []
     for imported in re.finditer(r"(?m)^from (dslab\S*) import (\w+)", code):
         value = getattr(import_module(imported[1]), imported[2], None)
         if inspect.isfunction(value) or inspect.isclass(value):
             source = _extract(_statements(inspect.getsource(sys.modules[value.__module__])), {imported[2]})
             if not _USES_DSLAB.search(source):
-                helpers.append(source)
+                helpers.append(source.removeprefix(_FUTURE) if helpers else source)
                 code = code.replace(imported[0], f"from helpers import {imported[2]}")
     if used := _USES_DSLAB.search(code):
         raise Refusal(f"This program runs without dslab, so rewrite your answer not to need `{used[0].strip()}`.")
@@ -103,7 +117,7 @@ def _extract(statements: Sequence[Statement], wanted: set[str], whole: Sequence[
     wanted = wanted.union(*(statements[at].reads for at in whole))
     kept = [statements[at] for at in sorted({*_needed(statements, wanted), *whole})]
     used = wanted.union(*(statement.reads for statement in kept))
-    lines: list[str] = []
+    lines = [_FUTURE] if any(statement.text == _FUTURE for statement in statements) else []
     for statement in kept:
         node = ast.parse(statement.text).body[0]
         if isinstance(node, ast.Import | ast.ImportFrom):  # the set-up imports much that the answer does not use

@@ -327,6 +327,44 @@ Lab(cluster(Store, nodes=3, clients=2), until=900, picture="Lanes", title="Your 
     at(550, "request", client="c2", to="n2", command="k1"),
 ])
 
+# %% [markdown] name="quorum-take-away-task" tags=["explain"]
+# ### Run your store as real processes
+#
+# This step is optional and needs Linux or macOS, and a class in this notebook. Run the checks, and then the next cell.
+# It saves your class and a client as a program, and prints the command that starts it. Type `n0 k1=7`, kill n0 with
+# `kill -9` and its process id in another terminal, and then type `n1 k1`. The servers use free ports on this computer,
+# and their disks are deleted when you press Ctrl-C.
+
+# %% name="quorum-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away whole-quorum quorum/store.py
+"""Runs three servers as processes, and sends each command that you type to the server that you name.
+
+$ python store.py
+"""
+import contextlib
+import re
+import sys
+
+from dslab import start
+from dslab.lessons.whole_quorum import cluster
+
+from answer import Store
+
+USAGE = "Type n0 k1=7 to write, n1 k1 to read, or restart n0. Process ids:"
+
+with contextlib.suppress(KeyboardInterrupt), start(cluster(Store, nodes=3, clients=1)) as running:
+    servers = running.system.servers
+    print(USAGE, running.pids, flush=True)
+    for line in sys.stdin:
+        match line.split():
+            case ["restart", server] if server in servers:
+                running.restart(server)
+                print(running.pids, flush=True)
+            case [server, command] if server in servers and re.fullmatch(r"k\d+(=\d+)?", command):
+                print(running.request(command, to=server).result(10), flush=True)
+            case _:
+                print(USAGE, running.pids, flush=True)
+
 # %% [markdown] name="whole-quorum-programs" tags=["explain"]
 # ### A class in files
 #

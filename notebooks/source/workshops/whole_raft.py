@@ -463,6 +463,46 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 # %% name="build-own" tags=["play"] done=["answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
 Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 
+# %% [markdown] name="build-take-away-task" tags=["explain"]
+# ### Run your store as real processes
+#
+# This step is optional and needs Linux or macOS. Run the checks, and then the next cell. It saves your class and a
+# client as a program, and prints the command that starts it. Type `x=1`, kill the leader with `kill -9` and its process
+# id in another terminal, and then type `x`. The servers use free ports on this computer, and their disks are deleted
+# when you press Ctrl-C.
+
+# %% name="build-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away whole-raft raft/store.py
+"""Runs three Raft servers as processes, and sends them each command that you type.
+
+$ python store.py
+"""
+import contextlib
+import sys
+
+from dslab import start
+from dslab.lessons.whole_raft.cluster import cluster
+
+from answer import MyRaft
+
+with contextlib.suppress(KeyboardInterrupt), start(cluster(MyRaft, 3, clients=1)) as running:
+    servers = running.system.servers
+    print("Type x=1 to write, x to read, status, or restart n1. Process ids:", running.pids, flush=True)
+    for line in sys.stdin:
+        match line.split():
+            case ["restart", server] if server in servers:
+                running.restart(server)
+                reply = running.pids
+            case [] | ["status"]:
+                states = running.states()
+                reply = {server: (pid, states[server].role) for server, pid in running.pids.items() if server in servers}
+            case _:
+                try:
+                    reply = running.request(line.strip()).result(10)
+                except TimeoutError:
+                    reply = "No reply yet, so the client keeps trying. Is a majority running?"
+        print(reply, flush=True)
+
 # %% [markdown] name="written-rules" tags=["explain"]
 # ### Two written pages about the rules
 #

@@ -661,8 +661,9 @@ server.stop()
 # %% [markdown] name="many-take-away-task" tags=["explain"]
 # ### Take your server with you
 #
-# This step is optional. The next cell saves itself and your answer as a program that needs only Python, and prints the
-# commands that run it. Start the server and two clients, and type the same requests as before. Ctrl-C stops them.
+# This step is optional. Run the checks, and then the next cell. It saves itself and your answer as a program that needs
+# only Python, and prints the commands that run it. Start the server and two clients, and type the same requests as
+# before. Ctrl-C stops them.
 
 # %% name="many-take-away" tags=["explain", "skip-writes-files"]
 # %%take_away serve-clients counter/counter.py

@@ -119,6 +119,10 @@ compare_rules()
 #
 # The time after `inter` is the interval between health checks. It also serves as each check's timeout, unless a
 # `timeout check` line sets a different one. The number after `fall` specifies how many consecutive checks must fail.
+#
+# Our servers answer a health check at once, ahead of their queue. On many real servers the check waits in line, so with
+# times as short as these, HAProxy can mark a busy server down and overload the others. As in
+# [part 4.1](04-fault-tolerance.ipynb#dead-or-slow), a timeout cannot distinguish a slow server from a dead one.
 
 # %% name="balance-requests-exercise" tags=["exercise"] points=10 service="haproxy" learned="A load balancer needs a different remedy for a crashed, a paused, a draining and a slow server."
 configuration = """
@@ -449,6 +453,46 @@ dslab.judge_balancer("balance-requests", configuration, "slow", "s2")
 
 # %% name="balance-own" tags=["play"]
 try_out(configuration, pause="s2")
+
+# %% [markdown] name="balance-take-away-task" tags=["explain"]
+# ### Take your configuration with you
+#
+# This step is optional. Run the checks, and then the next cell. It saves your configuration and a small web server, and
+# prints the commands that start three servers and HAProxy. Reload `http://127.0.0.1:8000` in your browser to see which
+# server answers. Then stop one server with Ctrl-C and reload again. On Windows, HAProxy needs the Windows Subsystem for
+# Linux.
+
+# %% name="balance-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away balance-requests shop/server.py haproxy.cfg=configuration needs=haproxy
+"""One of the shop's web servers. HAProxy reads its addresses from variables, and -db keeps it in the foreground.
+
+$ python server.py 8001
+$ python server.py 8002
+$ python server.py 8003
+$ env SHOP=127.0.0.1:8000 S1=127.0.0.1:8001 S2=127.0.0.1:8002 S3=127.0.0.1:8003 haproxy -db -f haproxy.cfg
+"""
+import argparse
+
+import flask
+
+parser = argparse.ArgumentParser()
+parser.add_argument("port", type=int)
+parser.add_argument("--host", default="127.0.0.1")
+args = parser.parse_args()
+app = flask.Flask("shop")
+
+
+@app.get("/")
+def home():
+    return f"Served by port {args.port}"
+
+
+@app.get("/health")
+def health():
+    return "ok"
+
+
+app.run(args.host, args.port, threaded=False)  # one request at a time, so here a health check waits in line
 
 # %% [markdown] name="balance-summary" tags=["reflect"]
 # ### In short

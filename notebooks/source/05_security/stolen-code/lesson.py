@@ -130,6 +130,9 @@ oauth.show_attacks()
 # obtain new access tokens. **`logout`** invalidates it with `server.revoke(token)` and clears the session.
 #
 # Each check begins with an honest login, which must succeed.
+#
+# Our servers always send `iss` and a refresh token, but both are optional, and many real servers omit them. Without
+# `iss`, a shop that uses several servers needs a separate callback address for each.
 
 # %% name="protect-the-code-exercise" tags=["exercise"] points=10 service="browser" learned="A code must be bound to one login, one browser and one server."
 from secrets import token_urlsafe
@@ -495,6 +498,118 @@ print(stolen_code(sites).headline, "|", sites.mallory.text)
 print(forged_callback(sites).headline, "|", sites.ann.text)
 sites.log_in(sites.ann)
 print("Nobody attacks |", sites.ann.text)
+
+# %% [markdown] name="code-take-away-task" tags=["explain"]
+# ### Take your login with you
+#
+# This step is optional. Run the checks, and then the next cell. It saves a web application that uses your three
+# functions to log in at an OpenID Connect provider. Register it there with the callback address
+# `http://127.0.0.1:8080/callback`, and put the provider's address and your client id into the printed command. Then
+# open `http://127.0.0.1:8080`.
+#
+# To try it without an account, run `pip install oidc-provider-mock==0.3.4 "authlib<1.7"` in a new virtual environment,
+# because the course needs a newer Authlib. Start `oidc-provider-mock` there, and leave our command unchanged. That
+# provider accepts any secret and any user.
+
+# %% name="code-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away protect-the-code login/login.py
+"""A web application that logs in at one OpenID Connect provider. It needs flask, requests, authlib and joserfc.
+
+$ python login.py http://127.0.0.1:9400 prints --port 8080
+"""
+import argparse
+import getpass
+import secrets
+
+import flask
+import requests
+from authlib.integrations.requests_client import OAuth2Session, OAuthError
+from joserfc import jwk, jwt
+
+from answer import callback, login, logout
+
+parser = argparse.ArgumentParser()
+parser.add_argument("issuer", help="the provider's address")
+parser.add_argument("client_id")
+parser.add_argument("--port", type=int, default=8080)
+args = parser.parse_args()
+
+
+class Provider:
+    """The `server` that your functions receive."""
+
+    def __init__(self, issuer, secret):
+        self.issuer, self.secret = issuer, secret
+        self.metadata = requests.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", timeout=10).json()
+        if self.metadata["issuer"] != issuer:
+            parser.error(f"this provider calls itself {self.metadata['issuer']}")
+
+    def client(self):
+        return OAuth2Session(args.client_id, self.secret, scope="openid", default_timeout=10,
+                             redirect_uri=f"http://127.0.0.1:{args.port}/callback")
+
+    def login_address(self, state, challenge):
+        return self.client().create_authorization_url(self.metadata["authorization_endpoint"], state,
+                                                      code_challenge=challenge, code_challenge_method="S256")[0]
+
+    def get_tokens(self, code, verifier):
+        try:
+            return self.client().fetch_token(self.metadata["token_endpoint"], code=code, code_verifier=verifier)
+        except OAuthError:
+            return None
+
+    def revoke(self, token):
+        if token and "revocation_endpoint" in self.metadata:
+            self.client().revoke_token(self.metadata["revocation_endpoint"], token)
+
+    def user_of(self, id_token):
+        keys = jwk.KeySet.import_key_set(requests.get(self.metadata["jwks_uri"], timeout=10).json())
+        claims = jwt.decode(id_token, keys, algorithms=["RS256", "ES256"]).claims
+        jwt.JWTClaimsRegistry(leeway=60, exp={"essential": True}, iss={"essential": True, "value": self.issuer},
+                              aud={"essential": True, "value": args.client_id}).validate(claims)
+        return claims["sub"]
+
+
+server, sessions = Provider(args.issuer, getpass.getpass("Client secret: ")), {}
+app = flask.Flask("prints")
+app.config.update(SECRET_KEY=secrets.token_urlsafe(), SESSION_COOKIE_NAME="prints", SESSION_COOKIE_SAMESITE="Lax")
+
+
+def session():
+    """Returns this browser's session. The cookie holds only its id, because a browser can read its cookies."""
+    return sessions.setdefault(flask.session.setdefault("id", secrets.token_urlsafe()), {})
+
+
+@app.get("/")
+def home():
+    page = '{{ user }} is logged in. <a href="/login">Log in</a> <form method="post"><button>Log out</button></form>'
+    return flask.render_template_string(page, user=session().get("user", "Nobody"))
+
+
+@app.get("/login")
+def begin():
+    return flask.redirect(login(session(), server))
+
+
+@app.get("/callback")
+def finish():
+    query = flask.request.args.to_dict()
+    if not server.metadata.get("authorization_response_iss_parameter_supported"):
+        query.setdefault("iss", server.issuer)  # safe only because this address serves a single provider
+    if not (tokens := callback(session(), server, query)):
+        return "The login was refused.", 400
+    session().update(user=server.user_of(tokens["id_token"]), tokens={"refresh_token": None, **tokens})
+    return flask.redirect("/")
+
+
+@app.post("/")
+def leave():
+    if "tokens" in session():
+        logout(session(), server)
+    return flask.redirect("/")
+
+
+app.run("127.0.0.1", args.port)
 
 # %% [markdown] name="code-summary" tags=["reflect"]
 # ### In short

@@ -205,6 +205,7 @@ show_token(visits.VISITORS, bank.BANK.using(check_token))
 
 # %% name="token-library" tags=["explain"]
 warnings.filterwarnings("ignore", "EdDSA is deprecated")  # the algorithm is sound, but has a new name
+# The lab's clock stands still. Elsewhere, leave `now` out: with a fixed time, tokens would never expire.
 demands = jwt.JWTClaimsRegistry(now=bank.NOW, exp={"essential": True},  # essential: must not be missing
                                 iss={"essential": True, "value": "login"},
                                 aud={"essential": True, "value": "photos"})
