@@ -109,6 +109,7 @@ def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, mi
             fault = str(error), 'Does it return a key and a list of keys, as in `return "old", ["old"]`?'
         if fault:
             raise wrong_answer(name, f"`cache` is {cache}, and `lifetime` is {lifetime}.", f"  {fault[0]}",
+                               observed=fault[0],
                                question=fault[1])
     show_outcome(name, f"{name}: right. The old key was retired in time, and no user was rejected.")
 
