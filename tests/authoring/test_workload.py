@@ -68,7 +68,7 @@ def folder(tmp_path):
     for name in ("acorn", "bark", "cone", "drill", "elm"):
         write(tmp_path, f"workshops/{name}.py", f'# %% [markdown] name="{name}-title"\n# # {name}\n')
     (tmp_path / "README.md").write_text(
-        "<!-- generated: topics -->\n<!-- end -->\n<!-- generated: hours -->\n<!-- end -->\n", "utf-8"
+        "".join(f"<!-- generated: {name} -->\n<!-- end -->\n" for name in ("topics", "weeks", "hours")), "utf-8"
     )
     return tmp_path
 
@@ -81,6 +81,16 @@ def minutes(folder):
 def page(folder):
     renew_files(folder)
     return (folder / "README.md").read_text("utf-8")
+
+
+def hours_by_week(text):
+    table = text[text.index("| week |") :].partition("\n\n")[0]
+    heading, _, *rows = ([cell.strip() for cell in line.split("|")] for line in table.splitlines())
+    return [int(row[heading.index("estimated hours")]) for row in rows]
+
+
+def total_hours(text):
+    return int(re.search(r"\*\*total\*\* \|  \| \*\*(\d+)", text)[1])
 
 
 def test_only_expected_work_is_marked_and_counted(folder):
@@ -120,6 +130,32 @@ def test_old_hours_are_mentioned_until_the_next_build(folder, file, old, new):
 def test_fixed_hours_replace_the_counts(folder):
     edit(folder, "course.toml", "lectures = 1", "lectures = 0\nlesson = 2\nnotes = 3\nbuild = 4")
     assert minutes(folder) == (0, 120, 180, 0, 60) and "**10**" in page(folder)
+
+
+@pytest.mark.parametrize(
+    ("weeks", "hours"),
+    [
+        ([["elm", "cone"], [], ["08-design-project"], ["10-final"]], [6 + 12, 0, 24 + 4, 4]),
+        ([["elm"], ["elm", "cone"], ["08-design-project"], ["08-design-project", "10-final"]], [6 + 3, 9, 16, 16]),
+        ([["10-final"], ["elm"], ["bark"], ["08-design-project"]], [6 + 8, 12, 0, 24]),  # cone is in no week
+        ([[], [], [], []], [6 + 6, 6, 6 + 4, 6 + 4 + 12]),
+    ],
+)
+def test_longer_work_is_divided_among_its_weeks(folder, weeks, hours):
+    """The part takes 6 hours, the build's two workshops 6 each, the project 24 and the final 8."""
+    text = COURSE.partition("[[week]]")[0].replace('["elm"]', '["elm", "cone"]')
+    text += "[hours]\nlectures = 0\nlesson = 2\nnotes = 3\nbuild = 12\nproject = 24\nfinal = 8\n"
+    for name in ("08-design-project", "10-final"):
+        write(folder, f"{name.replace('-', '_')}.py", f'# %% [markdown] name="title-{name}"\n# # {name}\n')
+        text += f'[[section]]\nname = "{name}"\n'
+    write(folder, "course.toml", text + "".join(f"[[week]]\nnotebooks = {names}\n" for names in weeks))
+    assert hours_by_week(page(folder)) == hours and total_hours(page(folder)) == 50
+
+
+def test_rounded_weeks_add_up_to_the_total(folder):
+    edit(folder, "course.toml", "[hours]\nlectures = 1", "[[week]]\n" * 8 + "[hours]\nlectures = 0.4")
+    hours = hours_by_week(page(folder))
+    assert sum(hours) == total_hours(page(folder)) and set(hours[2:]) == {0, 1}
 
 
 @pytest.mark.parametrize(

@@ -70,7 +70,7 @@ def test_the_shipped_course_has_a_quiz_after_both_builds():
     contents = read_contents()
     weeks = {piece["name"]: piece["week"] for piece in contents.schedule["work"]}
     assert weeks["Quiz"] > max(weeks["A store on Raft"], weeks["A quorum store"])
-    assert "**Quiz: 10 %** of your mark, in week 10\n" in front_page(contents, {}, package=True)
+    assert "**Quiz: 10 %** of your mark, in week 12\n" in front_page(contents, {}, package=True)
     assert (_unscaled_share(read_course(), "builds"), _unscaled_share(read_course(), "quiz")) == (15, 10)
 
 

@@ -15,10 +15,11 @@ from dslab.authoring.generated import renew_files
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.schedule import Schedule, schedule_warnings
-from dslab.authoring.tables import teaching_page_of
+from dslab.authoring.tables import _Page, teaching_page_of
 from dslab.authoring.weights import rescale
 from dslab.semester.cli import main
 from dslab.semester.new_file import new_file
+from tests.authoring.test_workload import hours_by_week, total_hours
 
 pytestmark = pytest.mark.slow
 SMALL = """workshops = ["build-raft", "your-store"]
@@ -114,11 +115,21 @@ def test_another_shipped_course_lacks_no_prerequisite(notebooks, name):
     assert [warning for warning in warnings_of(course) if " needs " in warning] == []
 
 
+@pytest.mark.parametrize("name", ["course", "courses/ten-weeks", "courses/six-weeks", "courses/algorithms"])
+def test_no_week_of_a_shipped_course_takes_more_than_16_hours(notebooks, name):
+    course = choose(notebooks, (NOTEBOOKS / "source" / f"{name}.toml").read_text("utf-8"))
+    renew_files(notebooks)
+    assert max(_Page(Schedule(course)).weekly_hours()) <= 16 and schedule_warnings(course) == []
+    page = teaching_page_of(notebooks)
+    assert sum(hours_by_week(page)) == total_hours(page)
+
+
 def test_the_course_on_algorithms_makes_room_for_its_four_parts(notebooks):
     schedule = Schedule(read_course(notebooks, notebooks / "source" / "courses" / "algorithms.toml"))
     required = {part.number for part in schedule.required}
     assert {"1.8", "2.6", "2.7", "4.7"} <= required and len(required) == 36 and len(schedule.weeks) == 14
-    assert max(len(required.intersection(week.parts)) for week in schedule.weeks) == 3
+    decks = [len(required.intersection(week.parts)) for week in schedule.weeks]
+    assert decks.pop(1) == 4 and max(decks) == 3  # as the page on teaching says
     assert ("5.4" in required) == ("5.5" in required)  # the login of 5.4 alone is unsafe
 
 
