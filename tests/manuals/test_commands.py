@@ -24,6 +24,7 @@ from dslab.authoring.source import read_source
 from dslab.commands.main import HANDED_OVER, main
 from dslab.exams.folder import Folder
 from dslab.exams.templates import templates_of
+from dslab.exams.written_sources import reserved_problems
 from dslab.project.markings import MARKINGS, THIRD
 from tests.authoring import test_readme as authors_page
 from tests.builds import raft_answers
@@ -223,13 +224,13 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     classes.hand_in("QUORUM", {"b": classes.STORE})
     dslab("exam quiz --students CLASS.csv --hand-ins RAFT QUORUM --out QUIZ")
     keys = [row[-1] for row in csv.reader(Path("QUIZ/keys/keys.csv").read_text("utf-8").splitlines()[1:])]
-    write("ANSWERS.csv", f"student,Q4a,Q4b,Q4c,Q5a,Q5b,Q5c\nb,{','.join(keys)}\n")
+    parts = [f"Q{number}{letter}" for number in range(1, 6) for letter in "abc"]
+    write("ANSWERS.csv", f"student,{','.join(parts)}\nb,{','.join(keys)}\n")
     dslab("grade ANSWERS.csv --assignment QUIZ --out REPORTS")
     said = "".join(capsys.readouterr())
-    assert "b: 12 of 30" in said
-    for line in ("b: no full sheet on whole-raft (0 of 3 questions)",
-                 "Marks are provisional for anyone who did not get a full sheet: b."):
-        assert line in said and line in PAGES["dslab/docs/exams.md"]
+    assert "b: 30 of 30" in said and "provisional" not in said
+    line = "b: 3 of 3 questions on whole-raft are on the spare server."
+    assert line in said and line in PAGES["dslab/docs/exams.md"]
 
 
 @pytest.mark.slow
@@ -340,6 +341,28 @@ def test_projects_from_the_hand_in_to_the_gradebook(short_search):
     dslab("gradebook REPORTS EXPORTED.csv --column Project --out FILLED.csv --marks REPORTS/by-hand.csv")
     (team,) = csv.DictReader(Path("REPORTS/safety.csv").read_text("utf-8-sig").splitlines())
     assert len(rows) == 8 and filled("Project") == [float(team["automatic_points"]) + len(rows)]
+
+    (points,) = filled("Project")
+    write("class.csv", "Student,SIS Login ID,Project\nAnna Ek,anna,\nBen Ox,ben,\n")
+    write("semester.toml", *blocks(PAGES["dslab/docs/project.md"], "toml"))
+    assert exit_status(["gradebook", "REPORTS", "class.csv", "--column", "Project", "--out", "FILLED.csv"]) == 0
+    assert filled("Project") == [points + 5, points]
+    assert exit_status(["semester", "semester.toml", "--out", "MARKS"]) == 0
+    marks = csv.DictReader(Path("MARKS/marks.csv").read_text("utf-8-sig").splitlines())
+    assert {row["login"]: float(row["total"]) for row in marks} == {"anna": points + 5, "ben": points}
+
+
+@pytest.mark.slow
+def test_a_final_asks_about_the_project_only_on_request():
+    problem = "notebooks/source/08_design_problem.md"
+    write(problem, (ROOT / problem).read_text("utf-8"))
+    write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
+    dslab("exam final --students CLASS.csv --written --problems notebooks/source/08_design_problem.md --out FINAL")
+    (own,) = (problem for problem in Folder(Path("FINAL")).written if problem["title"] == "Your own design")
+    assert (own["points"], own["minutes"], own["outcomes"]) == (15, 15, [7])
+    exam = Path("FINAL/notebooks/anna.ipynb").read_text("utf-8")
+    assert "Name your service" in exam and "no single right answer" not in exam
+    assert all(problem["title"] != own["title"] for problem in reserved_problems(range(11)).values())
 
 
 @pytest.mark.slow
