@@ -76,7 +76,7 @@ def first_breach(
 ) -> str:
     """Returns a message about the first action that is not allowed, or "" if there is none. None allows anything."""
     for position, action in enumerate(actions):
-        refusal = f"`{call(action)}` is not allowed, because this exercise"
+        refusal = f"`{call(action)}` is not allowed, because this task"
         faults = faults_of(action, [*given, *actions[:position]], system)
         if allowed is not None and (forbidden := faults.difference(allowed)):
             return f"{refusal} rules out {_in_words(forbidden)}. It allows {_in_words(allowed) or 'no faults'}."
