@@ -29,8 +29,11 @@ def point_at(recording: Recording, steps: Sequence[Step], observations: Sequence
     quotations = []
     for step in steps:
         shown = latest.get((step.file, step.line))
-        quotations.append(Quotation(place_of(step.file, exercise) or "", step.line, step.source,
-                                    tuple(_values(shown)) if shown else ()))
+        quotations.append(
+            Quotation(
+                place_of(step.file, exercise) or "", step.line, step.source, tuple(_values(shown)) if shown else ()
+            )
+        )
     cause = occasion(recording.trace, event)
     if any(cause in sentence for sentence in observations):
         sentences = [*observations, "The values are from that step."]
@@ -61,4 +64,4 @@ def _values(step: Step) -> Iterator[str]:
     if step.returned and step.source.startswith("return "):
         effects.append(f"returns {step.returned}")
     for text in [*facts[:MOST_FACTS], *effects[:MOST_FACTS]]:
-        yield text if len(text) <= VALUE_WIDTH else f"{text[:VALUE_WIDTH - 1]}…"
+        yield text if len(text) <= VALUE_WIDTH else f"{text[: VALUE_WIDTH - 1]}…"

@@ -41,7 +41,8 @@ class _Output(Printed):
 class _Replay(Simulation):
     """Traces the events from `first` to before `end`, and keeps those from `oldest` on."""
 
-    def __init__(self, system: System, trace: Trace, previous: Recording | None, focus: int, endless: bool) -> None:
+    def __init__(self, system: System, trace: Trace, previous: Recording | None, focus: int, endless: bool,
+                 window: int) -> None:
         self.tracer: Tracer | None = None
         super().__init__(system, trace.seed, trace.schedule, budget=max(BUDGET, 2 * len(trace)))
         assert self.recorder
@@ -53,8 +54,8 @@ class _Replay(Simulation):
         self.unsent: dict[tuple[str, str], deque[tuple[Step, Send]]] = defaultdict(deque)
         self.matched = self.size = 0
         self.focus, self.endless = focus, len(trace) - 1 if endless else None
-        self.oldest = self.first = max(0, min(len(trace) - MOST_EVENTS, focus - MOST_EVENTS // 2))
-        self.end = min(len(trace), self.first + MOST_EVENTS)
+        self.oldest = self.first = max(0, min(len(trace) - window, focus - window // 2))
+        self.end = min(len(trace), self.first + window)
         if not previous or previous._code.system is not system or not self._take_over(previous, trace):
             self.sources = Sources(system)      # only now, since a simulation compiles the user's functions again
 
@@ -185,20 +186,22 @@ def _common_events(old: Trace, new: Trace) -> int:
 
 
 def replay(system: System, trace: Trace, *, error: DslabError | None = None, previous: Recording | None = None,
-           event: int | None = None) -> Recording:
+           event: int | None = None, window: int | None = None) -> Recording:
     """Records each statement that the nodes ran in a known run.
 
     Args:
         error: what ended that run. With it, an endless loop need not be waited for again.
         previous: a recording of this system. It hands over what both runs have in common; do not use it again.
         event: of a long run, the part around this event is kept, and not the end.
+        window: the most events to trace, if fewer than usual will do.
 
     Raises:
         DeterminismError: the system does something else this time.
     """
     endless = isinstance(error, BudgetError) and isinstance(error.__context__, HandlerTimeout)
     focus, outer, raised = len(trace) - 1 if event is None else event, sys.gettrace(), None
-    with uncollected(), _Replay(system, trace, previous, focus, endless) as run, captured(run.output):
+    window = window or MOST_EVENTS
+    with uncollected(), _Replay(system, trace, previous, focus, endless, window) as run, captured(run.output):
         sys.settrace(None)      # in this frame, since coverage.py counts calls and returns
         try:
             run.run(trace.until_us / 1000, lambda _: len(run.log.events) >= run.end)
@@ -217,7 +220,8 @@ def replay(system: System, trace: Trace, *, error: DslabError | None = None, pre
                          run.executions, run.senders, error)
 
 
-def record(system: System, *, seed: int, schedule: Any = (), until: float = 10_000, budget: int = BUDGET) -> Recording:
+def record(system: System, *, seed: int, schedule: Any = (), until: float = 10_000, budget: int = BUDGET,
+           window: int | None = None) -> Recording:
     """Runs a system as `simulate` does, and keeps each statement that its nodes ran. An error is kept, not raised.
 
     Example:
@@ -231,4 +235,4 @@ def record(system: System, *, seed: int, schedule: Any = (), until: float = 10_0
             simulation.run(until)
         except DslabError as failure:
             error = failure
-    return replay(system, simulation.trace(), error=error)
+    return replay(system, simulation.trace(), error=error, window=window)

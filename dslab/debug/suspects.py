@@ -1,7 +1,8 @@
 """Suggests where to look first in a failed run: an event, and up to three of the student's functions.
 
 Each kind of evidence spreads its weight over some statements, and the functions that collect most are named.
-`python -m tests.builds.fault_ranks` measures how often the faulty one is among them.
+`python -m tests.builds.fault_ranks` measures how often the faulty one is among them,
+and `tests/benchmarks/pointing.py` how often the quoted lines are right.
 """
 
 from __future__ import annotations
@@ -36,12 +37,14 @@ from .symptoms import (
     error_symptoms,
     novel_symptoms,
     safety_symptoms,
+    sending,
     stall_symptoms,
     steps_in,
 )
 
 MOST_SUSPECTS, MOST_LINES, MOST_ANOMALIES = 3, 3, 2
 MOST_EVENTS = 100_000       # that a hint waits for, if an answer spins
+WINDOW = 4_000              # events that it traces, since a storm only repeats itself
 DECAY, CLOSE, NEGLIGIBLE = 0.4, 0.02, 0.0001        # of a step's relevance, which is 1 at the first symptom
 CONTRAST = 1.4      # so that many remote lines do not outweigh a close one
 NEIGHBOUR = 0.8     # the part of a line's weight that counts for the lines beside it
@@ -104,10 +107,11 @@ def find_hint(system: System, case: Case, *, event: int | None = None, stalled: 
               ignored: tuple[type[Exception], ...] = (Exception,)) -> Hint | None:
     """Replays a failed run for `hint_in`. It gives None if that fails, because no verdict may be lost over a hint."""
     with suppress(*ignored):        # an error brings its own run, so that an endless loop is not waited for again
-        recording = (replay(system, error.trace, error=error) if error else
-                     record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget))
+        recording = (replay(system, error.trace, error=error, window=WINDOW) if error else
+                     record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget,
+                            window=WINDOW))
         if event is not None and event < recording.events.start:       # of a long run, only the end is kept
-            recording = replay(system, recording.trace, error=recording.error, event=event)
+            recording = replay(system, recording.trace, error=recording.error, event=event, window=WINDOW)
         return hint_in(recording, event=event, stalled=stalled, monitor=monitor, is_students=is_students,
                        divergence=divergence, exercise=exercise)
     return None
@@ -167,6 +171,8 @@ def _symptoms(recording: Recording, event: int | None, stalled: bool, monitor: M
     with suppress(Exception):       # a faulty node may show any state, and the general symptoms still apply
         if monitor and (found := monitor(recording, event)):
             return found
+    if is_storm and event is None and trace.events[-1].kind == "timer":
+        return sending(recording, recording.steps[-1].event) + stall_symptoms(recording)
     return stall_symptoms(recording) if event is None else safety_symptoms(recording, event)
 
 

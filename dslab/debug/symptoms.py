@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
@@ -125,6 +126,20 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
             return [Symptom(sender.event, steps=[sender])]
         cause = happened.cause
     return [Symptom(max((number for number in recording.executions if number <= event), default=event))]
+
+
+def judged_symptoms(is_wrong_by: Callable[[float], bool], recording: Recording, _: int | None) -> list[Symptom]:
+    """A monitor for a judge that names no event. It bisects for the first step after which the judge says the same.
+
+    Args:
+        is_wrong_by: whether the judge finds the same fault in the run if that ends at this time, in ms.
+    """
+    times = {recording.trace.events[step.event].time_us / 1000: step.event for step in recording.steps
+             if course_module(step.file) is None}
+    # The judge may notice a step only when its message arrives, so each run lasts until just before the next step.
+    ends = [ms - 0.001 for ms in list(times)[1:]]
+    event = list(times.values())[bisect_left(ends, True, key=is_wrong_by)]
+    return [Symptom(event), *novel_symptoms(recording)]
 
 
 def novel_symptoms(recording: Recording) -> list[Symptom]:

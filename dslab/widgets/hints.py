@@ -64,6 +64,8 @@ def _from_run(failed: CheckFailed) -> Pointer | None:
     if failed.verdict:
         stalled = failed.verdict.kind != "always"
         clues = {"stalled": stalled, "event": None if stalled else failed.verdict.event, **clues}
+    if failed.retry and (judged := failed.retry.first.recorded):  # do not follow a storm much further than the judge
+        clues["budget"] = len(judged) + 1_000
     from dslab.debug.suspects import find_hint
 
     if hint := find_hint(**clues, exercise=failed.name, ignored=IGNORED):

@@ -247,8 +247,7 @@ def _measure(name: str, answer: Any, target: Target, printed: Printed, step: str
                               start=case.schedule[:2][-1]["at"] if case.schedule else 0)
         failed.expected, failed.setting = allowed, target.story
         failed.details = [("Most sent", details)] if details else []
-        if not disturbance:
-            failed.observed = f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}."
+        failed.observed = disturbance or (f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}.")
         from .monitors import FOR_TARGETS
 
         failed.clues = {"monitor": FOR_TARGETS[target.kind], "stalled": True}
