@@ -3,7 +3,7 @@
 import pytest
 
 import dslab
-from dslab.lessons.kafka import waiting, words
+from dslab.lessons.kafka import life, waiting, words
 from dslab.lessons.kafka.life import Crash
 from tests.lessons.kafka.applications import answers
 from tests.lessons.lab_answers import complaint, edited
@@ -69,11 +69,52 @@ def test_a_design_gets_its_verdict(design, brokers, monkeypatch):
     if brokers == "stand-in":
         monkeypatch.setenv("DSLAB_KAFKA", "none")
     monkeypatch.setattr(words, "_SLOW", Crash("before"))  # none of these has a timer to wait for
-    if design == "restores-to-the-end-offset":
-        monkeypatch.setattr(waiting, "PATIENCE", 6)
     (judge, function, text), changes, trial, phrase = DESIGNS[design]
     said = complaint(judge, edited(text, changes), function, trial)
     assert phrase in said and bool(said) == bool(phrase), said
+
+
+LEAVES_A_MEMBER = """totals, old = {}, Consumer({**cluster, "group.id": "counter"})
+    old.subscribe(["counts"], on_revoke=lambda *_: None)
+    old.poll(1.0)"""
+HANGS = {
+    "does not exist": {'["lines"]': '["line"]', "raise KafkaException(record.error())": "continue"},
+    "No client has reached a broker": {'{"bootstrap.servers": kafka.bootstrap}': "{}"},
+    "marker occupies an offset": {READ_ALL: READ_TO_THE_END},
+    "in the same group": {READ_ALL: LEAVES_A_MEMBER},
+}
+NEEDS_BROKERS = "in the same group"  # the stand-in takes a whole session timeout to admit a second member
+
+
+@pytest.mark.parametrize(
+    "cause",
+    [pytest.param(cause, marks=pytest.mark.needs("kafka")) if cause == NEEDS_BROKERS else cause for cause in HANGS],
+)
+def test_a_hang_with_a_known_cause_is_cut_short_and_not_repeated(cause, monkeypatch):
+    if cause != NEEDS_BROKERS:
+        monkeypatch.setenv("DSLAB_KAFKA", "none")
+    monkeypatch.setattr(waiting, "STUCK", 2)
+    said = complaint(dslab.judge_stream, edited(WORDS[2], HANGS[cause]), "count_words", "plain")
+    assert cause in said and "no progress for 2 seconds" in said and "restarted" not in said, said
+
+
+def test_a_slow_answer_that_reads_its_input_is_not_blamed_for_a_missing_topic(monkeypatch):
+    monkeypatch.setenv("DSLAB_KAFKA", "none")
+    monkeypatch.setattr(waiting, "STUCK", 2)
+    changes = {
+        "    while True:": "    reader.list_topics('optional')\n    while True:",
+        "writer.begin_transaction()": "writer.begin_transaction(); __import__('time').sleep(1)",
+    }
+    assert not complaint(dslab.judge_stream, edited(WORDS[2], changes), "count_words", "plain")
+
+
+def test_the_grader_waits_for_an_answer_that_sleeps_before_it_connects(monkeypatch):
+    monkeypatch.setenv("DSLAB_KAFKA", "none")
+    monkeypatch.setattr(waiting, "STUCK", 0.2)
+    sleeps = edited(WORDS[2], {"    writer = ": "    __import__('time').sleep(1)\n    writer = "})
+    assert "no progress" in complaint(dslab.judge_stream, sleeps, "count_words", "plain")
+    monkeypatch.setattr(life, "is_grading", lambda: True)
+    assert not complaint(dslab.judge_stream, sleeps, "count_words", "plain")
 
 
 @pytest.mark.parametrize("rule", ["order", "customer"])
