@@ -424,6 +424,71 @@ dslab.judge_lock_service("zk-lock-service", lock_service, "pause", clients=4)
 chart = play_with(lock_service)
 chart
 
+# %% [markdown] name="ensemble-take-away-task" tags=["explain"]
+# ### Take your lock with you
+#
+# This step is optional. The next cell saves itself and your answer as a program that does not need the course. Start it
+# in two terminals, type a sentence into each, and stop one with Ctrl-C. If you have no ZooKeeper of your own, run this
+# code in another cell and use the addresses that it shows:
+#
+# ```python
+# from dslab.services.zookeeper import zookeeper
+#
+# with zookeeper(3) as ensemble:
+#     input(f"ZooKeeper is at {ensemble.hosts}. Press Enter to stop it.")
+# ```
+#
+# A new ensemble starts with low fencing tokens again, so delete the program's `jobs.db` whenever you start one.
+
+# %% name="ensemble-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away zk-lock-service lock/member.py server=ZooKeeper
+"""Lists the live members. For each sentence that you type, it takes the lock and writes the words to jobs.db.
+
+$ python member.py 127.0.0.1:2181
+"""
+import argparse
+import secrets
+import sqlite3
+import sys
+import time
+from types import SimpleNamespace
+
+from kazoo.client import KazooClient, KazooState
+
+from answer import lock_service
+
+parser = argparse.ArgumentParser()
+parser.add_argument("hosts", help="HOST:PORT, or several of these separated by commas")
+zk = KazooClient(parser.parse_args().hosts, command_retry={"max_tries": -1})  # by default, `retry` soon gives up
+name = secrets.token_hex(4)
+database = sqlite3.connect("jobs.db", isolation_level=None)
+database.execute("CREATE TABLE IF NOT EXISTS lines (line TEXT, token INTEGER)")
+
+def write(line, token):  # a single statement compares the token and writes, so nobody can get in between
+    fenced = "INSERT INTO lines SELECT :line, :token WHERE NOT EXISTS (SELECT * FROM lines WHERE token > :token)"
+    stored = database.execute(fenced, {"line": line, "token": token}).rowcount == 1
+    print(f"{'Wrote' if stored else 'Rejected'} {line!r} with token {token}", flush=True)
+    time.sleep(1)  # gives you time to interfere
+    return stored
+
+def join(state):  # a new session needs a new node, and a listener must not block
+    if state == KazooState.CONNECTED:
+        zk.create_async(f"/members/{name}", ephemeral=True, makepath=True)
+
+zk.add_listener(join)
+zk.start()
+try:
+    zk.ensure_path("/line")
+    zk.ensure_path("/members")
+    zk.ChildrenWatch("/members", lambda names: print(f"I am {name}. Members:", *sorted(names), flush=True))
+    for sentence in sys.stdin:
+        lock_service(zk, SimpleNamespace(name=name, lines=sentence.split(), write=write))
+except KeyboardInterrupt:
+    pass
+finally:
+    zk.stop()  # ends the session, so our nodes vanish at once
+    zk.close()
+
 # %% [markdown] name="ensemble-summary" tags=["reflect"]
 # ### In short
 #

@@ -164,7 +164,8 @@ show_on_brokers(crash_in_a_transaction)
 # `kafka.Consumer` fill this in for you. Like `create_topic` and `read_all`, they are helpers provided by this lab.
 #
 # The check modifies `poll` and `consume` so that they ignore their timeout and come back empty only when everything has
-# been read. You may return at that point, but real programs must keep polling. The check never creates "counts" for
+# been read. You may return at that point, but real programs must keep polling. Outside the check, `None` only means
+# a timeout, so the program after this exercise shows how to find a topic's end. The check never creates "counts" for
 # you, and it refuses requests such as deleting a topic.
 #
 # | call or setting | meaning |
@@ -526,20 +527,6 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 # restart and blocks its partition. To avoid this, catch the error and write the message to a separate
 # *dead-letter topic*. Commit only once that write has been acknowledged.
 #
-# This program runs three brokers for the duration of its `with` block:
-#
-# ```python
-# from confluent_kafka import Producer
-# from dslab.services.kafka import kafka
-#
-# with kafka(3) as cluster:
-#     cluster.create_topic("orders")
-#     producer = Producer({"bootstrap.servers": cluster.bootstrap})
-#     producer.produce("orders", key="ann", value="tea")
-#     producer.flush()
-#     producer.close()
-# ```
-#
 # ### Repeat it for real
 #
 # This cell repeats your faults from "Break it" on real brokers. Either value of `acks` works, but our brokers always
@@ -547,6 +534,99 @@ dslab.judge_stream("survive-a-broker", count_words, "both", seed=11, then=[
 
 # %% name="broker-real" tags=["play"]
 repeat_for_real(model)
+
+# %% [markdown] name="broker-take-away-task" tags=["explain"]
+# ### Take your application with you
+#
+# This step is optional. The next cell saves itself and your answer as a program that does not need the course. Start
+# `count`, type some lines into `send`, and run `show`. Then stop `count` with Ctrl-C and repeat these steps. If you
+# have no broker of your own, run this code in another cell and use the addresses that it shows:
+#
+# ```python
+# from dslab.services.kafka import kafka
+#
+# with kafka() as cluster:
+#     input(f"Kafka is at {cluster.bootstrap}. Press Enter to stop it.")
+# ```
+#
+# Below, `read_all` sets `"enable.partition.eof"`, so the real `poll` reports each partition's end as a special error.
+
+# %% name="broker-take-away" tags=["explain", "skip-writes-files"]
+# %%take_away survive-a-broker words/words.py server=Kafka
+"""Counts the words in the "lines" topic, sends it each line that you type, or shows the counts.
+
+$ python words.py count 127.0.0.1:9092
+$ python words.py send 127.0.0.1:9092
+$ python words.py show 127.0.0.1:9092
+"""
+import argparse
+import contextlib
+import sys
+from types import SimpleNamespace
+
+import confluent_kafka
+from confluent_kafka import OFFSET_BEGINNING, KafkaError, KafkaException, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
+
+parser = argparse.ArgumentParser()
+parser.add_argument("role", choices=["count", "send", "show"])
+parser.add_argument("brokers", help="HOST:PORT, or several of these separated by commas")
+args = parser.parse_args()
+cluster, shutdown = {"bootstrap.servers": args.brokers}, contextlib.ExitStack()
+
+class Consumer(confluent_kafka.Consumer):
+    def __init__(self, settings):
+        super().__init__(cluster | settings)
+        shutdown.callback(self.close)  # leaves the group, so that the next run need not wait 45 seconds
+
+class Producer(confluent_kafka.Producer):
+    def __init__(self, settings):
+        super().__init__(cluster | settings)
+
+def create_topic(topic, replication_factor=1, settings=None):
+    admin = AdminClient(cluster)
+    metadata = admin.list_topics(timeout=30)
+    if topic in metadata.topics:
+        return
+    replicas = min(replication_factor, len(metadata.brokers))  # a laptop may have only one broker
+    try:
+        admin.create_topics([NewTopic(topic, 1, replicas, config=settings or {})])[topic].result()
+    except KafkaException as error:
+        if error.args[0].code() != KafkaError.TOPIC_ALREADY_EXISTS:  # another client may have been quicker
+            raise
+
+def read_all(topic, settings=None):
+    reading = {"group.id": "read-all", "enable.auto.commit": False, "enable.partition.eof": True}
+    with Consumer(reading | (settings or {})) as reader:
+        messages, unread = [], set(reader.list_topics(topic, timeout=30).topics[topic].partitions)
+        reader.assign([TopicPartition(topic, number, OFFSET_BEGINNING) for number in unread])
+        while unread:
+            if (message := reader.poll(1.0)) is None:  # a timeout, not the end
+                continue
+            if not message.error():
+                messages.append(message)
+            elif message.error().code() == KafkaError._PARTITION_EOF:
+                unread.discard(message.partition())
+            else:
+                raise KafkaException(message.error())
+    return messages
+
+confluent_kafka.Consumer = Consumer  # your answer imports this class, so its consumers are closed too
+from answer import count_words
+
+with shutdown, contextlib.suppress(KeyboardInterrupt):
+    create_topic("lines", replication_factor=3)
+    if args.role == "count":
+        helpers = {"bootstrap": args.brokers, "Producer": Producer, "create_topic": create_topic, "read_all": read_all}
+        count_words(SimpleNamespace(**vars(confluent_kafka) | helpers))
+        sys.exit("count_words has returned, so lines may be left uncounted. Keep polling when `poll` returns None.")
+    elif args.role == "send":
+        producer = Producer({"enable.idempotence": True})
+        for line in sys.stdin:
+            producer.produce("lines", line.strip(), on_delivery=lambda error, _: print(error or "acknowledged"))
+            producer.flush()
+    else:
+        print({message.key().decode(): int(message.value()) for message in read_all("counts")})
 
 # %% [markdown] name="broker-summary" tags=["reflect"]
 # ### In short

@@ -229,8 +229,10 @@ show_on_brokers(slow_reply, idempotence=False)
 # - In `db`, each name is a `str` and each value is an integer. You may add entries of your own.
 #
 # The check modifies `poll` and `consume` so that they ignore their timeout and come back empty only when everything has
-# been read. You may return at that point, but real programs must keep polling. In the check, it is also not an error to
-# call `commit` with nothing new to commit, and a `commit()` without a message or offsets always waits.
+# been read. You may return at that point, but real programs must keep polling. By default, a broker makes a new group
+# wait three seconds, so a loop that stops at the first `None` from `poll(1.0)` would count nothing. In the check, it is
+# also not an error to call `commit` with nothing new to commit, and a `commit()` without a message or offsets always
+# waits.
 #
 # | call | what it does |
 # |---|---|
