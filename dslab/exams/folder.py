@@ -340,7 +340,7 @@ class Folder:
 
     def _keep_quiz(self, out: Output, entry: Data, quiz: Data) -> None:
         """Store a student's first quiz, or one that fills a gap in theirs without opening another."""
-        if not entry["code"] or set(missing_questions(quiz)) < set(missing_questions(self.exam(entry))):
+        if not entry["code"] or _gaps(quiz) < _gaps(self.exam(entry)):
             out.write(f"keys/exams/{entry['file']}.json", json.dumps(quiz))
             entry["code"] = quiz["code"]
 
@@ -404,6 +404,13 @@ class Folder:
                 for folder, ending in (("pages", ".html"), ("notebooks", ".ipynb")):
                     data = (self.path / folder / f"{entry['file']}{ending}").read_bytes()
                     archive.writestr(zipfile.ZipInfo(stem + ending), data, zipfile.ZIP_DEFLATED)
+
+
+def _gaps(quiz: Data) -> set[tuple[int, str]]:
+    """Return what each question of a quiz lacks. One on a spare server lacks less than a missing one."""
+    missing = missing_questions(quiz)
+    spare = [number for number, question in enumerate(quiz["questions"], 1) if "spare" in question]
+    return {(number, "parts") for number in missing} | {(number, "own code") for number in missing + spare}
 
 
 def _templates(exam: Data) -> list[str]:

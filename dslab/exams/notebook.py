@@ -53,9 +53,10 @@ def missing_questions(exam: Data) -> list[int]:
 
 
 def listed_files(exam: Data) -> list[Data]:
-    """Return the files that a quiz lists: those of each build on which it has a question."""
-    return [file for build, files in exam.get("listings", {}).items() for file in files
-            if any(question["parts"] and question["part"] == build for question in exam["questions"])]
+    """Return the files that a quiz lists: those of each server on which it has a question."""
+    return [file for name, files in exam.get("listings", {}).items() for file in files
+            if any(question["parts"] and question.get("spare", question["part"]) == name
+                   for question in exam["questions"])]
 
 
 def rules(exam: Data) -> str:

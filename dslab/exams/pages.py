@@ -118,8 +118,8 @@ def _page_for(exam: Data, title: str, body: str, *, is_sat: bool = False) -> str
 
 def without_solutions(exam: Data) -> Data:
     """What a student may see, so that no mistake in a page's markup can give a key away."""
-    shown = ("title", "minutes", "story", "parts", *(["part"] if "listings" in exam else []))
-    return {**exam, "questions": [{name: one[name] for name in shown} for one in exam["questions"]],
+    shown = ("title", "minutes", "story", "parts", *(["part", "spare"] if "listings" in exam else []))
+    return {**exam, "questions": [{name: one[name] for name in shown if name in one} for one in exam["questions"]],
             "written": [{name: one[name] for name in SHOWN} for one in exam.get("written", ())]}
 
 

@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from dslab.exams import paper
@@ -20,7 +20,8 @@ from dslab.exams.folder import ExamError, Folder, exams_folder
 from dslab.exams.quiz import sandboxed
 from dslab.exams.quiz.hand_ins import read_builds
 from dslab.exams.quiz.matching import ClassWork, Version
-from dslab.exams.quiz.sheet import BUILDS, KIND, write_quizzes
+from dslab.exams.quiz.sheet import BUILDS, KIND, not_handed_in, write_quizzes
+from dslab.exams.quiz.spare import draw_spare
 from dslab.exams.syllabus import Syllabus
 from dslab.grading.cli import UsageError, default_workers, layers_here, progress_bar, stoppable
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
@@ -62,6 +63,12 @@ class Job:
         """Whether there is a hand-in that the result is not from."""
         return bool(self.versions) and self.result.get("fingerprint") != self.fingerprint
 
+    @property
+    def needs_spare(self) -> bool:
+        """Whether the result has too few questions, and none on the spare server to make up for them."""
+        drawn = self.result.get("drawn", {})
+        return len(drawn.get("questions", ())) < BUILDS[self.build].questions and "spare" not in drawn
+
     def may_fill(self, gaps: int) -> bool:
         """Whether a new hand-in, or what a stopped run drew from one, may add to a sheet that lacks some questions."""
         drawn = len(self.result["drawn"]["questions"]) if self.result else 0
@@ -79,8 +86,9 @@ def write_class(
         builds, jobs = _jobs(options, students, folder, syllabus)
         before = _missing(folder, students)
         kept = set(before) - _not_sat_yet(options, students)
-        due = [job for job in jobs if job.has_new_code and job.build in before.get(job.student, builds)]
-        due = [job for job in due if job.student not in kept]
+        codes = {entry["file"]: entry["code"] for entry in folder.entries}
+        due = [job for job in jobs if job.student not in kept and job.build in before.get(job.student, builds)]
+        due = [job for job in due if job.has_new_code or job.needs_spare]
         try:
             layers = layers_here([*options.hand_ins, options.out], options.allow_reduced) if due else ()
         except UsageError as error:
@@ -98,7 +106,8 @@ def write_class(
             )
         added = [student.called for student in drawn if student not in before]
         after = _missing(folder, students)
-        renewed = [student.called for student in before if before[student] != after[student]]
+        entries = zip(before, filter(None, folder.entries_of(list(before))), strict=True)
+        renewed = [student.called for student, entry in entries if entry["code"] != codes[entry["file"]]]
         if (added or renewed) and paper.is_typed_into(out):
             print(
                 f"{options.out / paper.TABLE} has been edited, so it was left unchanged. For a paper quiz, add a row "
@@ -178,9 +187,13 @@ def _builds(wanted: Sequence[str] | None, folder: Folder, work: ClassWork) -> li
 
 
 def _missing(folder: Folder, students: Sequence[Student]) -> dict[Student, list[str]]:
-    """Return, for each student who has a quiz, the build of every question that it lacks."""
+    """Return, for each student who has a quiz, the build of every question that is not on their own code."""
     return {
-        student: [question["part"] for question in folder.exam(entry)["questions"] if not question["parts"]]
+        student: [
+            question["part"]
+            for question in folder.exam(entry)["questions"]
+            if "spare" in question or not question["parts"]
+        ]
         for student, entry in zip(students, folder.entries_of(students), strict=True)
         if entry
     }
@@ -220,9 +233,21 @@ def _own_seed(seed: str, key: str) -> str:
 
 
 def _draw(job: Job, processes: Processes, seed: str, layers: Sequence[str]) -> Data:
+    """Return the result of a student's own code, with questions on the spare server if it yields too few."""
+    own_seed = _own_seed(seed, job.key)
+    result = _draw_own(job, processes, own_seed, layers) if job.has_new_code else job.result
+    result = result or {"drawn": not_handed_in(job.build), "files": {}, "hand_in": ""}
+    if "machine" in result["drawn"] or not replace(job, result=result).needs_spare:
+        return result
+    try:
+        return result | {"drawn": result["drawn"] | {"spare": processes.call(draw_spare, job.build, own_seed)}}
+    except (CallError, DiedError) as error:
+        return {"drawn": {"machine": f"the spare server failed with {str(error) or 'an unexpected process exit'}"}}
+
+
+def _draw_own(job: Job, processes: Processes, own_seed: str, layers: Sequence[str]) -> Data:
     """Return the result of the first version that yields a full sheet, or else of the one with the most questions."""
-    own_seed, results = _own_seed(seed, job.key), list[Data]()
-    fingerprint = job.fingerprint
+    results, fingerprint = list[Data](), job.fingerprint
     for version in job.versions:
         drawn: Data = {"build": job.build, "problem": version.problem, "questions": []}
         if version.code:
@@ -249,7 +274,7 @@ def _remarks(
 ) -> Iterator[str]:
     """Yield a line on each student who needs the lecturer's attention, and on what to do."""
     for job in jobs:
-        if len(job.versions) > 1 and job.result:
+        if len(job.versions) > 1 and job.result.get("hand_in"):
             names = some(visible(version.name, 120) for version in job.versions)
             yield (
                 f"{job.student.called} handed in {names}; the quiz uses {visible(job.result['hand_in'], 120)}. If "
@@ -257,25 +282,24 @@ def _remarks(
             )
         if job in unused:
             yield (
-                f"{job.student.called}: the incomplete sheet was kept because it may have been sat, although there is "
+                f"{job.student.called}: the sheet was kept because it may have been sat, although there is "
                 f"a newer or unused hand-in of {job.build}."
             )
         elif lacking := missing.get(job.student, []).count(job.build):
             problem = job.result["drawn"]["problem"] if job.result else "no hand-in was found"
             problem = problem[:1].upper() + problem[1:]
-            most = BUILDS[job.build].questions
+            source = "missing" if job.needs_spare else "on the spare server"
             yield (
-                f"{job.student.called}: no full sheet on {job.build} ({most - lacking} of {most} questions). "
-                f"{visible(' '.join(problem.split()), 400)}"
+                f"{job.student.called}: {lacking} of {BUILDS[job.build].questions} questions on {job.build} "
+                f"{'is' if lacking == 1 else 'are'} {source}. {visible(' '.join(problem.split()), 400)}"
             )
     if any(missing.values()):
         yield (
             "To use a late or corrected hand-in, run this command again with it, and add --not-sat-yet followed by "
-            "the students who have not sat the quiz. Otherwise, hold an oral defence: `grade` will ask for its points, "
-            "and the mark remains provisional until then."
+            "the students who have not sat the quiz."
         )
     for name in renewed:
-        yield f"{name}: the quiz has gained questions and has a new code, so destroy any earlier printout."
+        yield f"{name}: the quiz has new questions and a new code, so destroy any earlier printout."
     for student, why in failed.items():
         yield (
             f"{student.called}: no questions yet, because of a problem on this machine ({visible(why, 400)}). Fix that "

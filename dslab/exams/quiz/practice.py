@@ -22,12 +22,11 @@ from dslab.widgets.progress.hand_in import with_metadata_of
 from dslab.widgets.shell import notebook_shell, request_of_person
 
 _FULL = (
-    "Your code yields a full sheet of questions. The real quiz uses different runs and different changes to your code."
+    "Your code yields a full sheet of questions. The real quiz uses other runs, but may repeat some of these changes."
 )
 _ADVICE = (
-    "First make sure that your code passes the checks, then save it and try again. If it passes them and other seeds "
-    "do not yield a full sheet either, tell your lecturer before the deadline. You may then be asked to explain your "
-    "code in person instead."
+    "First make sure that your code passes the checks, then save it and try again. In the real quiz, any question "
+    "that your code does not yield is about the course's own server instead, and is worth the same points."
 )
 
 

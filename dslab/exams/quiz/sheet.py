@@ -37,10 +37,11 @@ BUILDS = {"whole-raft": Build("Raft", 3), "whole-quorum": Build("Quorum store", 
 KIND = "quiz"
 MINUTES = 10  # per question
 RULES = (
-    "Each question shows a run of one server that uses the code you handed in. A listing of that code, without its "
-    f"comments, is included. A question is worth {POINTS} points, divided equally among its parts. There is no "
-    "penalty for a wrong answer."
+    "Each question shows a run of one server that uses the code you handed in, unless the question says otherwise. A "
+    f"listing of the code, without its comments, is included. A question is worth {POINTS} points, divided equally "
+    "among its parts. There is no penalty for a wrong answer."
 )
+_SPARE = "This question is about the course's own server, not your code. Use the listing “Spare server”."
 _WORD = re.compile(r"\w+|[<>=!&|]+|.")
 _SETTING = (
     "Server {server}, one of {nodes}, has just started with an empty disk. The table lists every input that it then "
@@ -68,20 +69,25 @@ def quiz_for(
     """Return one student's quiz with its solutions, in the form of any other exam.
 
     Args:
-        builds: what was drawn for each build, with the files that it was drawn from.
+        builds: what was drawn for each build, with the files that it was drawn from. If it has too few questions,
+            the rest come from its "spare", as `spare.draw_spare` returns it.
         login: gives namesakes different exam codes.
-        complete: put a question without parts, which a person marks, in the place of each one that is missing.
+        complete: put a question without parts, which a person marks, in the place of each one that is still missing.
             Practice does without them.
     """
     questions: list[Data] = []
-    for drawn, _ in builds:
+    listings = {}
+    for drawn, files in builds:
         title, count = BUILDS[drawn["build"]]
+        listings[drawn["build"]] = _listing(title, files)
         own = [_question(question, drawn["build"]) for question in drawn["questions"]]
+        if spares := _spare_questions(drawn)[: count - len(own)]:
+            listings[spares[0]["spare"]] = _listing(f"Spare server ({title})", drawn["spare"]["files"])
+            own += spares
         if complete:
             own += [_missing_question(drawn) for _ in range(count - len(own))]
         for number, question in enumerate(own, 1):
             questions.append(question | {"title": f"{title}, run {number}", "part": drawn["build"], "minutes": MINUTES})
-    listings = {drawn["build"]: _listing(drawn["build"], files) for drawn, files in builds}
     shown = [[question["story"], question["parts"]] for question in questions]  # the code must not depend on a key
     return {
         "schema": SCHEMA,
@@ -113,7 +119,7 @@ def write_quizzes(
         builds: those that the sitting asks about. It keeps them as `folder.builds`.
         students: for each, what was drawn; a build that is left out counts as not handed in. Pass None for a student
             who is to keep their quiz (see `Folder.entries_of`). An existing quiz is replaced, with a new exam code,
-            only by one that has more questions.
+            only by one that has more questions, or more on the student's own code.
 
     Raises:
         ExamError: the folder holds another exam, or a quiz on other builds.
@@ -128,7 +134,7 @@ def write_quizzes(
     quizzes = {}
     for student, theirs in students.items():
         found = {drawn["build"]: (drawn, files) for drawn, files in theirs or ()}
-        own = [found.get(build) or _not_handed_in(build) for build in asked]
+        own = [found.get(build) or (not_handed_in(build), {}) for build in asked]
         quizzes[student] = quiz_for(student.name or student.called, own, student.called)
     wishes = Wishes(cover=cover or {}, syllabus=syllabus, quizzes=quizzes)
     return folder.write(out, KIND, seed, list(students), minutes, wishes=wishes)
@@ -144,15 +150,16 @@ def comparison(question: Drawn, part: Drawn) -> Data:
     return {"head": ["Input", "Original code", "Changed code"], "cells": cells, "differs": part["key"]}
 
 
-def _not_handed_in(build: str) -> tuple[Drawn, Files]:
-    return {"build": build, "problem": "no hand-in was found", "questions": []}, {}
+def not_handed_in(build: str) -> Data:
+    """Return what counts as drawn for a student without a hand-in."""
+    return {"build": build, "problem": "no hand-in was found", "questions": []}
 
 
-def _listing(build: str, files: Files) -> list[Data]:
+def _listing(title: str, files: Files) -> list[Data]:
     """Return each file's name, and its lines with their numbers. Comments and blank lines are left out."""
     return [
         {
-            "title": f"{BUILDS[build].title}: {visible(name)}",
+            "title": f"{title}: {visible(name)}",
             "name": visible(name),
             "lines": [[number, _code(line)] for number, line in enumerate(listing(name, text), 1) if line.strip()],
         }
@@ -190,6 +197,17 @@ def _question(question: Drawn, build: str) -> Data:
         "parts": [_part(part) for part in question["parts"]],
         "solution": {"parts": [_solution(question, part) for part in question["parts"]], "mistakes": []},
     }
+
+
+def _spare_questions(drawn: Drawn) -> list[Data]:
+    """Return the questions on the spare server, starting with the situations that the student's own code lacks."""
+    covered = {question["situation"] for question in drawn["questions"]}
+    spares = sorted(drawn.get("spare", {}).get("questions", ()), key=lambda question: question["situation"] in covered)
+    questions = [_question(question, drawn["build"]) for question in spares]
+    for question in questions:
+        question["spare"] = f"{drawn['build']}/spare"  # the name of its listing
+        question["story"][0]["text"] = f"{_SPARE} {question['story'][0]['text']}"
+    return questions
 
 
 def _missing_question(drawn: Drawn) -> Data:
@@ -240,6 +258,8 @@ def _input(rows: Sequence[Drawn], index: int) -> Cell:
     row = rows[index]
     if row["do"] == "waits":
         return [("No input. The server waits until a timer makes it send a message.", "")]
+    if row["do"] == "restarts":
+        return [("The server crashes and restarts. Only its durable attributes survive.", "")]
     first = [other.get("message") for other in rows].index(row["message"])
     if first < index:
         return [(f"From {row['source']}: the same content as in row {first + 1}", "")]

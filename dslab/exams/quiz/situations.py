@@ -43,10 +43,23 @@ Recording = tuple[Simulation, list[str]]  # a finished run, and the servers that
 
 
 class Situation(NamedTuple):
-    """Runs of a cluster, and what must happen in some row, given the row before it and the server's name."""
+    """Runs of a cluster, and what must happen in some row, given its input and the outputs before and after it."""
 
     runs: Callable[[Any, int], Iterator[Recording]]
-    happens: Callable[[Output, Output, str], bool]
+    happens: Callable[[Input, Output, Output], bool]
+    after_restart: bool = False  # that row must follow a restart that preserves a vote and a log
+
+    def row_in(self, inputs: tuple[Input, ...], outputs: list[Output]) -> int:
+        """Returns the first row in which the situation happens, or 0."""
+        is_ready = not self.after_restart
+        for at, (row, old, new) in enumerate(zip(inputs, [AT_START, *outputs], outputs), 1):
+            if new == FAILS:
+                break
+            if is_ready and self.happens(row, old, new):
+                return at
+            if row.do == "restarts" and _log(new) and new.values["voted_for"] != "None":
+                is_ready = True
+        return 0
 
 
 class Played(NamedTuple):
@@ -67,6 +80,34 @@ def _raft_runs(steers: list[Callable[[Run], None]], answer: Any, seed: int) -> I
             steer(run)
             run.finish(True)
         yield run.simulation, run.random.sample(run.servers, 3)
+
+
+def _restarted_leader(run: Run) -> None:
+    """A leader crashes with an entry that nobody else has, and restarts just as another server asks for votes."""
+    leader = run.leader()
+    if run.random.random() < 0.5:
+        run.call("c1", "x=#", leader)
+    run.split([leader, "c2"])
+    run.ask("c2", "y=#", leader)
+    run.wait(60)
+    run.do("crash", node=leader)
+    run.do("heal")
+    run.find(lambda server: run[server].role == "candidate")
+    run.do("restart", node=leader)
+    run.wait(50)
+
+
+def _inherited_entry(run: Run) -> None:
+    """A leader crashes once one follower has stored a write. That follower is elected and passes the entry on."""
+    leader = run.leader()
+    run.wait(40)
+    run.split([run.random.choice(run.others(leader))])
+    command = run.ask("c1", "x=#", leader)
+    run.find(lambda server: any(command in entry.writes for entry in run[server].log), run.others(leader))
+    run.do("crash", node=leader)
+    run.split(["c1"])  # its retry would give the next leader an entry from its own term too early
+    run.leader()
+    run.wait(150)
 
 
 def _store_runs(writes: bool, answer: Any, seed: int) -> Iterator[Recording]:
@@ -93,37 +134,40 @@ def _log(output: Output) -> list[str]:
     return [entry for entry in output.values["log"][1:-1].split(", ") if entry]
 
 
-def _votes(old: Output, new: Output, server: str) -> bool:
-    return bool(_log(new)) and new.values["voted_for"] not in ("None", server, old.values["voted_for"])
+def _refuses_vote(row: Input, old: Output, new: Output) -> bool:
+    """A new term frees the vote, so only the comparison of logs can explain a refusal."""
+    return row.sender == "candidate" and new.values["term"] != old.values["term"] and new.values["voted_for"] == "None"
 
 
-def _replaces_entries(old: Output, new: Output, server: str) -> bool:
+def _hears_of_earlier_entry(row: Input, old: Output, new: Output) -> bool:
+    """A follower has stored entries of a leader whose first uncommitted entry is from an earlier term."""
+    if row.sender != "stored" or not old.values["role"] == new.values["role"] == "leader":
+        return False
+    uncommitted = _log(old)[int(old.values["commit_index"]) :]
+    return bool(uncommitted) and not uncommitted[0].startswith(f"{old.values['term']}:")
+
+
+def _replaces_entries(row: Input, old: Output, new: Output) -> bool:
     return _log(new)[: len(_log(old))] != _log(old)
 
 
-def _commits(role: str, old: Output, new: Output, server: str) -> bool:
+def _leader_commits(row: Input, old: Output, new: Output) -> bool:
     has_risen = int(new.values["commit_index"]) > int(old.values["commit_index"])
-    return new.values["role"] == role and has_risen and (role != "leader" or _replies(old, new, server))
+    return new.values["role"] == "leader" and has_risen and _replies(row, old, new)
 
 
-def _steps_down(old: Output, new: Output, server: str) -> bool:
-    return old.values["role"] == "leader" != new.values["role"] and new.values["term"] != old.values["term"]
-
-
-def _replies(old: Output, new: Output, server: str) -> bool:
+def _replies(row: Input, old: Output, new: Output) -> bool:
     return any(target.startswith("c") for target, _ in new.sent)
 
 
-_CRASH, _DEPOSED = scenarios.leaders_crash, scenarios.deposed_leader
-_CONFLICTS: list[Callable[[Run], None]] = [_DEPOSED, scenarios.old_leader_writes, scenarios.long_tail]
-# A sheet uses the first ones. The others replace a situation that a design does not reach within a short table.
+_CONFLICTS: list[Callable[[Run], None]] = [scenarios.deposed_leader, scenarios.old_leader_writes, scenarios.long_tail]
+# A sheet uses the first ones. Raft's last replaces a situation that a design does not reach within a short table.
 SITUATIONS = {
     RAFT: {
-        "A vote": Situation(partial(_raft_runs, [_CRASH, _DEPOSED]), _votes),
+        "A vote after a restart": Situation(partial(_raft_runs, [_restarted_leader]), _refuses_vote, True),
         "A conflict": Situation(partial(_raft_runs, _CONFLICTS), _replaces_entries),
-        "A leader commits": Situation(partial(_raft_runs, [_CRASH]), partial(_commits, "leader")),
-        "A leader is replaced": Situation(partial(_raft_runs, [_DEPOSED]), _steps_down),
-        "A follower commits": Situation(partial(_raft_runs, [_CRASH]), partial(_commits, "follower")),
+        "An entry from an earlier term": Situation(partial(_raft_runs, [_inherited_entry]), _hears_of_earlier_entry),
+        "A leader commits": Situation(partial(_raft_runs, [scenarios.leaders_crash]), _leader_commits),
     },
     STORE: {
         "A write": Situation(partial(_store_runs, True), _replies),
@@ -139,9 +183,7 @@ def draw_table(build: str, title: str, answer: Any, random: Random) -> Played | 
     def length(table: Table, strict: bool = True) -> int:
         """Returns the row in which the situation happens, or 0."""
         outputs = replay(answer, table)
-        rows = enumerate(zip([AT_START, *outputs], outputs), 1)
-        end = next((at for at, (old, new) in rows if new != FAILS and situation.happens(old, new, table.server)), 0)
-        return end if not strict or is_possible(table.inputs, outputs) else 0
+        return situation.row_in(table.inputs, outputs) if not strict or is_possible(table.inputs, outputs) else 0
 
     def fits(table: Table) -> bool:
         return length(table) > 0 and _characters(table, replay(answer, table)) <= MOST_CHARACTERS
@@ -164,16 +206,24 @@ def _recorded_inputs(build: str, simulation: Simulation, server: str) -> tuple[l
     recorder = simulation.recorder
     assert recorder is not None
     sending = {record[3] for record in recorder.messages if record[0] == server != record[1]}
-    inputs, leaders, last_us = [], set(), 0
+    inputs, leaders, senders, last_us = [], set(), {}, 0
     for number, (time_us, kind, node, _, message, _) in enumerate(recorder.events):
-        if ["role", "leader"] in recorder.patches.get(number, ()):
+        patches = recorder.patches.get(number, ())
+        if ["role", "leader"] in patches:
             leaders.add(node)
+        if ["voted_for", node] in patches:
+            senders[number] = "candidate"
+        elif any(patch[0] == "log" for patch in patches):
+            senders[number] = "stored"
         if node != server:
             continue
         if kind == "deliver" and (record := recorder.messages[message])[0] != server:
             source, last_us = record[0], time_us
             is_request = source.startswith("c") or source in leaders
-            inputs.append(Input("gets", source, record[2], "" if is_request else _request(build, recorder, record)))
+            answers = "" if is_request else _request(build, recorder, record)
+            inputs.append(Input("gets", source, record[2], answers, senders.get(record[3], "")))
+        elif kind == "restart":
+            inputs.append(Input("restarts"))
         elif kind == "timer" and number in sending and (build == RAFT or time_us - last_us > 8_000):
             inputs.append(Input("waits"))
     lost = [record for record in recorder.messages if record[1] == server and record[8] == "dropped"]

@@ -29,16 +29,18 @@ _CLOCK_OR_CHANCE = re.compile(rf"{RANDOM_NAME.pattern}|\d{{5,}}|\d+\.\d+")
 
 
 class Input(NamedTuple):
-    """What happens to the server in one row: it "gets" a message or "waits" for a timer.
+    """What happens to the server in one row: it "gets" a message, "waits" for a timer or "restarts".
 
     Attributes:
         answers: the text of the message that the server must have sent to `source` before, if this is a reply.
+        sender: "candidate" if a Raft candidate sent the message, or "stored" if its sender had just stored entries.
     """
 
     do: str
     source: str = ""
     message: Any = None
     answers: str = ""
+    sender: str = ""
 
 
 class Output(NamedTuple):
@@ -113,6 +115,9 @@ def _play_row(simulation: Simulation, table: Table, row: Input) -> Output:
 
     if row.do == "gets":
         simulation._transmit(simulation.hosts[row.source].link(table.server), row.message, None)
+    elif row.do == "restarts":
+        for verb in ("crash", "restart"):
+            simulation.plan({"at": now, "do": verb, "node": table.server})
     else:
         simulation.run(now + LONGEST_WAIT_MS, lambda _: bool(sent()))
     simulation.run(simulation.now_us / 1000 + table.row_ms)

@@ -2,24 +2,28 @@
 
 Every figure is the share of right keys among the parts that the generator draws for the right answers in tests/builds.
 The exit status is 1 if a figure is above its limit. It takes about 15 CPU minutes, and ten more with `--programs`.
+`--spares` measures the spare servers instead, each on its own.
 """
 
 import argparse
 import re
 import sys
 from collections import Counter, defaultdict
+from functools import partial
+from math import ceil
 from typing import NamedTuple
 from unittest.mock import patch
 
 from tqdm import tqdm
 
-from dslab.exams.quiz import questions, tables
+from dslab.exams.quiz import questions, spare, tables
 from dslab.exams.quiz.changes import Change
 from tests.exams.quiz.decoys import KINDS, SABOTAGE, is_decoy, with_decoys
 from tests.exams.quiz.right_answers import RIGHT, drawn, is_program, load
 
 QUIZZES = 5  # for each answer; each is the real one once, and the other four are then practice
 MOST_BLIND, MOST_BY_HEART, MOST_DECOYS = 0.45, 0.5, 0.1
+SPARE_PARTS = 200  # at least, for each spare server
 WITH_DECOYS = ("raft/model", "raft/plain", "store/model", "store/plain.py")
 
 
@@ -34,18 +38,24 @@ class Asked(NamedTuple):
         return Change(*(self.part[field] for field in Change._fields))
 
 
-def quizzes(build, files, first_seed):
+class Server(NamedTuple):
+    build: str
+    files: dict
+    load: object
+
+
+def quizzes(server, first_seed):
     """Returns all parts of an answer's quizzes, each with the table that the generator has used."""
     asked = []
     for quiz in range(QUIZZES):
         with patch.object(questions, "_question", wraps=questions._question) as spy:
-            sheet = drawn(build, files, f"{first_seed + quiz}/{files}")
+            sheet = questions.draw_questions(*server, f"{first_seed + quiz}/{server.files}")
         for call, question in zip(spy.call_args_list, sheet["questions"]):
             asked += [Asked(quiz, call.args[0], question, part) for part in question["parts"]]
     return asked
 
 
-def rows_that_run(build, files, asked):
+def rows_that_run(server, asked):
     """Returns the rows in which the original runs the part's line. Its start counts as row 1."""
     rows = set()
 
@@ -56,7 +66,7 @@ def rows_that_run(build, files, asked):
             rows.add(max(1, spy.call_count))
         return trace
 
-    with load(build, files) as answer, patch.object(tables, "_play_row", wraps=tables._play_row) as spy:
+    with server.load(server.files) as answer, patch.object(tables, "_play_row", wraps=tables._play_row) as spy:
         sys.settrace(trace)
         try:
             tables.replay(answer, asked.played.table)
@@ -82,7 +92,7 @@ def commonest(keys, default=0):
     return Counter(keys).most_common(1)[0][0] if keys else default
 
 
-def by_heart(build, files, asked, everything):
+def by_heart(server, asked, everything):
     """Returns two guesses: from the keys that four practice quizzes show, and from those of all possible changes."""
     practice = [other for other in everything if other.quiz != asked.quiz]
     alike = [other for other in practice if other.played.situation == asked.played.situation]
@@ -92,17 +102,17 @@ def by_heart(build, files, asked, everything):
         or alike
     )
     played = {other.quiz: other.played for other in alike}.values()
-    with load(build, asked.change.applied_to(files)) as answer:
+    with server.load(asked.change.applied_to(server.files)) as answer:
         keys = [tables.key_of(table.outputs, tables.replay(answer, table.table)) for table in played]
     return commonest([other.part["key"] for other in shown]), commonest([key for key in keys if key is not None])
 
 
-def measure(names, first_seed):
+def measure(servers_and_seeds):
     """Returns whether each guess is right, by build, strategy and limit."""
     hits, keys = defaultdict(list), defaultdict(list)
-    for name in tqdm(names, disable=None):
-        build, files = RIGHT[name]
-        everything = quizzes(build, files, first_seed)
+    for server, first_seed in tqdm(servers_and_seeds, disable=None):
+        build, files, _ = server
+        everything = quizzes(server, first_seed)
         hits[build, "(share of parts found)", 1] += [
             place < len(everything) for place in range(QUIZZES * 3 * questions.QUESTIONS[build])
         ]
@@ -112,13 +122,13 @@ def measure(names, first_seed):
             guesses = {"row with most shared words": most_shared_words(files, asked)}
             guesses["last row of the table"] = len(asked.question["rows"])
             if not is_program(files):
-                rows = rows_that_run(build, files, asked)
+                rows = rows_that_run(server, asked)
                 guesses["first row in which the line runs"] = rows[0]
                 guesses["second row in which the line runs"] = rows[:2][-1]
                 guesses["last row in which the line runs"] = rows[-1]
             for strategy, guess in guesses.items():
                 hits[build, strategy, MOST_BLIND].append(guess == key)
-            for strategy, guess in zip(("shown", "all possible"), by_heart(build, files, asked, everything)):
+            for strategy, guess in zip(("shown", "all possible"), by_heart(server, asked, everything)):
                 hits[build, f"four practice quizzes by heart, {strategy} keys", MOST_BY_HEART].append(guess == key)
             for kind in ("none", "late", "plain"):
                 hits[build, f"(share of kind {kind})", 1].append(asked.part["kind"] == kind)
@@ -152,9 +162,21 @@ def main():
     parser.add_argument("--programs", action="store_true", help="also use the stores that are programs")
     parser.add_argument("--only", default="", help="`decoys`, or a part of the answers' names, such as `store/`")
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
+    parser.add_argument("--spares", action="store_true", help="use the spare servers instead of the right answers")
     options = parser.parse_args()
     names = [name for name in RIGHT if options.only in name and (options.programs or not is_program(RIGHT[name][1]))]
-    hits = measure(names, options.seed) | (measure_decoys(options.seed) if options.only in "decoys" else {})
+    if options.spares:
+        hits = measure(
+            [
+                (Server(build, *spare.spare_server(build)), options.seed + first)
+                for build, count in questions.QUESTIONS.items()
+                for first in range(0, ceil(SPARE_PARTS / (3 * count)), QUIZZES)
+                if options.only in build
+            ]
+        )
+    else:
+        hits = measure([(Server(*RIGHT[name], partial(load, RIGHT[name][0])), options.seed) for name in names])
+        hits |= measure_decoys(options.seed) if options.only in "decoys" else {}
     failed = False
     for (group, strategy, limit), right in sorted(hits.items()):
         is_high = sum(right) > limit * len(right)

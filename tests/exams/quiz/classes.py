@@ -57,5 +57,10 @@ def exams(home):
     return {entry["student"].login: folder.exam(entry) for entry in folder.entries}
 
 
+def spares(exam):
+    """Return the numbers of the questions on a spare server."""
+    return [number for number, question in enumerate(exam["questions"], 1) if "spare" in question]
+
+
 def parts(exam):
     return [len(question["parts"]) for question in exam["questions"]]

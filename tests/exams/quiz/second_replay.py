@@ -11,11 +11,13 @@ from types import ModuleType
 from dslab import ClientReply, Node, message
 from dslab.lessons import whole_quorum
 from dslab.lessons.whole_raft import cluster as whole_raft
+from dslab.places import PACKAGE
 from dslab.programs.bodies import Speaker, as_body, as_message
 from dslab.programs.build import Source, build
 from dslab.protocols.kv_store import parse
 from dslab.sim import Client, ClientRequest, Network, Simulation, System
 
+PROTOCOLS = PACKAGE / "protocols"
 SHORT_NAME = re.compile(r"\bR\d+\b")
 VALUES = ("role", "term", "voted_for", "log", "commit_index")
 
@@ -83,6 +85,10 @@ def play(file, text, question, random_names):
             if row["do"] == "gets":
                 peers[row["source"]].line = server, read(spelt_out(row["message"], random_names))
                 peers[row["source"]].set_timer("speak", after=0)
+            elif row["do"] == "restarts":
+                simulation.plan({"at": simulation.now_us / 1000, "do": "crash", "node": server})
+                pause(0.001)
+                simulation.plan({"at": simulation.now_us / 1000, "do": "restart", "node": server})
             else:
                 pause(1500, lambda _: any(peer.heard for peer in peers.values()))
             pause(question["row_ms"])
@@ -131,6 +137,29 @@ def random_names_of(file, text, question):
         elif below:
             names[name] = str(int(below) + place) if below.isdigit() else f"{below}{place:03}"
     return names
+
+
+def spare_keys_of(files, question):
+    """As `keys_of`, for a spare server. It runs the course's modules, after checking the listing against them."""
+    is_raft = len(files) == 1
+    sources = {name: (PROTOCOLS / ("raft" if is_raft else "quorum") / name).read_text("utf-8") for name in files}
+    text, starts = "", {}
+    for name, source in sources.items():
+        lines = source.split("\n")
+        for number, listed in enumerate(files[name].split("\n")):
+            if listed and "Not shown" not in listed and listed != lines[number]:
+                assert listed.strip() in ("first = 0", 'result = operation["value"]')
+                lines[number] = listed
+        starts[name] = text.count("\n")
+        text += "\n".join(lines) + "\n"
+    package = "dslab.protocols." + ("raft" if is_raft else "quorum")
+    text = re.sub(r"(?m)^from (__future__|\.|\.coordinator) import .*", "", text).replace("from .", f"from {package}.")
+    text = text.replace("quorum.Replica", "Replica").partition(
+        "@checks_arguments\ndef cluster(nodes=3, *, server=Server"
+    )[0]
+    text += "\nMyRaft = Server" if is_raft else "\nStore = Server"
+    parts = [part | {"line": starts[part["file"]] + part["line"]} for part in question["parts"]]
+    return keys_of({"answer.py": text}, question | {"parts": parts})
 
 
 def keys_of(files, question):

@@ -12,6 +12,7 @@ from dslab.programs import why_not_virtual
 from dslab.programs.bodies import as_message
 from tests.builds import raft_answers
 from tests.exams.quiz.decoys import is_decoy, with_decoys
+from tests.exams.quiz.hard_rules import sheets_that_change
 from tests.exams.quiz.right_answers import RAFT, RIGHT, STORE, drawn, load
 
 PLAIN = RIGHT["store/plain.py"][1]["answer.py"]
@@ -100,7 +101,7 @@ def failing_in(monkeypatch, titles):
 def test_bug_in_one_situation_does_not_cost_the_others(monkeypatch):
     failing_in(monkeypatch, ["A conflict"])
     tables, _ = questions._draw_tables(RAFT, None, "1")
-    assert tables == ["A vote", "A leader commits", "A leader is replaced"]
+    assert tables == ["A vote after a restart", "An entry from an earlier term", "A leader commits"]
 
 
 def test_error_that_costs_a_table_is_given_as_the_reason(monkeypatch):
@@ -133,6 +134,13 @@ def test_right_answer_yields_a_full_sheet_that_follows_the_rules(name):
             assert files[part["file"]].split("\n")[part["line"] - 1].startswith(part["old"])
             differing = [at for at, (old, new) in enumerate(zip(rows, part["rows"]), 1) if old != new]
             assert differing == ([part["key"]] if part["key"] else [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("design", ["model", "ticks", "small_steps"])
+def test_tables_exercise_the_log_check_the_own_term_rule_and_durability(design):
+    counts = sheets_that_change(design, sheets=4)
+    assert min(counts.values()) >= 2, counts
 
 
 @pytest.mark.slow
