@@ -344,7 +344,8 @@ def test_projects_from_the_hand_in_to_the_gradebook(short_search):
 
     (points,) = filled("Project")
     write("class.csv", "Student,SIS Login ID,Project\nAnna Ek,anna,\nBen Ox,ben,\n")
-    write("semester.toml", *blocks(PAGES["dslab/docs/project.md"], "toml"))
+    (entries,) = blocks(PAGES["dslab/docs/project.md"], "toml")
+    write("semester.toml", f'class = "class.csv"\n\n{entries}')
     assert exit_status(["gradebook", "REPORTS", "class.csv", "--column", "Project", "--out", "FILLED.csv"]) == 0
     assert filled("Project") == [points + 5, points]
     assert exit_status(["semester", "semester.toml", "--out", "MARKS"]) == 0
