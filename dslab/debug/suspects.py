@@ -12,6 +12,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from itertools import count
 from pathlib import Path, PureWindowsPath
 from typing import NamedTuple
@@ -35,6 +36,7 @@ from .symptoms import (
     blocked_lines,
     divergence_symptom,
     error_symptoms,
+    judged_symptoms,
     novel_symptoms,
     safety_symptoms,
     sending,
@@ -103,9 +105,11 @@ class Hint(NamedTuple):
 def find_hint(system: System, case: Case, *, event: int | None = None, stalled: bool = False,
               monitor: Monitor | None = None, is_students: Callable[[str], bool] | None = None,
               error: DslabError | None = None, divergence: Divergence | None = None,
-              exercise: str = "", budget: int = MOST_EVENTS,
+              exercise: str = "", budget: int = MOST_EVENTS, is_wrong_by: Callable[[float], bool] | None = None,
               ignored: tuple[type[Exception], ...] = (Exception,)) -> Hint | None:
     """Replays a failed run for `hint_in`. It gives None if that fails, because no verdict may be lost over a hint."""
+    if is_wrong_by:
+        monitor = partial(judged_symptoms, is_wrong_by)
     with suppress(*ignored):        # an error brings its own run, so that an endless loop is not waited for again
         recording = (replay(system, error.trace, error=error, window=WINDOW) if error else
                      record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget,
@@ -296,7 +300,7 @@ def _likeliest(scores: Relevance) -> list[Step]:
         by_function[step.function] += score
     best = {_line(step): step for step in sorted(scores, key=scores.__getitem__)}
     weights = {line: (by_line[line] * by_function[step.function]) ** 0.5 for line, step in best.items()}
-    chosen = []
+    chosen: list[Step] = []
     while best and len(chosen) < MOST_LINES:
         file, line = max(best, key=lambda place: weights[place] + NEIGHBOUR * sum(
             weights.get((place[0], place[1] + offset), 0) for offset in (-1, 1)))

@@ -115,21 +115,16 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
         if len(trace) >= MOST_EVENTS:  # the exercise may have ended a busy run early, and its lab must end there too
             shown = shown._replace(until=min(shown.until, trace.until_us // 1000 + 1))
         failed = wrong_answer(name, case.shows, *wrong, system=system, case=shown)
-        failed.clues = {"monitor": partial(_find_wrong_step, exercise, system, shown, wrong)}
+        failed.clues = {"is_wrong_by": partial(_is_wrong_by, exercise, system, shown, wrong)}
     attempt = Attempt(system, shown, failed, recorded=trace)
     if failed:
         failed.retry = Retry(attempt, lambda edited, *_: _attempt(name, edited, exercise, case), "timed")
     return attempt
 
 
-def _find_wrong_step(exercise: Exercise, system: System, case: Case, wrong: list[str], *run: Any) -> Any:
-    """The monitor for a run of which the exercise has said `wrong`."""
-    from dslab.debug.symptoms import judged_symptoms  # a check that passes does not load the debugger
-
-    def is_wrong_by(ms: float) -> bool:
-        return exercise.judge(case, _simulate_case(system, case._replace(until=ms))) == wrong
-
-    return judged_symptoms(is_wrong_by, *run)
+def _is_wrong_by(exercise: Exercise, system: System, case: Case, wrong: list[str], ms: float) -> bool:
+    """Whether the exercise already says `wrong` about a run that ends at this time."""
+    return exercise.judge(case, _simulate_case(system, case._replace(until=ms))) == wrong
 
 
 def _simulate_case(system: System, case: Case) -> Trace:
