@@ -287,7 +287,7 @@ def _failure(name: str, store: Any, step: Step, played: Played) -> CheckFailed:
         failed = wrong_answer(name, VERDICTS[finding.rule], *facts, question=question, system=system, case=case,
                               start=start)
         failed.observed, failed.expected, failed.details = _opening(finding)
-        failed.setting, failed.details = story, []
+        failed.setting = story
         return failed.caused_by(finding.error)
     title = f"{step.name}: a recording in real time"
     show_after_cell(lambda: widgets.Lab.recorded(played.trace, system=system, title=title, start=start))

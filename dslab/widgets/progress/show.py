@@ -332,8 +332,8 @@ def show_outcome(name: str, text: str) -> None:
     check = _Check(name, request)
     check.refuse_failed_answer()
     if right:
-        verdict, *advice = re.split(f"\n\n({ADVICE}|{WARNING})\n", right[1])
-        cards = [advice_card(body, name, head) for head, body in zip(advice[::2], advice[1::2])]
+        verdict, *notes = re.split(f"\n\n({ADVICE}|{WARNING})\n", right[1])
+        cards = [advice_card(body, name, head) for head, body in zip(notes[::2], notes[1::2])]
         tried = " ".join(verdict.split())
         check.show(text, check.passed(tried[:1].upper() + tried[1:]) + "".join(cards))
     elif unchecked:
