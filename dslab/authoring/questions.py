@@ -135,7 +135,7 @@ def _problem_cells(cell: SourceCell, problem: Problem) -> Iterator[SourceCell]:
 def _false_line_cells(cell: SourceCell, question: FalseLine) -> Iterator[SourceCell]:
     _, opening, table, rest, _ = _DROP.split(cell.text)
     yield replace(cell, text=f"{opening}**Predict.** {question.run} Which line is the first to become false?")
-    yield _call_cell(cell, "question", "first_false_line", "Question: The first false line")
+    yield _call_cell(cell, "question", "first_false_line", "Prediction: The first false line")
     folded = f"<details><summary>The answer, and the other runs</summary>\n\n{table.strip()}\n\n</details>"
     yield replace(cell, name=f"{cell.name}-table", text=f"{folded}\n\n{rest}".strip(), keys={})
 

@@ -18,6 +18,7 @@ from tests.sections import shipped_sources
 # Files that the reader makes, or that an installation or another project has.
 NOT_OURS = {"dslab/docs/using-the-library.md": "voting.py",
             "dslab/docs/writing-exercises.md": "ring",
+            "dslab/docs/source-format.md": "answer.py",
             "notebooks/source/workshops/README.md": "my_topic",
             "dslab/docs/own-assignments.md": "nbgrader_config", "notebooks/studying.md": "etc/jupyter"}
 # Students keep the notebooks of earlier releases, so this list only grows.
