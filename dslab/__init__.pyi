@@ -116,7 +116,7 @@ __all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "Dsl
 __version__: str
 
 def failed_lab() -> None:
-    """Returns the lab of the check that failed last, as for `failed_lab().debug(183)` or `failed_lab().try_again()`.
+    """Returns the lab of the most recent failed check, as in `failed_lab().debug(183)` or `failed_lab().try_again()`.
 
     Raises:
         DslabError: no check has failed, or the last failure has no run.
@@ -130,7 +130,7 @@ def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tupl
         name: the exercise's id.
         answer: the student's function.
         situations: each a `Situation`, or a tuple of its fields; tried in this order, up to the first wrong result.
-        right: what a student reads about a right answer.
+        right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Shows:
@@ -144,7 +144,7 @@ def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tupl
     """
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> None:
-    """Checks a node class in the cases of an exercise, up to the first one that goes wrong.
+    """Checks a node class by running the cases of an exercise, and stops at the first one that fails.
 
     Args:
         name: the exercise's id.
@@ -152,7 +152,7 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         exercise: a module or an object with `CASES`, the sentence `RIGHT`, `system(server, case)`, `random_case(seed)`
             and `judge(case, trace)`, which returns the lines that explain a wrong run, and none for a right one.
             `dslab.sim.feedback.feedback_lines` lays them out.
-        seeds: one more run, a random one, for each.
+        seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 
     Shows:
@@ -165,18 +165,18 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
                    minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
                    commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> None:
-    """Whether a schedule breaks the system without the guard, and only that one.
+    """Checks that a student's schedule violates a property of the `broken` system, but not of the `sound` one.
 
     Args:
         name: the exercise's id.
         schedule: the student's list of actions.
-        broken: lacks a guard.
-        sound: has it; otherwise the same.
-        seed: of both runs.
-        par: most actions for full points; None if any number will do. A check with par follows one without, and
-            leaves it to that one to explain any other mistake.
+        broken: a system that lacks a safeguard.
+        sound: the same system with the safeguard.
+        seed: the seed of both runs.
+        par: the most actions that earn full points, or None for no limit. Put a check with `par` after one without,
+            which then explains any other mistake.
         minutes: expected time for the exercise.
-        question: asked when nothing is broken.
+        question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
             "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
             "crash-recovery" stands for all but the last three, and None allows any action. Requests and repairs
@@ -207,13 +207,13 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
 
 def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, str]]], *, right: str = "",
                   minutes: int = 15) -> None:
-    """Checks that no order of steps goes wrong in any of several systems of threads.
+    """Checks that no interleaving of steps fails in any of several systems of threads.
 
     Args:
         name: the exercise's id.
         trials: each a story, a system, and a question for each `Orders.fault`. Pass a generator, so that a function
             which `Threads` refuses is reported as a wrong answer.
-        right: what a student reads about a right answer.
+        right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Shows:
@@ -231,11 +231,12 @@ def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System]
     Args:
         name: the exercise's id.
         answer: the student's function.
-        cluster: called as cluster(answer, nodes, clients=...); makes the system that uses the answer.
-        like: called as like(nodes, clients=...); makes the system that does it right, to compare with. Students can
-            read it, so leave it out unless it is public anyway.
+        cluster: a function, called as cluster(answer, nodes, clients=...), that returns the system which uses the
+            answer.
+        like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
+            can read it, so leave it out unless it is public anyway.
         cases: tried first, in this order, because each has its own question.
-        seeds: one run with random faults for each.
+        seeds: the seeds of further runs with random faults.
         faults: which kinds of `random_schedule` may occur in these.
         properties: what must always hold beside the properties of the systems, such as `linearizable()`.
         minutes: expected time for the exercise.
@@ -269,25 +270,25 @@ else:
     from dslab.sim.staging import Staging as _Staging
 
     class Situation(_Situation):
-        """One call of a student's function.
+        """One test of a student's function: a call, its expected result and the story behind it.
 
         Attributes:
             story: what has happened before the call.
-            arguments: the function gets a copy of them.
+            arguments: the arguments of the call. The function receives a copy of them.
             expected: the right result as plain data, or the class of the exception that the function must raise.
-            questions: for each wrong result, or class of an exception, the question that leads on from it. Write pairs
-                in place of a dictionary if a wrong result can't be a key, such as a list.
+            questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
+                If a wrong result can't be a key, such as a list, write pairs instead of a dictionary.
         """
         def __init__(self, story: str, arguments: tuple[Any, ...], expected: Any,
                      questions: Mapping[Any, str] | Sequence[tuple[Any, str]] = ()) -> None: ...
 
     class Network(_Network):
-        """What every link is like until a schedule changes it.
+        """Describes how every link behaves until a schedule changes it.
 
         Args:
             latency: ms; a number, a pair (lowest, highest) drawn uniformly, Exponential or LogNormal.
-            loss: probability in [0, 1] that a message disappears.
-            duplicate: probability in [0, 1] that a message arrives twice.
+            loss: the probability, from 0 to 1, that a message is lost.
+            duplicate: the probability, from 0 to 1, that a message arrives twice.
             fifo: True keeps the order of messages on each link; otherwise different latencies reorder them.
                 An action on one message, such as `delay`, moves that message alone and so can break the order.
         """
@@ -295,27 +296,27 @@ else:
                      fifo: bool = False) -> None: ...
 
     class Case(_Case):
-        """The last two of the three inputs of a run, and the size of the system that they were made for.
+        """A scenario to run: a schedule and a seed, with the numbers of servers and clients that they were written for.
 
         Attributes:
-            name: lower case and hyphens.
+            name: a name in lower case with hyphens, such as "early-crash".
             shows: what happens, in whole sentences. A check does not shorten a case that has this or a question.
             schedule: list of actions.
-            until: simulated ms.
+            until: the simulated time at which the run ends, in ms.
             nodes: how many servers.
             clients: how many clients.
             seed: any integer.
             progress: whether every request must be answered by the end.
             catalogue: the misconception that the case exposes, such as "C14"; empty if it was made for none.
-            question: what to ask somebody whose answer fails here; must not contain the remedy. Without one, a
-                check asks about the property that broke.
+            question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
+                a check asks about the violated property.
         """
         def __init__(self, name: str, shows: str, schedule: list[dict[str, Any]], until: float, nodes: int = 3,
                      clients: int = 1, seed: int = 1, progress: bool = True, catalogue: str = "",
                      question: str = "") -> None: ...
 
     class Finding(_Finding):
-        """A run that goes wrong, or, if there was none, one that goes well.
+        """The result of a search: a run that fails or, if none was found, one that succeeds.
 
         Attributes:
             broken: whether the run goes wrong.
@@ -326,14 +327,13 @@ else:
         def __init__(self, broken: bool, text: str, system: System, case: Case, runs: int) -> None: ...
 
     class Staging(_Staging):
-        """How a lab presents the nodes of a class, which declares it as `staging = Staging(...)`.
+        """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-        A subclass adds to what its parents declare. All but `role` count for the whole system.
-        `system.staging = Staging(...)` adds to them, except to `role`, for the labs of that one system.
+        A subclass adds to what its parents declare. Every attribute except `role` applies to the whole system. To add to
+        those attributes for the labs of one system only, write `system.staging = Staging(...)`.
 
         Attributes:
-            role: a word that stands with the node's name, such as "coordinator"; or {node: its word}.
-                A "leader" wears a crown.
+            role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
             picture: the picture on which a lab opens, unless it is told otherwise.
             to_scale: whether lanes draw time to scale.
             order: nodes in the order of their lanes, from the left.
@@ -366,7 +366,7 @@ else:
             cls: a class whose annotations are the fields, in order.
 
         Returns:
-            An immutable class; `RequestVote(3, last_index=7)` makes one, `m.term` reads a field.
+            An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
         Raises:
             MessageError: a field's name is not usable or a field without default follows one with a default.

@@ -43,7 +43,7 @@ class Identity:
         return tuple(str(name.value) for name in listed)
 
     def pem(self, password: str | None = None) -> str:
-        """Key and certificate as one text. A password encrypts the key."""
+        """Returns the private key and the certificate as PEM text. With a `password`, the key is encrypted."""
         lock = serialization.BestAvailableEncryption(password.encode()) if password else serialization.NoEncryption()
         key = self.key.private_bytes(_PEM, serialization.PrivateFormat.PKCS8, lock)
         return (key + self.certificate.public_bytes(_PEM)).decode()
@@ -62,7 +62,10 @@ class Identity:
             context.load_cert_chain(self.save(Path(folder, "key.pem"), password), password=password)
 
     def server_context(self, clients: Authority | None = None) -> ssl.SSLContext:
-        """Settings for a TLS 1.3 server. With `clients`, each client must show a certificate of that authority."""
+        """Returns an `SSLContext` for a TLS 1.3 server that presents this certificate.
+
+        If `clients` is an authority, every client must present a certificate that it has signed.
+        """
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.minimum_version = ssl.TLSVersion.TLSv1_3
         self.load_into(context)

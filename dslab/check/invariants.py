@@ -24,7 +24,7 @@ _Decision = tuple[str, int, int, Violation | None]      # the last fields of a V
 
 
 class Verdict(NamedTuple):
-    """What became of one property.
+    """The result of checking one property.
 
     Attributes:
         name: the function's name. title: a few words. sentence: what it demands.
@@ -79,21 +79,21 @@ class _Verdicts(list[Verdict]):
 def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None,
                 eventually: Sequence[Callable[..., Any]] | None = None, *, to_first: bool = False,
                 after_faults: Sequence[Callable[..., Any]] | None = None) -> list[Verdict]:
-    """Judges every property on every state of a trace.
+    """Checks each property in every state of a trace, and returns the verdicts.
 
-    A property that reads the time is also asked between events and at the end, where `world.changed` is None.
+    A property that reads the time is also checked between events and at the end, where `world.changed` is None.
 
     Args:
         trace: a run, perhaps one that ended with an error: `error.trace`.
         always: functions of a World that return None or a Violation (or a sentence).
         eventually: functions of a World that return True once reached.
-        to_first: look no further than the event that violates a property first.
-        after_faults: goals that must hold once the faults have ended. One is "held" if the system's `patience` has
-            passed since the last action, and it has been true for the last fifth of that time; or for longer, if it
-            was lost in the calm. It is "violated" if it has been false for the last `patience` ms, all after that
-            action, or if it keeps being lost. A run in which nothing can happen any more is judged at once.
-            Otherwise, and while a fault lasts, it is "not yet".
-            If none of the three lists is given, the properties of the system that ran are judged.
+        to_first: True stops at the first event that violates a property.
+        after_faults: goals that must hold once the faults have ended. A goal is "held" if the system's `patience` has
+            passed since the last action and the goal has been true for the last fifth of that time, or for longer if it
+            became false again after the faults. It is "violated" if it has been false for the last `patience` ms, all
+            after that action, or if it keeps becoming false. A run in which nothing more can happen is judged at once.
+            Otherwise, and while a fault lasts, the goal is "not yet". If you pass none of the three lists, the
+            properties of the system that ran are checked.
 
     Returns:
         One Verdict per property, in order; the first violation of each counts.

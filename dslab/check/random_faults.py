@@ -25,19 +25,19 @@ WEIGHTS = {"request": 3}     # the others have 1
 
 @accepts_numpy
 def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kind] = KINDS) -> list[Action]:
-    """A schedule of random actions.
+    """Returns a schedule of random requests and faults for a system.
 
     Args:
-        system: whose nodes the actions name.
+        system: the system whose nodes the actions refer to.
         seed: any integer; equal seeds give equal schedules.
-        until: no action at or after this time, ms.
+        until: the time in ms before which all actions happen.
         kinds: which may occur. By default "request", "crash", "restart", "partition", "heal", "loss" and "duplicate".
             There are also "reboot" (a crash with a restart at once), "timeout" (a timer runs out), "pause", "cut" (of
             a link, one way), "slow" (a link's latency changes), "skew" (of a clock), "join" and "leave". Requests are
             the writes "x=1", "x=2" and so on, and occur only if the system has a client.
 
     Returns:
-        Actions in order of time. Servers may be down and links cut when it ends.
+        The actions in order of time. Servers may still be down and links may still be cut at the end.
 
     Example:
         >>> from dslab import check_trace, raft, random_schedule, simulate

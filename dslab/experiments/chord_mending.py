@@ -89,7 +89,7 @@ class Crowd:
 
 
 def crowd(nodes: int = 1_000, *, changes: int = 16, lookups: int = 100, seed: int = 1) -> Crowd:
-    """A ring of many nodes, event by event: some join, leave and fail while others look keys up.
+    """Simulates a large Chord ring in which some nodes join, leave or fail while others look up keys.
 
     Args:
         nodes: 50 to 10,000; a thousand take about five seconds.

@@ -49,7 +49,7 @@ def _from_zero(axis: Any) -> None:
 def figure_pbs(
     traces: Sequence[str] = ("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN"), *, trials: int = 100_000, seed: int = 1
 ) -> Any:
-    """How likely a read with N = 3, R = W = 1 sees a write, by how long after the commit it begins.
+    """Plots the probability that a read sees a write against the time since its commit, for N = 3 and R = W = 1.
 
     Args:
         traces: names from TRACES.
@@ -110,7 +110,7 @@ def figure_paths(exponents: Sequence[int] = range(3, 14), *, keys_per_node: int 
 def figure_virtual_nodes(
     points: Sequence[int] = (1, 2, 5, 10, 20), *, nodes: int = 10_000, keys: int = 1_000_000, seed: int = 1
 ) -> Any:
-    """Keys per node by the number of points of each node on the ring.
+    """Plots the number of keys per node against the number of points that each node has on the ring.
 
     Args:
         points: of each node.
@@ -134,11 +134,11 @@ def figure_virtual_nodes(
 def figure_failures(
     shares: Sequence[float] = (0, 0.1, 0.2, 0.3, 0.4, 0.5), *, lookups: int = 2_000, seed: int = 1
 ) -> Any:
-    """Hops and time-outs of Chord lookups right after many nodes failed at once.
+    """Plots the hops and timeouts of Chord lookups just after many nodes have failed at once.
 
     Args:
-        shares: of the nodes that failed.
-        lookups: for each.
+        shares: the fractions of the nodes that fail.
+        lookups: the number of lookups for each fraction.
         seed: any integer from 0.
     """
     measured = [without_stabilisation(share, lookups=lookups, seed=seed) for share in shares]
@@ -159,12 +159,12 @@ def figure_hops(
     lookups: int = 20_000,
     seed: int = 1,
 ) -> Any:
-    """Hops of a Kademlia lookup by the size of the network and of a bucket.
+    """Plots the hops of a Kademlia lookup against the size of the network, for several bucket sizes.
 
     Args:
-        sizes: of a bucket.
+        sizes: the bucket sizes.
         exponents: networks of 2 to the power of each.
-        lookups: for each.
+        lookups: the number of lookups for each point.
         seed: any integer from 0.
     """
     with _panels(1, "One greedy path through full buckets.") as (figure, (axis,)):
@@ -179,7 +179,7 @@ def figure_hops(
 
 
 def figure_rumours(most: int = 5, *, trials: int = 50, seed: int = 1) -> Any:
-    """Sites that a rumour misses, by how soon sites lose interest in it, and what that costs.
+    """Plots how many sites a rumour misses, and what it costs, against how soon sites lose interest in it.
 
     Args:
         most: the largest k.

@@ -43,7 +43,7 @@ def _others(rng: np.random.Generator, callers: np.ndarray, nodes: int) -> np.nda
 
 
 def spread(nodes: int, direction: Direction = "push", *, trials: int = 200, seed: int = 1) -> Spread:
-    """Anti-entropy from one site that knows, until all do.
+    """Simulates anti-entropy until an update has spread from one site to all, and returns the measurements.
 
     Args:
         nodes: how many, 2 or more.

@@ -110,7 +110,7 @@ class Staleness:
         return float(np.quantile(self.consistent_after, probability, method="inverted_cdf"))
 
     def summary(self) -> dict[str, float]:
-        """The columns of table 4, ms: the 99.9th percentiles and the time after which 99.9 % of reads agree."""
+        """Returns a dict with the 99.9th percentile latencies, and the ms until 99.9% of reads see a write."""
         return {
             "read_ms": round(float(np.quantile(self.reads, 0.999)), 3),
             "write_ms": round(float(np.quantile(self.writes, 0.999)), 3),

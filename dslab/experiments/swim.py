@@ -86,7 +86,7 @@ def unrefuted(arrivals: np.ndarray) -> float:
 
 
 def table(sizes: Sequence[int]) -> str:
-    """For groups of these sizes: the periods until the first ping to a crashed server, beside the paper's formula."""
+    """Returns a table of the measured and predicted periods until a crashed server is first pinged, by group size."""
     if not all(isinstance(nodes, int) and 2 <= nodes <= 10**9 for nodes in sizes):
         raise ValueError(f"each size must be a whole number from 2 to 1,000,000,000, but the sizes are {sizes!r}")
     rows = [f"{nodes:>9,}{periods_to_first_probe(nodes):>19.2f}{expected_periods(nodes):>22.2f}" for nodes in sizes]

@@ -32,7 +32,7 @@ class Looking:
         self._close = weakref.finalize(self, hang_up, wire.sock)    # a Running that nobody holds any more ends, too
 
     def states(self) -> dict[str, SimpleNamespace]:
-        """What every node shows now.
+        """Returns the current state of every node.
 
         Returns:
             {node: an object with the attributes that it shows, `id` and `status`: "up", "paused" or "crashed"}. A
@@ -65,11 +65,11 @@ class Looking:
                     setattr(state, field, old[:first] + items + old[first + removed:])
 
     def wait(self, condition: Callable[[dict[str, SimpleNamespace]], Any], seconds: float = 10) -> Any:
-        """Waits until something is true of the states.
+        """Waits until `condition` holds for the nodes' states.
 
         Args:
-            condition: a function of `states()`; looked at whenever a node has told something new.
-            seconds: how long at most.
+            condition: a function that takes the result of `states()`. It is called whenever a node reports a change.
+            seconds: the longest time to wait.
 
         Returns:
             What the condition returned.
@@ -111,7 +111,7 @@ class Looking:
         return float(self._ask({})["time"]) / 1e6
 
     def trace(self) -> Trace:
-        """What has happened so far, in the format of the simulator; also after `stop`, and after a node has failed."""
+        """Returns the run so far as a `Trace`. It works even after `stop`, or after a node has failed."""
         wire, until = self._wire, 0
         if wire.thread.is_alive() and wire.failure is None:
             until = self._ask({})["time"]

@@ -22,16 +22,16 @@ from .widget_pieces import Line, close_widget, find_lessons, make_control, with_
 
 
 class Playground(InCell, VBox):
-    """Controls for a protocol, its settings, the network, requests and faults, around the present lab, `.lab`.
+    """A widget in which you choose a protocol, its settings, the network and faults, and watch them in its `.lab`.
 
     Args:
         protocol: a name such as "paxos", the text of a copied run, or your own System or node class.
         variant: the name of a broken variant.
         loss: the share of messages that are lost, such as 0.05.
-        delay: a message's mean time on its way, ms.
-        load: whether clients send requests by themselves.
+        delay: the mean latency of a message, in ms.
+        load: whether clients send requests automatically.
         beside: a second protocol under the same faults: a name, or a dict of these arguments.
-        settings: the protocol's own, such as `R=2`.
+        settings: the protocol's own settings, such as `R=2`.
 
     Raises:
         DslabError: an input is not what it must be.

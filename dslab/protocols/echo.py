@@ -43,7 +43,7 @@ def echoes(world):
 
 @copyable()
 def cluster(nodes=1, *, server=Server, clients=1):
-    """Echo servers, and clients that ask them.
+    """Returns a system of echo servers and their clients.
 
     Args:
         nodes: number of servers, 1 or more.
@@ -54,7 +54,7 @@ def cluster(nodes=1, *, server=Server, clients=1):
 
 
 def echoing(answer, nodes=1, *, clients=1):
-    """Servers that ask a function what to say.
+    """Returns a system of echo servers that call your function to compute each reply.
 
     Args:
         answer: called as answer(command).

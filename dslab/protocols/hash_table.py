@@ -113,7 +113,7 @@ MUTANTS = (ForgetsToRehash,)
 
 @copyable(last="clients")
 def cluster(nodes=1, *, server=Server, clients=1, latency=LATENCY, disk=0, **options):
-    """One server with a table.
+    """Returns a system in which one server keeps a hash table.
 
     Args:
         nodes: 1; more are tables that know nothing of each other.

@@ -22,7 +22,10 @@ def way(start, end, bits):
 
 
 def between(x, low, high, bits):
-    """Whether x lies strictly between: in (low, high). With low equal to high: anywhere but there."""
+    """Returns whether `x` lies strictly between `low` and `high`, going clockwise on a ring of 2**bits positions.
+
+    If `low` equals `high`, every other position lies between them.
+    """
     return 0 < way(low, x, bits) < (way(low, high, bits) or 1 << bits)
 
 

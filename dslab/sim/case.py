@@ -10,20 +10,20 @@ from .verbs import VerbName
 
 
 class Case(NamedTuple):
-    """The last two of the three inputs of a run, and the size of the system that they were made for.
+    """A scenario to run: a schedule and a seed, with the numbers of servers and clients that they were written for.
 
     Attributes:
-        name: lower case and hyphens.
+        name: a name in lower case with hyphens, such as "early-crash".
         shows: what happens, in whole sentences. A check does not shorten a case that has this or a question.
         schedule: list of actions.
-        until: simulated ms.
+        until: the simulated time at which the run ends, in ms.
         nodes: how many servers.
         clients: how many clients.
         seed: any integer.
         progress: whether every request must be answered by the end.
         catalogue: the misconception that the case exposes, such as "C14"; empty if it was made for none.
-        question: what to ask somebody whose answer fails here; must not contain the remedy. Without one, a
-            check asks about the property that broke.
+        question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
+            a check asks about the violated property.
 
     Example:
         >>> from dslab import Case, at, raft, simulate
@@ -46,7 +46,7 @@ class Case(NamedTuple):
 
 
 def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any]:
-    """One action of a schedule: at the simulated time `ms`, the verb `do` with these arguments.
+    """Returns one action of a schedule, which performs the verb `do` with these arguments at the simulated time `ms`.
 
     The verbs and their arguments are those of the methods of `Lab`, such as "crash", "partition" and "request".
 

@@ -105,6 +105,7 @@ class Client(Node):
         self.set_timer("retry", after=RETRY_MS)
 
     def on_retry_timeout(self) -> None:
+        """Sends the outstanding request to the next server, because no reply has arrived in time."""
         self.contact = self.peers[(self.peers.index(self.contact) + 1) % len(self.peers)]
         self._ask()
 
@@ -120,7 +121,7 @@ class Client(Node):
         self.complete(m.result)
 
     def complete(self, result: Any) -> None:
-        """Ends the open operation and starts the next one that waits."""
+        """Completes the outstanding operation with `result`, and starts the next one if any is waiting."""
         self._open = False
         self.command = None
         self.cancel_timer("retry")

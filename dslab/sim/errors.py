@@ -8,12 +8,11 @@ from .frames import prepare_post_mortem
 
 
 class DslabError(Exception):
-    """Base of every error that a user of dslab can cause; shown in a notebook as its sentence, without a traceback.
+    """The base class for errors that a user of dslab can cause. A notebook shows the message without a traceback.
 
     Attributes:
-        trace: for an error that ended a run, what was recorded of it, which `check_trace` can judge; None if nothing
-            was.
-        place: for such an error, the node, the handler, the time and the message, as its text begins with them.
+        trace: if the error ended a run, the trace up to that point, which `check_trace` accepts. Otherwise it is None.
+        place: for such an error, the node, handler, time and message with which the error's text begins.
 
     Example:
         >>> from dslab import DslabError, at, raft, simulate

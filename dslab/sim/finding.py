@@ -9,7 +9,7 @@ from .system import System
 
 
 class Finding(NamedTuple):
-    """A run that goes wrong, or, if there was none, one that goes well.
+    """The result of a search: a run that fails or, if none was found, one that succeeds.
 
     Attributes:
         broken: whether the run goes wrong.

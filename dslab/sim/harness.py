@@ -35,7 +35,7 @@ class Effects:
 class Harness:
     """Starts one server alone, so that a test can give it a state and a message, and see what it sends.
 
-    Nothing happens by itself: no message arrives, and no timer runs out. A handler's exception reaches the test.
+    Nothing happens on its own: no message arrives, and no timer expires. A handler's exception reaches the test.
     Each method returns the effects of one handler:
 
     - `sent` has a pair (receiver, message) for each message, in order.

@@ -214,7 +214,7 @@ def message(cls: type[T]) -> type[T]:
         cls: a class whose annotations are the fields, in order.
 
     Returns:
-        An immutable class; `RequestVote(3, last_index=7)` makes one, `m.term` reads a field.
+        An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
     Raises:
         MessageError: a field's name is not usable or a field without default follows one with a default.

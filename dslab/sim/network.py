@@ -69,7 +69,7 @@ class Exponential:
 
 @dataclass(frozen=True)
 class LogNormal:
-    """A latency for a `Network`: log-normal with this median (ms) and sigma, as in a wide-area network.
+    """A latency for a `Network` that is log-normally distributed with this `median` in ms, as in a wide-area network.
 
     Example:
         >>> from statistics import median
@@ -115,12 +115,12 @@ def _is_ms(value: Any) -> bool:
 
 @dataclass(frozen=True)
 class Network:
-    """What every link is like until a schedule changes it.
+    """Describes how every link behaves until a schedule changes it.
 
     Args:
         latency: ms; a number, a pair (lowest, highest) drawn uniformly, Exponential or LogNormal.
-        loss: probability in [0, 1] that a message disappears.
-        duplicate: probability in [0, 1] that a message arrives twice.
+        loss: the probability, from 0 to 1, that a message is lost.
+        duplicate: the probability, from 0 to 1, that a message arrives twice.
         fifo: True keeps the order of messages on each link; otherwise different latencies reorder them.
             An action on one message, such as `delay`, moves that message alone and so can break the order.
 

@@ -43,16 +43,17 @@ def _handler_of(name: str) -> str:
 
 
 class Node:
-    """Base class of every node.
+    """The base class for every server and client in a protocol.
 
     Write `on_start(self)`, one `on_<message>(self, sender, m)` per message class and one `on_<name>_timeout(self)`
     per timer. For a type checker, declare a durable attribute in the class too, as in `term: int`.
 
     Attributes:
-        durable: {attribute: value on an empty disk}; these survive a crash, every other attribute is lost.
-            That of a subclass replaces its parent's; to add to it, write `{**Parent.durable, "extra": 0}`.
+        durable: maps each attribute that survives a crash to its value on an empty disk. All other attributes are lost.
+            A subclass's `durable` replaces its parent's, so to add to it, write `{**Parent.durable, "extra": 0}`.
         shows: attributes that traces record and views draw; None records every public attribute.
-        private: those of them, and fields of messages, that another class for the same task may write in another way.
+        private: the shown attributes and message fields that another correct class for the same task may fill
+            differently.
         shown_as: the kind of protocol, such as ("election", "log"); a lab chooses its views and sentences by it, and
             subclasses inherit it. `dslab.sim.shown_as.WORDS` lists the words and the attributes that each one reads.
             Without it, a lab tells of messages, timers and changed values, and draws `shows` beside the node.
@@ -62,7 +63,7 @@ class Node:
         id: this node's name, such as "n1".
         peers: the names of the other servers, in order, those included that are absent (see `System.absent`).
             If the system has a topology, they are only this server's neighbours.
-        random: a `random.Random` of this node alone, seeded by the run.
+        random: this node's own `random.Random`, which the run seeds.
 
     Example:
         >>> from dslab import Node, System, message, simulate
@@ -103,31 +104,31 @@ class Node:
         hide_declarations(cls)
 
     def on_start(self) -> None:
-        """Runs when the node starts and at each restart; durable attributes are there already."""
+        """Runs when the node starts and after each restart. Durable attributes already have their values."""
 
     def on_join(self, contact: str | None) -> None:
-        """Runs instead of `on_start` when a schedule lets this server join a system in which it was absent.
+        """Runs instead of `on_start` when a schedule makes this absent server join the system.
 
         Args:
-            contact: the name of a server that it may ask, or None if no other one runs.
+            contact: the name of a server to ask, or None if no other server is running.
         """
         self.on_start()
 
     def on_leave(self) -> None:
-        """Runs when a schedule lets this server leave in order; what it sends here goes out, then it is gone."""
+        """Runs when a schedule makes this server leave gracefully. Messages sent here still go out."""
 
     @cached_property
     def peers(self) -> tuple[str, ...]:
-        """The names of the other servers, in order, those included that are absent."""
+        """The names of the other servers in order, including any that are absent."""
         return self._host.peers           # made when asked for: thousands of nodes do not all ask
 
     @property
     def now(self) -> float:
-        """This node's own clock, ms since the run began; wrong where a schedule has skewed it."""
+        """The time on this node's own clock, in ms since the run began. A schedule can skew this clock."""
         return self._host.local_clock_ms()
 
     def send(self, to: str, m: object) -> None:
-        """Sends a message once this handler has returned.
+        """Sends the message `m` to the node `to`. The message is sent once the current handler has returned.
 
         Args:
             to: a node's name.
@@ -146,19 +147,19 @@ class Node:
                               f"look for a loop that never ends")
 
     def broadcast(self, m: object) -> None:
-        """Sends the same message to every server in `peers`."""
+        """Sends the message `m` to every server in `peers`."""
         for peer in self.peers:
             self.send(peer, m)
 
     def set_timer(self, name: Timer, *, after: float | None = None, between: tuple[float, float] | None = None) -> None:
-        """Starts, or restarts, the timer that calls `on_<name>_timeout` once.
+        """Starts or restarts a timer, which calls `on_<name>_timeout` once when it expires.
 
         Args:
             name: which timer. With arguments, as in `("retry", peer)`, there is one timer for each value, and it calls
                 `on_retry_timeout(self, peer)`. An argument is text, a number, None or a tuple of these. Traces and
                 labs call that timer `retry('n2')`. That text identifies it, so 1, 1.0 and True give three timers.
             after: ms from now on this node's own clock, at least 0.
-            between: (lowest, highest) ms; the runtime draws uniformly, and views show both ends.
+            between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 
         Raises:
             NodeError: no such handler, or neither or both of `after` and `between`.
@@ -166,7 +167,7 @@ class Node:
         self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 
     def cancel_timer(self, name: Timer) -> None:
-        """Stops the timer with this name and these arguments; nothing happens if it is not running."""
+        """Cancels the timer with this name and these arguments. If it is not running, nothing happens."""
         self._host.cancel_timer(name if type(name) is str else timer_name(name))
 
     def is_timer_set(self, name: Timer) -> bool:

@@ -30,14 +30,14 @@ class Violation(NamedTuple):
 
 def violation(text: str, *, nodes: Any = (), index: int | None = None, expected: str | None = None,
               found: str | None = None) -> Violation:
-    """What a safety property returns when it is broken; unlike a plain sentence, it lets a lab point at nodes.
+    """Creates the value that a safety property returns when it is violated. With it, a lab can point at nodes.
 
     Args:
-        text: one sentence: who disagrees about what.
-        nodes: names of the culprits.
+        text: one sentence that says what is wrong.
+        nodes: the names of the nodes involved.
         index: the log index in question, if there is one.
-        expected: what should be there, in short.
-        found: what is there, in short.
+        expected: a short description of what should be there.
+        found: a short description of what is there instead.
 
     Example:
         >>> from dslab import at, check_trace, raft, simulate, violation
@@ -168,9 +168,9 @@ class World:
         time_us: its time, microseconds; 0 in the explorer, which has no clock.
         changed: the node whose state that event changed, or None.
         memory: a dict for the property's own notes, empty when the run starts.
-        recorded: what this event was for clients: ("invoke", client, number, command) and ("complete", client, number,
-            result), in order; mostly none.
-        history: what clients asked and were told so far, as `Trace.history` says it.
+        recorded: the client operations that began or ended in this event, in order, as ("invoke", client, number,
+            command) and ("complete", client, number, result). It is usually empty.
+        history: the clients' operations so far, in the form of `Trace.history`.
 
     Example:
         >>> from dslab import World, check_trace, raft, simulate
@@ -304,7 +304,7 @@ def needs_clock(function: F) -> F:
 
 
 def title(text: str) -> Callable[[F], F]:
-    """Gives a property a title of a few words, which labs, searches and checks use in place of its name.
+    """Returns a decorator that gives a property a short title, which labs, searches and checks show as its name.
 
     Example:
         >>> from dslab import check_trace, raft, simulate, title

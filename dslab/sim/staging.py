@@ -13,14 +13,13 @@ LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected")
 
 
 class Staging(NamedTuple):
-    """How a lab presents the nodes of a class, which declares it as `staging = Staging(...)`.
+    """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-    A subclass adds to what its parents declare. All but `role` count for the whole system.
-    `system.staging = Staging(...)` adds to them, except to `role`, for the labs of that one system.
+    A subclass adds to what its parents declare. Every attribute except `role` applies to the whole system. To add to
+    those attributes for the labs of one system only, write `system.staging = Staging(...)`.
 
     Attributes:
-        role: a word that stands with the node's name, such as "coordinator"; or {node: its word}.
-            A "leader" wears a crown.
+        role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
         picture: the picture on which a lab opens, unless it is told otherwise.
         to_scale: whether lanes draw time to scale.
         order: nodes in the order of their lanes, from the left.

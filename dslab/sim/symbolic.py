@@ -70,7 +70,7 @@ class Handshake(Node):
         return list(content.parts)
 
     def accept(self, partner: str, nonce: Nonce) -> None:
-        """From now on, this side believes that it talks to `partner`, and that `nonce` is the partner's."""
+        """Records that this side now believes it is talking to `partner`, and that `nonce` is the partner's nonce."""
         self.accepted = (partner, nonce)
 
 

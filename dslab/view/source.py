@@ -22,7 +22,7 @@ class Source:
 
 
 def show_source(*things: Callable[..., Any] | type) -> Source:
-    """The source of functions, methods or classes, one below the other.
+    """Shows the source code of functions, methods or classes, one below the other.
 
     Args:
         things: what to show, such as `raft.Server.append`.

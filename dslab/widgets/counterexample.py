@@ -19,14 +19,13 @@ class CounterexampleLab(Lab):
 
 
 def show_counterexample(exploration: Any) -> Lab | str:
-    """Says what a search found and opens its counterexample one step before the property breaks.
+    """Prints what a search found, and opens its counterexample one step before the property is violated.
 
     Args:
         exploration: what `explore(...)` returned.
 
     Returns:
-        A Lab at the last moment before the violation, after printing the sentence; the sentence alone where nothing
-        was violated.
+        A Lab at the last moment before the violation. If nothing was violated, only the sentence is shown.
 
     Raises:
         DslabError: the argument is not the result of a search.

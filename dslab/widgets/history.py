@@ -38,14 +38,15 @@ class PlacingError(DslabError):
 
 
 class HistoryChart(OnPage):
-    """Operations as intervals, one lane per client, with what the checker says of them.
+    """A chart that draws a history's operations as intervals, one lane per client, with the checker's verdict.
 
     Args:
         history: Operations, a Trace, or what `Trace.history` gives.
         model: the kind of object, such as "register".
-        consistency: what is asked of the history, such as "linearizable".
-        initial: what the object holds at first; as the model says if not given.
-        puzzle: leave the order to whoever looks: each operation gets a point, by mouse, key or `place`.
+        consistency: the consistency model to check, such as "linearizable".
+        initial: the object's initial value. By default, the model decides.
+        puzzle: True lets the reader find the order, by giving each operation a point with the mouse, the keyboard or
+            `place`.
         title: a heading.
 
     Raises:
@@ -139,7 +140,7 @@ class HistoryChart(OnPage):
         self.placed = {}
 
     def judge(self) -> dict[str, Any]:
-        """What the points come to: {"order", "values", "wrong" (an operation or None), "missing", "done", "text"}."""
+        """Checks the points placed so far. It returns a dict: "order", "values", "wrong", "missing", "done", "text"."""
         self._table()
         return judge_points(self.chart, self.placed)
 

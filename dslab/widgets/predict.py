@@ -33,14 +33,14 @@ def _shuffled(question: str, options: Sequence[tuple[str, ...]]) -> list[tuple[s
 
 @dataclass(frozen=True)
 class Prediction:
-    """A multiple-choice prediction.
+    """A multiple-choice question about a run, which students answer before they watch it.
 
     Args:
-        question: what will happen?
+        question: the question, which asks what will happen.
         options: (id, text, feedback) or (id, text, feedback, misconception id), at least two.
         right: id of the right option.
         reveal: simulated ms at which the run shows the answer.
-        shuffle: mix the options, always in the same way. No option may then refer to the place of another.
+        shuffle: True shuffles the options, always in the same way, so no option may refer to another by its position.
 
     Example:
         >>> from dslab import Lab, Prediction, at, raft
@@ -112,7 +112,7 @@ class Prediction:
         return {**self.feedback(choice), "answer_reason": self.option(self.right)[2], "count": count, "shown": shown}
 
     def record(self, choice: str, confidence: int | None) -> dict[str, Any]:
-        """What graders read."""
+        """Returns a dict for graders with the question, the `choice`, the `confidence` and whether it was right."""
         option = self.option(choice)
         return {
             "question": self.question,

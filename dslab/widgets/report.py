@@ -87,7 +87,7 @@ def _keep(failed: CheckFailed) -> None:
 
 
 def failed_lab() -> CheckLab:
-    """Returns the lab of the check that failed last, as for `failed_lab().debug(183)` or `failed_lab().try_again()`.
+    """Returns the lab of the most recent failed check, as in `failed_lab().debug(183)` or `failed_lab().try_again()`.
 
     Raises:
         DslabError: no check has failed, or the last failure has no run.

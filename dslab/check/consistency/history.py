@@ -57,19 +57,20 @@ class HistoryError(DslabError):
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One operation of one client.
+    """One client operation in a history.
 
     Attributes:
-        process: who asked. One process asks one thing after another.
+        process: the client that issued it. Each client issues one operation at a time.
         do: "read", "write", "cas", "get", "put", "append", "acquire", "release", "add", "remove", "txn", "enqueue",
             or what else a model knows.
-        key: of what object; None where there is only one. Objects with different keys are independent.
+        key: the object that it acts on, or None if there is only one. Objects with different keys are independent.
         argument: what to write, (from, to) of a cas, a list of [do, key, value] of a txn; None for a read.
-        result: what was answered. A cas: True, or False if the register did not hold `from`.
-        invoked, completed: when, as whole numbers in real-time order; completed is None while it is open.
+        result: the reply. For a cas, it is True, or False if the register did not hold `from`.
+        invoked, completed: when it began and ended, as integers in real-time order. `completed` is None if it has not
+            ended.
         status: "ok"; "failed": it certainly never took effect; "unknown": it may take effect at any time after
             `invoked`, or never.
-        line: where it stands in the file that it was read from.
+        line: its line in the file from which it was read.
 
     Example:
         >>> from dslab import Operation, check_history
@@ -110,16 +111,16 @@ class Operation:
 
 
 class HistoryVerdict(NamedTuple):
-    """What came out of judging a history.
+    """The result of checking a history against a consistency model.
 
     Attributes:
         verdict: "ok", "violation" or "unknown".
-        consistency, model: what was asked.
+        consistency, model: the consistency model and the kind of object that were checked.
         witness: for "ok": indices of operations in an order that the model allows; those left out never took effect.
         stuck: for "violation": the index of an operation that cannot be placed; all that ended before it can.
         smallest: for "violation": indices of a smallest failing part, in order of invocation.
-        why: one sentence. For registers from a file, further ones say what was assumed.
-        tried: what was looked at, such as {"steps": 120, "keys": 3}.
+        why: a sentence that explains the verdict. For registers from a file, further sentences state the assumptions.
+        tried: how much was searched, such as {"steps": 120, "keys": 3}.
         details: what a judge has to add, such as {"views": {"c1": [0, 2]}} or {"anomalies": ["G-single"]}.
     """
 
@@ -144,7 +145,7 @@ class HistoryVerdict(NamedTuple):
 
 def check_history(history: Any, model: str = "register", consistency: str = "linearizable",
                   **options: Any) -> HistoryVerdict:
-    """Judges whether a history keeps a consistency model for objects of some kind.
+    """Checks whether a history satisfies a consistency model, and returns a `HistoryVerdict`.
 
     Args:
         history: Operations, a Trace, or what `Trace.history` gives.
@@ -152,8 +153,8 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
             "acquire x" and "release x" use the mutex x. Any other text reads the key of that name.
         model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
         consistency: such as "linearizable", "sequential", "causal", "read your writes", "eventual" or "serializable".
-        options: as the judge of this consistency takes them. `initial` is what each object holds at first. Without
-            it a register begins empty; one that was read from a file may also begin at 0.
+        options: further arguments for this consistency model's checker. `initial` is each object's initial value.
+            Without it, a register starts empty, or may also start at 0 if the history was read from a file.
 
     Raises:
         HistoryError: there is no such model or consistency, or the history is malformed.

@@ -42,15 +42,16 @@ Waiting = dict[tuple[str, int], tuple[str, Any, Any, bool]]
 
 def linearizable(model: str = "register", *, initial: Any = ..., consistency: str = "linearizable",
                  ) -> Callable[[Any], Violation | None]:
-    """Makes a safety property: what clients were told is linearizable, or keeps another consistency.
+    """Returns the safety property that the clients' history is linearizable, or satisfies another `consistency`.
 
     Args:
         model: the kind of objects, as for `check_history`.
-        initial: what each holds at the start; as the model says if not given.
+        initial: each object's initial value. By default, the model decides.
         consistency: as for `check_history`.
 
     Returns:
-        A function of a World, with `consistency`, `model`, `initial`, `title`, and `code` that makes it again.
+        A function of a World. It has the attributes `consistency`, `model`, `initial` and `title`, and `code`, the
+        expression that recreates it.
 
     Raises:
         HistoryError: there is no such model or consistency.

@@ -87,11 +87,12 @@ def verify(
     Args:
         name: the exercise's id.
         answer: the student's function.
-        cluster: called as cluster(answer, nodes, clients=...); makes the system that uses the answer.
-        like: called as like(nodes, clients=...); makes the system that does it right, to compare with. Students can
-            read it, so leave it out unless it is public anyway.
+        cluster: a function, called as cluster(answer, nodes, clients=...), that returns the system which uses the
+            answer.
+        like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
+            can read it, so leave it out unless it is public anyway.
         cases: tried first, in this order, because each has its own question.
-        seeds: one run with random faults for each.
+        seeds: the seeds of further runs with random faults.
         faults: which kinds of `random_schedule` may occur in these.
         properties: what must always hold beside the properties of the systems, such as `linearizable()`.
         minutes: expected time for the exercise.

@@ -23,18 +23,18 @@ NOT_COUNTED = ("this check counts your actions only once your schedule passes th
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
                    minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
                    commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> str:
-    """Whether a schedule breaks the system without the guard, and only that one.
+    """Checks that a student's schedule violates a property of the `broken` system, but not of the `sound` one.
 
     Args:
         name: the exercise's id.
         schedule: the student's list of actions.
-        broken: lacks a guard.
-        sound: has it; otherwise the same.
-        seed: of both runs.
-        par: most actions for full points; None if any number will do. A check with par follows one without, and
-            leaves it to that one to explain any other mistake.
+        broken: a system that lacks a safeguard.
+        sound: the same system with the safeguard.
+        seed: the seed of both runs.
+        par: the most actions that earn full points, or None for no limit. Put a check with `par` after one without,
+            which then explains any other mistake.
         minutes: expected time for the exercise.
-        question: asked when nothing is broken.
+        question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
             "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
             "crash-recovery" stands for all but the last three, and None allows any action. Requests and repairs

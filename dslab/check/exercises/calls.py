@@ -41,14 +41,14 @@ _KINDS: dict[str, Any] = {
 
 
 class Situation(NamedTuple):
-    """One call of a student's function.
+    """One test of a student's function: a call, its expected result and the story behind it.
 
     Attributes:
         story: what has happened before the call.
-        arguments: the function gets a copy of them.
+        arguments: the arguments of the call. The function receives a copy of them.
         expected: the right result as plain data, or the class of the exception that the function must raise.
-        questions: for each wrong result, or class of an exception, the question that leads on from it. Write pairs
-            in place of a dictionary if a wrong result can't be a key, such as a list.
+        questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
+            If a wrong result can't be a key, such as a list, write pairs instead of a dictionary.
 
     Example:
         >>> from dslab import Situation, judge_calls
@@ -86,7 +86,7 @@ def judge_calls(
         name: the exercise's id.
         answer: the student's function.
         situations: each a `Situation`, or a tuple of its fields; tried in this order, up to the first wrong result.
-        right: what a student reads about a right answer.
+        right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Returns:

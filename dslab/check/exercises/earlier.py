@@ -12,7 +12,7 @@ _GIVEN = "dslab_ready_made"  # the name under which a notebook keeps what has ta
 
 
 def yours_or(name: str, ready: Any) -> Any:
-    """The class or function `name` of the notebook, if its cell has run and has no stub left; or else `ready`.
+    """Returns your class or function called `name` if you have completed and run its cell, and otherwise `ready`.
 
     Write `Electing = dslab.yours_or("Electing", raft.steps.Elected)` in the first cell of a part.
     """

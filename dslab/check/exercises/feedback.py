@@ -51,16 +51,16 @@ def line_name(line: tuple[int, str]) -> str:
 
 
 class CheckFailed(AssertionError):
-    """An answer did not pass; the text is the full report.
+    """The error that a check raises when an answer fails. Its text is the full report.
 
     Attributes:
         observed, expected: what the answer did or failed to do, in one sentence, and what it should have done.
         setting, question: the story of the case, and a question that leads towards the mistake.
         details: further facts that are shown after the setting, outside the folded report.
-        call: repeats the one direct call that went wrong, or None.
+        call: a function that repeats the direct call that failed, or None.
         pointer: the student's lines to look at first, or None.
         system, case, verdict: the failing run and the property that it breaks, or None.
-        start: simulated ms just before it goes wrong.
+        start: the simulated time just before the failure, in ms.
         answer_line: (number, text) of the line of the answer that raised, where only that is known.
         error: the exception that has stopped the answer, or None.
 

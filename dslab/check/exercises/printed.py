@@ -238,7 +238,7 @@ def _show(printed: Printed, error: Any) -> None:
 def show_printed(node: str | None = None) -> None:
     """Prints all that your code has printed or logged in the latest check or lab, with server, time and event.
 
-    Of a check, that is the run that failed, or else its last run. The last 50,000 lines of a run are kept, each with
+    For a check, it shows the run that failed, or else the last run. The last 50,000 lines of a run are kept, each with
     up to 1,000 characters.
 
     Args:

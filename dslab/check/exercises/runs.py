@@ -41,7 +41,7 @@ class Exercise(Protocol):
 
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
-    """Checks a node class in the cases of an exercise, up to the first one that goes wrong.
+    """Checks a node class by running the cases of an exercise, and stops at the first one that fails.
 
     Args:
         name: the exercise's id.
@@ -49,7 +49,7 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         exercise: a module or an object with `CASES`, the sentence `RIGHT`, `system(server, case)`, `random_case(seed)`
             and `judge(case, trace)`, which returns the lines that explain a wrong run, and none for a right one.
             `dslab.sim.feedback.feedback_lines` lays them out.
-        seeds: one more run, a random one, for each.
+        seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 
     Returns:

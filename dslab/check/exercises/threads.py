@@ -20,13 +20,13 @@ QUESTIONS = {
 
 def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, str]]], *, right: str = "",
                   minutes: int = 15) -> str:
-    """Checks that no order of steps goes wrong in any of several systems of threads.
+    """Checks that no interleaving of steps fails in any of several systems of threads.
 
     Args:
         name: the exercise's id.
         trials: each a story, a system, and a question for each `Orders.fault`. Pass a generator, so that a function
             which `Threads` refuses is reported as a wrong answer.
-        right: what a student reads about a right answer.
+        right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Returns:

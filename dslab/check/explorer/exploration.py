@@ -33,16 +33,16 @@ class Stage(NamedTuple):
 
 
 class Exploration:
-    """What came out of a search. Test `passed`: the object itself is always true, and warns if it has not passed.
+    """The result of `explore`. Test its `passed`, because the object itself is always true (and warns if it failed).
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
-        why: for "budget spent": which budget.
+        why: the budget that ran out, if the result is "budget spent".
         states: how many different states of the system were seen.
         transitions: how many steps were tried, each state's once.
         histories: how many different pairs of a state and the notes that properties had taken there; this is what
             was searched, and equals `states` where no property takes notes.
-        depth: most steps from the start.
+        depth: the largest number of steps from the start.
         handler_runs: how often a handler really ran.
         memory_bytes: about how much the states took.
         cpu_seconds: processor time.
@@ -50,7 +50,8 @@ class Exploration:
         not_evaluable: {name of a property: why it could not be judged}.
         bounds: what was allowed, as a dict.
         verdict, case, system: the property violated, the steps to it and the system to replay them on; or None.
-        space, symmetry, start: what was searched, whether mirror images count once, where it began if not at the start.
+        space, symmetry, start: the space that was searched, whether symmetric states count as one, and where the search
+            began if not in the initial state.
         parents: {state: the one from which it was reached first}; of a random walk, those of the last walk.
         roots: {state where a search in stages began: (the earlier search, its number there)}.
         roots_real: {first state: the one that it stands for, which symmetry may rename}.
@@ -81,8 +82,10 @@ class Exploration:
 
     @property
     def passed(self) -> bool:
-        """Whether something could happen, all of it was seen, every property could be judged and held, and every goal
-        was met. In a check that requires replies, each request must also be answered in some run.
+        """Whether the search was exhaustive, every property could be checked and held, and every goal was met.
+
+        A system in which nothing can happen does not pass. In a check that requires replies, each request must also be
+        answered in some run.
         """
         return bool(self.result == EXHAUSTED and self.transitions and all(self.goals.values())
                     and not self.not_evaluable and not self._lacks_replies)
@@ -94,7 +97,7 @@ class Exploration:
         return f"No run produced a reply to {request}." if request else ""
 
     def where(self, goal: str) -> Stage:
-        """The states where a goal was met, as the start of another search.
+        """Returns the states in which `goal` was met, to pass as the `start` of another search.
 
         Raises:
             ScheduleError: it was not met.
@@ -142,7 +145,7 @@ class Exploration:
 
     @property
     def text(self) -> str:
-        """The result in whole sentences, with what it rests on and the steps of a counterexample."""
+        """A description of the result, with the bounds that it depends on and the steps of any counterexample."""
         first, *rest = self.summary.split("\n")
         return "\n".join([first, *self.steps(), *rest])
 

@@ -72,32 +72,35 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             depth: int | None = None, memory: int | None = None, seed: int = 1, symmetry: bool = False,
             copying: Literal["touched", "deepcopy"] = "touched",
             progress: Callable[[Exploration], None] | None = None) -> Exploration:
-    """Searches the states that a system can reach, for a broken safety property or a dead end of `after_faults`.
+    """Searches a system's reachable states for a safety violation, or for a dead end that `after_faults` forbids.
 
-    It tries every order of events within the bounds. Properties must not ask for the order of a dict.
+    It tries every order of events within the given bounds. Properties must not depend on the order of a dict.
 
     Args:
         system: what to explore; its times do not matter here. On a `fifo` network, links keep their order.
         requests: what clients ask, such as {"command": "x=1", "to": "n1", "client": "c1"}; each client in this order.
-        timeouts: how many timers may run out: a number for all together, {timer: number} for each, None for no limit.
+        timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
         crashes, restarts, losses, duplicates: how many of each.
         joins: which absent servers may join, each once and at any time, such as {"node": "n4", "to": "n1"}.
         traitors: {node: lies}; a lie is {field of a message: what to say instead}. For each message that it sends, a
             Byzantine node may choose the truth or a lie; silence is a message that never arrives.
-        network: "once": what was delivered is gone; "any number": what was sent once may arrive again and again.
-        search: "breadth-first" finds a shortest way; "depth-first" and "random walk" get further with fewer states.
+        network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
+        search: "breadth-first" finds a shortest counterexample, whereas "depth-first" and "random walk" go deeper with
+            fewer states.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
-        start: begins in states of an earlier search of this system: `earlier.where("has_leader")`. Only if that one
-            was exhausted can this one be; its faulty nodes stay so, and tell the truth unless `traitors` names lies.
-        states, depth, memory: most states (steps, in a random walk), steps from the start, and bytes for states
-            (by default 2 GB, or less where that is not free; in grading always 2 GB).
-        seed: of a random walk.
-        symmetry: look at one state only of those that differ in which of `System(interchangeable=)` is which.
+        start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. This
+            search can be exhaustive only if the earlier one was. Byzantine nodes stay Byzantine, but tell the truth
+            unless `traitors` lists lies for them.
+        states, depth, memory: limits on the number of states (or steps, in a random walk), the steps from the start,
+            and the bytes used for states. The default memory is 2 GB, or less if that much is not free; in grading, it
+            is always 2 GB.
+        seed: the seed of a random walk.
+        symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
         copying: "deepcopy" copies every node at every step and remembers nothing, for comparison: same results, slowly.
-        progress: called now and then with the unfinished result.
+        progress: a function that is called periodically with the result so far.
 
     Returns:
-        An Exploration. Ctrl-C ends the search; what it has found by then is "budget spent".
+        An `Exploration`. Ctrl-C stops the search and returns what it has found, with the result "budget spent".
 
     Raises:
         NodeError: a node does what cannot be followed, such as reading the clock; says what to do instead.

@@ -27,9 +27,10 @@ REPEATED = 50                   # steps round a cycle that its lab shows
 
 
 def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -> Orders:
-    """Tries every order of the threads' steps, and finds a shortest one that goes wrong.
+    """Tries every interleaving of the threads' steps, and returns a shortest one that fails, if there is any.
 
-    An order goes wrong if it breaks a property, or if the threads never end although each keeps getting its turn.
+    An interleaving fails if it violates a property, or if the threads never finish although each keeps getting its
+    turn.
 
     Args:
         system: made by `Threads(...)`.
@@ -59,7 +60,7 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
 
 
 class Orders:
-    """What came out of a search of threads; `show_counterexample` opens it in a lab.
+    """The result of `explore_threads`. `show_counterexample` opens it in a lab.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
@@ -95,7 +96,7 @@ class Orders:
 
     @property
     def passed(self) -> bool:
-        """Whether every order was tried and none went wrong."""
+        """Whether every interleaving was tried and none failed."""
         return not self.fault
 
     @property
@@ -104,7 +105,7 @@ class Orders:
         return self.text.endswith(NOT_WRITTEN)
 
     def results(self) -> list[dict[str, Any]]:
-        """The different contents of memory at the end, as far as the search went."""
+        """Returns the distinct final contents of memory that the search has found."""
         ends = self._found.space.goal_states[self.system.eventually.index(all_end)]
         return [dict(cells) for cells in dict.fromkeys(self._memory(state).cells for state in ends)]
 

@@ -73,6 +73,7 @@ class Dispatcher(Node):
         self.hand_over()
 
     def hand_over(self) -> None:
+        """Sends the first photo in the queue to the worker, if the worker is idle."""
         if self.queue and self.worker_idle:
             self.worker_idle = False
             _, _, photo = self.queue[0]

@@ -24,7 +24,7 @@ _DEEDS = {"charged": "charges 10", "remembered": "knows order 7"}
 
 
 def show_payment(*, drops: bool = True, predict: Prediction | None = None) -> Chart:
-    """A chart of a real payment, whose bytes an attacker replays or whose reply is dropped."""
+    """Shows a real payment in a chart, in which you can replay its bytes or drop its reply."""
     return Chart(_conversation, partial(draw_sequence, low=bool(predict)), [
         Choice("copies", "Replay", THE_PAYMENT, COPIES), Switch("drops", "Drop the reply", drops),
         Switch("remembers", "Check orders")], predict=predict)

@@ -52,7 +52,7 @@ class Recording:
         return [f"{BROWSER if from_client else SHOP}: {text.decode().strip()}" for from_client, text in said]
 
     def open_with(self, key: Identity) -> str:
-        """The decrypted messages, or that the key does not open them."""
+        """Returns the messages that `key` decrypts, or a sentence saying that it does not decrypt this recording."""
         return "\n".join(self.lines(key)) or "The key does not decrypt this recording."
 
 

@@ -16,7 +16,7 @@ from .theft import steal_key
 
 
 def answer_as_the_shop(*, key_is_stolen: bool) -> str:
-    """What an attacker reads who answers Ann's hello: with the shop's key, or else with a forged certificate."""
+    """Returns what an attacker reads by posing as the shop, with its stolen key or else with a forged certificate."""
     settings = (steal_key() if key_is_stolen else Authority().issue(SHOP)).server_context()
     settings.minimum_version = ssl.TLSVersion.TLSv1_2
     browser, attacker = End(customer(ECDHE), SHOP), End(settings)
@@ -27,7 +27,7 @@ def answer_as_the_shop(*, key_is_stolen: bool) -> str:
 
 
 def steal_the_files(*, secrets_are_logged: bool) -> str:
-    """What an attacker reads who has recorded Ann's payment, and then gets the folder with her browser's logs."""
+    """Returns what an attacker reads after recording Ann's payment and stealing her browser's log folder."""
     browser = customer(ECDHE)
     with TemporaryDirectory(prefix="dslab-") as folder:
         if secrets_are_logged:

@@ -128,7 +128,7 @@ def _is_right(history: list[Operation]) -> bool:
 
 
 def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int = 10) -> str:
-    """Whether a rule for what may come next makes a right checker.
+    """Checks that your rule for which operation may come next produces a correct linearizability checker.
 
     Args:
         name: the exercise's id.
@@ -150,7 +150,7 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
 
 
 def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> str:
-    """Whether a rule for when nothing else need be tried leaves a checker right, and saves enough steps.
+    """Checks that your rule for skipping alternatives keeps the checker correct and saves enough steps.
 
     Args:
         name: the exercise's id.

@@ -16,7 +16,7 @@ from .puzzles import Puzzle, puzzle
 
 def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]], *, proofs: bool = False,
                   minutes: int = 10) -> str:
-    """Whether all histories of a series are judged rightly.
+    """Checks your answers to a series of puzzles about histories.
 
     A check earns all of its points or none. To give points for each puzzle, call this with one puzzle in each check.
 

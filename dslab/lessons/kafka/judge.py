@@ -59,7 +59,7 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
 @pointing
 def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                  minutes: int = 25) -> None:
-    """As `judge_count`, for a `function(kafka)` that counts words: "plain", "crash", "broker" and "both".
+    """Checks a `function(kafka)` that counts words, like `judge_count`, in "plain", "crash", "broker" or "both".
 
     The input of a round in `then` is a list of lines, and `seed` chooses a crash of "both".
     """

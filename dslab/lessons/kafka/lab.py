@@ -65,7 +65,10 @@ class KafkaLab(ClusterLab[Stage]):
 
     def create_topic(self, topic: str, partitions: int = 1, replication_factor: int = 3,
                      settings: Mapping[str, Any] | None = None, *, copies: int | None = None) -> None:
-        """Partition 0 is led by b1, partition 1 by b2, and so on. `copies` is another name for `replication_factor`."""
+        """Creates a topic whose partition 0 is led by b1, partition 1 by b2, and so on.
+
+        `copies` is another name for `replication_factor`.
+        """
         self.stage.create_topic(topic, partitions, replication_factor if copies is None else copies, settings)
         self.stage.let_followers_join()
 
@@ -102,7 +105,7 @@ class KafkaLab(ClusterLab[Stage]):
     # ---- clients
 
     def settings(self, name: str) -> dict[str, Any]:
-        """For a `Producer` or `Consumer` of confluent-kafka: a "bootstrap.servers" of its own, and a quiet log.
+        """Returns the settings that connect a confluent-kafka `Producer` or `Consumer` to this lab as `name`.
 
         The chart shows the client under this name. The lab closes it at its crash, or at the end.
         With the name of a crashed client, it starts that one again.
@@ -134,13 +137,13 @@ class KafkaLab(ClusterLab[Stage]):
                            lambda: self._clients[name].runs)
 
     def committed(self, group: str, topic: str, partition: int = 0) -> int | None:
-        """A group's committed offset, if it has one."""
+        """Returns the offset that `group` has committed for a partition of `topic`, or None if it has none."""
         if not (one := self.stage.find(topic, partition)):
             raise LabError(f"there is no partition {partition!r:.20} in topic {topic!r:.40}; create it first")
         return one.saved.get(group)
 
     def ship(self, message: Message) -> None:
-        """The work that an order asks for. It happens outside Kafka, and can't be undone."""
+        """Ships the order in `message`. Shipping happens outside Kafka and cannot be undone."""
         from confluent_kafka import Message
 
         if not isinstance(message, Message) or message.error():
@@ -167,7 +170,7 @@ class KafkaLab(ClusterLab[Stage]):
         self._clients[name].close()
 
     def delay(self, client: str, seconds: float) -> None:
-        """From now on, this client's messages and commits take so long to reach the brokers."""
+        """Makes this client's messages and commits take `seconds` to reach the brokers from now on."""
         check_wait(seconds)
         if client not in (running := self._running_clients()):
             raise LabError(f"the lab cannot delay {client!r}; choose from its clients: {', '.join(running) or 'none'}")
@@ -176,7 +179,7 @@ class KafkaLab(ClusterLab[Stage]):
 
     @contextmanager
     def hold_up(self, client: str) -> Iterator[None]:
-        """This client's next request with messages breaks its connection, and arrives at the end of the block."""
+        """Holds this client's next batch of messages until the `with` block ends, and breaks its connection."""
         if client not in (running := self._running_clients()):
             raise LabError(f"the lab cannot hold up {client!r}; choose from its clients: "
                            f"{', '.join(running) or 'none'}")
@@ -194,7 +197,7 @@ class KafkaLab(ClusterLab[Stage]):
         self.stage.let_pauses_begin()
 
     def resume(self, broker: str) -> None:
-        """Lets a paused broker go on."""
+        """Resumes a paused broker."""
         self._fault("resume", broker)
 
     def restart(self, broker: str) -> None:

@@ -28,7 +28,7 @@ class LabConsumer:
         return getattr(self._real, name)
 
     def poll(self, timeout: float | None = None) -> Any:
-        """The next message; None only when all is read."""
+        """Returns the next message, or None once every message has been read."""
         self._rebalance()
         waiting = self._stage.waiting("the next message")
         while (message := self._real.poll(0.05)) is None:
@@ -38,7 +38,7 @@ class LabConsumer:
         return message
 
     def commit(self, *arguments: Any, **more: Any) -> Any:
-        """Waits for the broker, unless it is told not to."""
+        """Commits offsets like confluent-kafka's `commit`, but waits for the broker by default."""
         return self._real.commit(*arguments, **{"asynchronous": False, **more})
 
     def close(self) -> None:

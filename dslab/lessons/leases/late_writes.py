@@ -51,7 +51,7 @@ def count_broken(runs: Iterator[Trace]) -> tuple[int, int, int]:
 
 
 def every_order(storage: type[Node]) -> str:
-    """A table of what the explorer finds without a check of tokens, and with this storage.
+    """Returns a table of the lost and late writes that the explorer finds without fencing and with `storage`.
 
     c1 and c2 write once each. The storage or the lock service may crash and restart once. Any message may
     be late or never arrive. To keep it quick, none is copied, and the timer that repeats an announcement is left out.

@@ -43,7 +43,7 @@ def login_and_logout(stage: Stage) -> Outcome:
 
 
 def stolen_code(stage: Stage) -> Outcome:
-    """Ann's code never reaches the shop. Mallory finishes a login of her own with it."""
+    """Lets Mallory intercept Ann's code and use it to finish a login of her own, and returns the outcome."""
     code = query_of(stage.log_in(stage.ann, stop_at=CALLBACK)).get("code")
     if not code:
         return NO_CODE
@@ -67,7 +67,7 @@ def _finish_with(stage: Stage, link: str, code: str) -> Outcome:
 
 
 def forged_callback(stage: Stage) -> Outcome:
-    """Ann opens the last address of Mallory's login, and so would order and pay in Mallory's account."""
+    """Lures Ann into Mallory's account with the callback of Mallory's login, and returns the outcome."""
     return _lure(stage, stage.log_in(stage.mallory, stop_at=CALLBACK))
 
 

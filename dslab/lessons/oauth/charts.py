@@ -35,7 +35,7 @@ QUIZ_HAS_TOKEN, CODE_IS_CAUGHT = 7, 5  # the steps after which the predictions a
 
 
 def show_access(*answers: Function) -> Chart:
-    """The shop fetches Ann's photos, and then tries to delete one.
+    """Shows a chart in which the shop fetches Ann's photos and then tries to delete one.
 
     Args:
         answers: a student's `ask_for_access` and `fetch_photos`; without them, the shop uses ready ones.
@@ -50,7 +50,7 @@ def show_access(*answers: Function) -> Chart:
 
 
 def show_proof(*, predict: Prediction | None = None) -> Chart:
-    """Mallory shows the shop a token that Ann gave to a quiz. Without a prediction, a menu chooses the token."""
+    """Shows a chart in which Mallory presents the shop with a token that Ann gave to a quiz."""
     def run(proof: str = "access token") -> Conversation:
         stage = Stage()
         shown = conversation(stage, token_as_proof(stage, proof), "Only Ann gets in")
@@ -61,14 +61,14 @@ def show_proof(*, predict: Prediction | None = None) -> Chart:
 
 
 def show_stolen_code(*, predict: Prediction | None = None) -> Chart:
-    """Mallory catches Ann's code, and the shop has every defence except PKCE."""
+    """Shows a chart in which Mallory intercepts Ann's code while the shop has every defence except PKCE."""
     _say_who_visits()
     return Chart(lambda: replace(_played("stolen code", ["PKCE"]), asks_at=CODE_IS_CAUGHT),
                  partial(draw_sequence, low=bool(predict)), predict=predict)
 
 
 def show_attacks() -> Chart:
-    """Each attack on the ready shop, with up to two defences switched off."""
+    """Shows a chart in which you choose an attack on the ready-made shop and switch off up to two defences."""
     _say_who_visits()
     return Chart(lambda attack, first, second: _played(attack, [first, second]), draw_sequence, [
         Choice("attack", "Attack", "stolen code", [NONE, *ATTACKS]),
@@ -77,7 +77,7 @@ def show_attacks() -> Chart:
 
 
 def show_own_shop(login: Function, callback: Function, logout: Function) -> Chart:
-    """A login and each attack, at the shop with a student's functions."""
+    """Shows a chart of a login and of each attack, at a shop that uses your three functions."""
     def run(attack: str, pkce: bool) -> Conversation:
         with _shop(PrintShop, [login, callback, logout]) as shop:
             return _played(attack, [] if pkce else ["PKCE"], shop)
@@ -88,7 +88,7 @@ def show_own_shop(login: Function, callback: Function, logout: Function) -> Char
 
 
 def show_verifiers() -> Chart:
-    """Mallory catches Ann's code. The shop always uses PKCE, but each side can get its half wrong."""
+    """Shows a chart in which Mallory intercepts Ann's code, and either side can get its half of PKCE wrong."""
     def run(checked: bool, new: bool) -> Conversation:
         stage = Stage([] if checked else ["PKCE"], Logins(fixed_verifier="" if new else secrets.token_urlsafe(32)).shop)
         return conversation(stage, stolen_code(stage), "Ann is safe")

@@ -14,7 +14,7 @@ from .stage import CALLBACK, LOGIN, SHOP, Stage
 
 
 class LocalSites(Stage):
-    """login.test and photos.test, in this process. No network leads to them, so a client has to be connected.
+    """Runs login.test and photos.test in this process. They are not on a network, so `connect` your client first.
 
     Attributes:
         secret: the shop's secret at login.test.
@@ -39,7 +39,7 @@ class LocalSites(Stage):
         self.web.sites[SHOP] = app
 
     def allow(self, address: str, user: str, password: str | None = None) -> str | None:
-        """A new browser opens the address, logs in and allows the access. Without a password, it types the right one.
+        """Opens `address` in a new browser, logs in as `user` (with the right password by default) and allows access.
 
         Returns:
             The address of the callback, which is not opened; None if the server does not get that far.

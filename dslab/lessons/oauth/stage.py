@@ -123,7 +123,7 @@ class Stage:
         return visitor.address
 
     def log_in(self, visitor: Visitor, host: str = LOGIN, stop_at: str | None = None) -> str:
-        """A whole login; returns the last address."""
+        """Takes `visitor` through a login at `host`, or up to the address `stop_at`, and returns the last address."""
         self.begin(visitor, host)
         return self.consent(visitor, stop_at=stop_at)
 

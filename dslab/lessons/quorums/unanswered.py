@@ -64,7 +64,7 @@ class Hasty(quorum.steps.Restarted):
 
 
 def hasty_run() -> Trace:
-    """The crash in a write with `Hasty` servers. After c3's read, n1 crashes again, and c2 reads at n2."""
+    """Returns the trace of a crash during a write with `Hasty` servers, after which c3 and then c2 read."""
     case = CRASH_IN_A_WRITE
     again = [at(410, "crash", node="n1"), at(415, "request", command="x", to="n2", client="c2")]
     return simulate(quorum.steps.restarting(Hasty, 3, clients=3, latency=10), seed=case.seed,

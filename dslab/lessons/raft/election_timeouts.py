@@ -21,7 +21,7 @@ RIGHT = ("Your timeouts are long enough to keep a running leader in place and sh
 
 
 class Site(NamedTuple):
-    """Where three servers run: a story, the fastest and the slowest message, and the time between heartbeats, in ms."""
+    """Describes where three servers run: a story, the lowest and highest latency, and the heartbeat interval in ms."""
 
     story: str
     fastest: float
@@ -83,7 +83,7 @@ def _downtime(site: Site, shortest: float, longest: float, seed: int) -> float:
 
 
 def situations(sites: Sequence[tuple[str, float, float, float]] = SITES, *, slack: float = 1) -> list[Situation]:
-    """For `judge_calls`: the first two goals at all sites, and then the third, which needs simulated kills.
+    """Returns the situations in which `judge_calls` tests the three goals for election timeouts at each site.
 
     Args:
         sites: each has the fields of a `Site`.

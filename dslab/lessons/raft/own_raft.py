@@ -27,7 +27,7 @@ N5_RETURNS = [
 
 
 def ready_vote(server: Any, candidate: str, request: Any) -> bool:
-    """Stands in for `grant_vote`."""
+    """Returns whether `server` grants `candidate` its vote. It stands in for your `grant_vote`."""
     server.adopt(request.term)
     granted = bool(raft.Server.grants(server, candidate, request))
     if granted:
@@ -37,7 +37,7 @@ def ready_vote(server: Any, candidate: str, request: Any) -> bool:
 
 
 def ready_commit(server: Any) -> int:
-    """Stands in for `new_commit_index`."""
+    """Returns the highest index that the leader `server` may commit. It stands in for your `new_commit_index`."""
     return int(max(server.commit_index, raft.Server.committable(server)))
 
 

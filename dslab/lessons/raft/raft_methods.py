@@ -14,12 +14,12 @@ from dslab.sim.wording import listed
 
 
 def majority(n: int) -> int:
-    """How many of n servers must agree."""
+    """Returns the smallest number of servers that is a majority of `n`."""
     return n // 2 + 1
 
 
 def grant_vote(server: Any, candidate: str, request: RequestVote) -> bool:
-    """Whether the server votes for the candidate. It adopts a newer term, notes its vote and restarts its timer."""
+    """Returns whether `server` grants `candidate` its vote, and updates its term, vote and timer accordingly."""
     server.adopt(request.term)
     up_to_date = (request.last_term, request.last_index) >= (server.term_at(server.last_index), server.last_index)
     if request.term < server.term or server.voted_for not in (None, candidate) or not up_to_date:

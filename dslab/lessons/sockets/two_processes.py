@@ -36,7 +36,9 @@ class Count(NamedTuple):
 
 
 def add_in_shared_memory() -> Count:
-    """Both processes run `x += 1` again and again. If that loses nothing, they are made to read before either writes.
+    """Lets two processes run `x += 1` repeatedly in shared memory, and returns the count.
+
+    If no update is lost by chance, both processes are made to read before either writes.
 
     Raises:
         DslabError: the processes cannot run on this machine.
@@ -49,7 +51,7 @@ def add_in_shared_memory() -> Count:
 
 
 def add_by_messages() -> Count:
-    """Both processes send "add 1" through a pipe again and again, and only the calling process changes x.
+    """Lets two processes increment x by sending "add 1" through a pipe, and returns the count. Only one of them owns x.
 
     Raises:
         DslabError: the processes cannot run on this machine.

@@ -35,7 +35,7 @@ class _Site(HTTPServer):
 
 @contextmanager
 def website(identity: Identity) -> Iterator[str]:
-    """The address of a server that shows this certificate, and answers each POST with "paid"."""
+    """Runs an HTTPS server with this certificate for a `with` statement, and yields its address. It replies "paid"."""
     with _Site((HOST, 0), _Till) as site:
         site.socket = identity.server_context().wrap_socket(site.socket, server_side=True,
                                                             do_handshake_on_connect=False)

@@ -53,7 +53,7 @@ def bank_d(token: str, public_key: Key) -> Claims:
 
 
 def as_secret(public_key: Key) -> Key:
-    """The bytes of a public key, taken as a secret for HS256."""
+    """Returns an HS256 key whose secret is the bytes of `public_key`."""
     return {"kty": "oct", "k": public_key["x"]}
 
 
@@ -87,7 +87,7 @@ MADE_BY_EVE = log_in("admin", audience="bank", key=as_secret(PUBLIC))
 
 
 def show_forged(forge: Callable[..., Any]) -> Chart | None:
-    """A chart in which each of the student's four tokens can go to each bank, and to a careful one."""
+    """Shows a chart in which you can present each token from your `forge` to each bank, including a careful one."""
     made = {f"for bank {name}": call_answer(forge, (name, EVES_TOKEN, PUBLIC)) for name in CHECKS}
     if texts := {label: token for label, token in made.items() if isinstance(token, str)}:
         return show_token(texts, {**BANKS, "a careful bank": BANK})

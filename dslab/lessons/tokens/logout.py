@@ -22,7 +22,7 @@ ANNS_TOKEN = log_in("Ann", audience="bank", jti="t1")
 
 
 def bank_with(denied: Iterable[str], *, clock: float = 0) -> Receiver:
-    """The bank with a list of ids to refuse. Its clock shows so many seconds since Ann logged in."""
+    """Returns a bank that refuses the token ids in `denied`, with its clock `clock` seconds after Ann's login."""
     return BANK._replace(revoked=tuple(denied), now=NOW + clock)
 
 
@@ -99,7 +99,7 @@ def random_cases(seeds: Iterable[int]) -> list[Situation]:
 
 
 def show_list(deny_list: Callable[..., Any]) -> Chart | None:
-    """Ann loses her phone, logs out everywhere and logs in again. The bank uses the student's list."""
+    """Shows which tokens a bank with your `deny_list` accepts after Ann loses her phone, logs out and logs in again."""
     issued = {"Ann's lost phone": _token("t1", "Ann", NOW - 300), "Bob's laptop": _token("t2", "Bob", NOW - 200),
               "Ann's new login": _token("t3", "Ann", NOW - 50)}
     denied = call_answer(deny_list, (list(issued.values()), [(NOW - 100, "Ann", None)], NOW))

@@ -28,7 +28,7 @@ class Receiver(NamedTuple):
     revoked: Collection[str] | None = None
 
     def using(self, decide: Callable[..., Any]) -> Receiver:
-        """The same server with this function in place of its checks."""
+        """Returns a copy of this server that checks tokens with the function `decide`."""
         return self._replace(decide=decide)
 
 

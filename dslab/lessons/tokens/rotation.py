@@ -71,7 +71,7 @@ def _accepts(key: str, copy: tuple[str, ...], signed: int, now: int, lifetime: i
 
 
 def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
-    """A run with real tokens. One user logs in each minute, and the bank fetches the keys every `cache` minutes."""
+    """Returns a table of a key rotation that follows `plan`, while the bank fetches the keys every `cache` minutes."""
     if not all(type(one) is int and 1 <= one <= 30 for one in (cache, lifetime)):
         raise DslabError("cache and lifetime must be whole numbers of minutes from 1 to 30")
     try:

@@ -97,7 +97,7 @@ def is_class(store: Any) -> bool:
 
 
 def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS, torn_writes: bool = False) -> System:
-    """The servers n0, n1, ... of a store, with clients for the commands "k1=7" and "k1".
+    """Returns a system in which n0, n1, ... run your store, and clients send commands such as "k1=7" and "k1".
 
     Args:
         store: a Node class, or what `%%program` or `folder` has made.

@@ -23,7 +23,7 @@ MOST = 200
 
 
 def count_wake_ups(clients: int = 100) -> None:
-    """Lets so many clients have one lock after another, in two ways, and prints how often a watch woke one."""
+    """Lets `clients` clients acquire a lock in turn, in two ways, and prints how often a watch woke a client."""
     if clients not in range(2, MOST + 1):
         raise DslabError(f"choose 2 to {MOST} clients, not {clients!r}")
     say_if_standin()

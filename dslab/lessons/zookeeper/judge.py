@@ -55,14 +55,17 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
 
 @pointing
 def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
-    """As `judge_lock`, for clients that wait in line: "turns", "watches", "crash", "missed" and "exception"."""
+    """Checks a lock whose clients queue, like `judge_lock`, in "turns", "watches", "crash", "missed" or "exception"."""
     _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
 
 
 @pointing
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
-    """As `judge_lock`, for a lock with tokens: "turns", "create", "delete", "leader", "pause", "session", "both"."""
+    """Checks a lock with fencing tokens, like `judge_lock`.
+
+    The trials are "turns", "create", "delete", "leader", "pause", "session" and "both".
+    """
     _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True,
            recipes=True)
 

@@ -72,7 +72,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         return self.stage.connect(name, session, server)
 
     def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
-        """Runs `function(zk, job)` in a new process. Returns when that stands before its first line, or waits."""
+        """Runs `function(zk, job)` in a new process, and returns once it is about to write or is waiting."""
         self._check_new(name, session)
         if lines not in range(1, MOST_LINES + 1):
             raise LabError(f"a job must have 1 to {MOST_LINES} lines, not {lines!r}")
@@ -118,11 +118,11 @@ class ZooKeeperLab(ClusterLab[Stage]):
     # ---- servers and faults
 
     def leader(self) -> str:
-        """The server that leads. After a crash or a partition, it waits for the election."""
+        """Returns the name of the leader. After a crash or a partition, it first waits for the election."""
         return self.stage.ensemble.leader()
 
     def followers(self) -> list[str]:
-        """The servers that follow it."""
+        """Returns the names of the servers that follow the current leader."""
         leader = self.leader()
         return [name for name in self.stage.ensemble.majority if name != leader]
 
@@ -131,11 +131,11 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self.stage.crash(self._process(name))
 
     def pause(self, name: str) -> None:
-        """Stops such a process until `resume`."""
+        """Pauses the process of the client or server `name` until you call `resume`."""
         self.stage.pause(self._process(name))
 
     def resume(self, name: str) -> None:
-        """Lets a paused process go on."""
+        """Resumes the paused process `name`."""
         self.stage.resume(self._process(name))
 
     def restart(self, server: str) -> None:
@@ -143,11 +143,11 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self.stage.restart(self._server(server))
 
     def delay(self, server: str, seconds: float) -> None:
-        """From now on, the leader's messages reach this follower up to three seconds late."""
+        """Delays the leader's messages to the follower `server` by `seconds` from now on, which may be at most 3."""
         self.stage.delay(self._server(server), seconds)
 
     def lose_reply(self, name: str) -> None:
-        """This client's connection breaks after its next `create` has reached ZooKeeper, before the reply."""
+        """Breaks this client's connection after its next `create` reaches ZooKeeper, before the reply arrives."""
         self._tap(name).trap = Trap("lose reply", lambda request: request.operation in CREATES)
 
     def partition(self, groups: Sequence[Sequence[str]]) -> None:
@@ -176,7 +176,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
             time.sleep(0.01)
 
     def reconnect(self, name: str, *, expired: bool = False) -> None:
-        """Lets it reach the servers again. With `expired`, its session ends first, without the wait for its timeout."""
+        """Lets the client `name` reach the servers again. With `expired`, its session is first made to expire."""
         if name in self.stage.ensemble.members:
             raise LabError(f"{name} is a server; call `lab.heal()` to reconnect it")
         if not self._tap(name).cut:

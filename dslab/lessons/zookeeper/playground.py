@@ -148,6 +148,6 @@ class Playground(LiveChart):
 
 
 def play_with(function: Callable[..., Any]) -> Playground:
-    """A lab with buttons, in which three clients run `function(zk, job)` again and again, for up to two minutes."""
+    """Opens a lab with buttons, in which three clients run `function(zk, job)` repeatedly for up to two minutes."""
     say_if_standin(shared=False)
     return Playground(function)

@@ -77,14 +77,14 @@ def groceries(server: type[Listing] = Listing, **options: Any) -> System:
 
 
 def away(ms: float) -> list[dict[str, Any]]:
-    """A schedule in which n3 is cut off for so long, while a client deletes tea at n1."""
+    """Returns a schedule in which n3 is cut off for `ms` ms, while a client deletes tea at n1."""
     actions = [at(50, "partition", groups=[["n1", "n2"], ["n3"]]), at(100, "request", command="delete tea", to="n1"),
                at(50 + ms, "heal")]
     return sorted(actions, key=lambda action: action["at"])
 
 
 def peers(k: int) -> System:
-    """Ten sites that stop telling a rumour after k useless calls in a row, for NEWS."""
+    """Returns a system of ten sites, each of which stops spreading a rumour after `k` useless calls in a row."""
     return _named(protocol.cluster(10, server=Telling, k=k, latency=10, disk=0), f"peers({k})")
 
 

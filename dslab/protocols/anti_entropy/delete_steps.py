@@ -21,7 +21,7 @@ APART, HEALED, UNTIL = 1, 300, 700
 
 
 class Store:
-    """A store without its decisions: delete(store, key, version), merge(store, other) and read(store, key)."""
+    """The base class for your store. You write delete(store, key, version), merge(store, other) and `read`."""
 
 
 @message
@@ -121,14 +121,14 @@ def newest_counts(world: Any) -> Any:
 
 
 def ready(nodes: int = 3, clients: int = 1, server: type[Replica] = Replica) -> System:
-    """Up to nine replicas that hold tea and milk, and do it right."""
+    """Returns a system of up to nine replicas that hold tea and milk, and handle deletes correctly."""
     return System(server, nodes, clients=clients, client=LocalClient, network=Network(latency=10),
                   always=(newest_counts,), name="deletes", code=f"delete_steps.ready({nodes}, {clients})",
                   imports="from dslab.protocols.anti_entropy import delete_steps")
 
 
 def replicas(answer: Any, nodes: int = 3, clients: int = 1) -> System:
-    """Such replicas that use an answer, a class derived from Store."""
+    """Returns a system of replicas that delete, merge and read with `answer`, your subclass of `Store`."""
     own = answer()
 
     class Deleting(Replica):

@@ -24,7 +24,7 @@ def digest(*parts):
 
 
 def leaf_of(key, depth):
-    """The leaf where a key belongs: the first bits of its hash.
+    """Returns the leaf to which `key` belongs, which is named by the first `depth` bits of the key's hash.
 
     Args:
         key: text.
@@ -115,7 +115,7 @@ def differing(mine, ask, depth):
 
 
 def hashes_compared(leaves, depth):
-    """How many hashes a comparison from the root down takes: 1 + 2 * (inner nodes above what differs).
+    """Returns how many hashes two sites compare when they descend from the root to the leaves that differ.
 
     Args:
         leaves: those that differ.

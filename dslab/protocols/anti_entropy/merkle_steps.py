@@ -19,7 +19,7 @@ class Site(anti_entropy.Comparing):
 
 
 def differing(answer, nodes=2, **options):
-    """Sites that ask a function where to go on.
+    """Returns a system of sites that call your function to decide which nodes of a Merkle tree to compare next.
 
     Args:
         answer: called as answer(mine, theirs, depth): `mine` is {node: hash} of the site's whole tree, `theirs` that of
@@ -56,7 +56,7 @@ def differing(answer, nodes=2, **options):
 
 
 def compared(nodes=2, **options):
-    """Sites that compare as they should; arguments as for anti_entropy.cluster."""
+    """Returns a system of sites that compare Merkle trees correctly. It takes `anti_entropy.cluster`'s options."""
     return _named(Site, "compared(", nodes, options)
 
 

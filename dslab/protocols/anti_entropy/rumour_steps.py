@@ -34,7 +34,7 @@ class Answer:
 
 
 class Peer(Node):
-    """A peer without its decisions: each_round(), on_news(sender, m) and on_answer(sender, m). n1 has the update."""
+    """The base class for your peer. You write `each_round`, `on_news` and `on_answer`. Initially, only n1 knows."""
 
     shows = ("knows", "useless", "news")
     shown_as = ("anti_entropy",)
@@ -59,7 +59,7 @@ class Peer(Node):
 
 
 def peers(server: type[Node], nodes: int = 10, k: int = 2) -> System:
-    """So many peers of a class derived from Peer."""
+    """Returns a system of `nodes` peers that run `server`, your subclass of `Peer`, with its attribute `k` set."""
     return System(server, nodes, network=Network(latency=10), options={"k": k}, name="rumour",
                   imports="from dslab.protocols.anti_entropy import rumour_steps",
                   code=f"rumour_steps.peers({server.__name__}, {nodes}, k={k})")

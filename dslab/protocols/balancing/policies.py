@@ -33,6 +33,6 @@ def limit(loads: dict[str, int], factor: float) -> int:
 
 
 def first_with_room(loads: dict[str, int], order: list[str], factor: float = 1.5) -> str:
-    """Bounded loads. With a factor of at least 1, some server has room."""
+    """Returns the first server in `order` whose load is below the bound. One exists if `factor` is at least 1."""
     most = limit(loads, factor)
     return next(server for server in order if loads[server] < most)

@@ -67,7 +67,7 @@ class OldReports(NamedTuple):
 
 
 def old_reports(seed: int = 1, slow: int = 3) -> list[OldReports]:
-    """Equal servers, and then a slow one. The bounds are fixed, so a seed must not bring more work than seed 1."""
+    """Returns two trials with outdated load reports: one with equal servers, and one with a slow server."""
     return [OldReports(0, seed), OldReports(slow, seed)]
 
 
@@ -150,7 +150,7 @@ class LostDatabase(NamedTuple):
 
 
 def lost_databases(seed: int = 1) -> list[LostDatabase]:
-    """Each kind of trouble that leaves at least three servers running; the seed chooses servers and requests."""
+    """Returns trials in which servers crash or lose their database. The seed chooses the servers and the requests."""
     draw, trials = stream("lost databases", seed).random, []
     for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):
         names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())

@@ -39,7 +39,7 @@ def measured_time(policy: Policy, load: float, *, servers: int = 100, requests: 
 
 
 def beside_the_formula(policy: Policy) -> str:
-    """A table of mean times in ms: the formula for 1, 2 and 3 choices, and a short run of the policy on 100 servers."""
+    """Returns a table that compares `policy`'s mean time on 100 servers with the formula for 1, 2 and 3 choices."""
     lines = ["busy   1 choice   2 choices   3 choices   your policy"]
     for load in (0.5, 0.9):
         try:

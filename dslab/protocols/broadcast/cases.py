@@ -17,7 +17,7 @@ def lie(node: str, to: Sequence[str]) -> Action:
 
 
 def sender_faults(*, crash_after: int | None = None, lie_to: Sequence[str] = ()) -> list[Action]:
-    """A schedule in which n1 crashes after so many messages (never, if None), and lies to these servers."""
+    """Returns a schedule in which n1 lies to the servers `lie_to`, and crashes after `crash_after` messages, if set."""
     if crash_after is not None and (type(crash_after) is not int or crash_after < 0):
         raise ScheduleError(f"crash_after must be a number of messages, such as 1, or None, not {crash_after!r}")
     if not isinstance(lie_to, (list, tuple)) or "n1" in lie_to:

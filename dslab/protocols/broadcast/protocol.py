@@ -45,6 +45,7 @@ class Server(Node):
         self.announce(self.announcement)  # R1
 
     def announce(self, text: str) -> None:
+        """Delivers `text` at this server, and sends it to each of the other servers."""
         self.news = text
         for peer in self.peers:
             self.send(peer, News(text))

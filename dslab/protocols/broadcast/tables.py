@@ -41,7 +41,7 @@ class Table:
 
 
 def when_sure(wait: float = 50) -> Table:
-    """In which networks is the sender right if it waits `wait` ms, or for acknowledgements, and is then sure?"""
+    """Returns a table of the networks in which a sender can be sure of delivery after `wait` ms, or after replies."""
     if type(wait) not in (int, float) or not 0 <= wait <= LONGEST_WAIT:
         raise ScheduleError(f"wait must be a number of milliseconds from 0 to {LONGEST_WAIT:,}, not {wait!r}")
     systems = {f"n1 waits {wait:g} ms": cluster(server=Waiting, wait=wait),
@@ -52,7 +52,7 @@ def when_sure(wait: float = 50) -> Table:
 
 
 def try_all_settings(server: type[Node]) -> Table | None:
-    """Under which settings do all correct servers deliver the same message, or none? Prints why if it can't run."""
+    """Returns a table of the settings in which all correct servers of your class deliver the same message or none."""
     try:
         with redirect_stdout(StringIO()):       # what the class prints, it would print in hundreds of runs
             outcomes = {name: examine(system_of(server), name) for name in SETTINGS}

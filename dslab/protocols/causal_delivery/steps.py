@@ -26,7 +26,7 @@ def own_chat(may_show: Callable[[list[int], int, list[int]], bool]) -> System:
 
 
 def arrivals(*seeds: int) -> list[tuple[Any, ...]]:
-    """A call for each message that could arrive next, at each moment of some chats; the simplest come first.
+    """Returns the calls that test your rule: one for each message that could arrive next in some chats.
 
     Args:
         seeds: a random chat for each; without them, chats that are easy to read, and then all small clocks.

@@ -60,7 +60,7 @@ def server_with(repair: Callable[[BareServer, list[str]], object]) -> type[BareS
 
 
 def system(server: type[Node], case: Case) -> System:
-    """A chain of the student's servers, with the clients of a case."""
+    """Returns a chain that runs your `server` class, with as many servers and clients as `case` needs."""
     return protocol.cluster(case.nodes, server=server, clients=case.clients, latency=10, disk=0)
 
 

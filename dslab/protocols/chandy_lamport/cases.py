@@ -25,5 +25,5 @@ def busy_day(seed: int, nodes: int = 3, payments: int = 12) -> dict[str, Any]:
 
 @copyable()
 def paying(nodes: int = 3, *, server: type[Bank] = Bank, **options: Any) -> System:
-    """Banks that make the `payments` among the options, and take no snapshot."""
+    """Returns a system of banks that make the payments in the option `payments`, without taking a snapshot."""
     return System(server, nodes, network=Network(latency=100, fifo=True), options={"starts": (), **options})

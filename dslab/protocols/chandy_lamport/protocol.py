@@ -62,6 +62,7 @@ class Bank(Node):
                 self.set_timer("snapshot", after=ms)
 
     def on_pay_timeout(self) -> None:
+        """Makes the next planned payment, as far as the balance allows, and sets the timer for the one after it."""
         ms, _, receiver, amount = self.unpaid.pop(0)
         if amount := min(amount, self.balance):
             self.balance -= amount
@@ -74,6 +75,7 @@ class Bank(Node):
             self.record()  # R3
 
     def on_transfer(self, sender: str, m: Transfer) -> None:
+        """Adds the amount of the transfer `m` to this bank's balance."""
         self.balance += m.amount  # R6
 
     def record(self) -> None:
@@ -91,6 +93,7 @@ class Server(Bank):
         self.waiting = [bank for bank in self.waiting if bank != sender]  # R5
 
     def on_transfer(self, sender: str, m: Transfer) -> None:
+        """Adds the transfer `m` to the balance, and to the snapshot if the link from `sender` is being recorded."""
         super().on_transfer(sender, m)
         if self.records_link(sender):
             self.channels[sender] += m.amount  # R7
@@ -120,7 +123,7 @@ def money_adds_up(world: World) -> Violation | None:
 @copyable()
 def cluster(nodes: int = 3, *, server: type[Bank] = Server, latency: float | tuple[float, float] = 100,
             fifo: bool = True, **options: Any) -> System:
-    """Banks n1 to nN, each with 100.
+    """Returns a system of banks n1, n2, ..., each of which starts with a balance of 100.
 
     Args:
         nodes: how many.

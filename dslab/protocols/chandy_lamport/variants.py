@@ -6,7 +6,7 @@ from .protocol import Marker, Server
 
 
 class BalancesOnly(Server):
-    """Records its balance, but no money on its way."""
+    """A faulty bank that records its balance, but not the money in transit."""
 
     catalogue = "F16"
 

@@ -42,7 +42,7 @@ def _number(answer: Callable[..., Any], *arguments: int) -> int:
 
 
 def chats() -> list[Trace]:
-    """A chat with a slow link, and the lesson's own. Who writes and receives when does not depend on timestamps."""
+    """Returns the traces of two chats: one with a slow link, and the one from the lesson."""
     return [simulate(cluster(script=PLANS), seed=1, schedule=SLOW_LINK), simulate(cluster(), seed=1)]
 
 

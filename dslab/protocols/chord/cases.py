@@ -14,7 +14,7 @@ BURST_MS, CALM_MS = 60, (3_000, 6_000)     # within a burst of changes, and betw
 
 
 def three(server=chord.Server, **options):
-    """n1 and n3 are a ring of two with lists of two; n2 may join between them.
+    """Returns a ring of n1 and n3, with successor lists of length two, which n2 can join between them.
 
     Args:
         server, options: as for chord.cluster.

@@ -39,7 +39,7 @@ class Unchecked(chord.Server):
         """Missing: what follows from a reply."""
 
     def forget_predecessor(self) -> None:
-        """From now on, any server may become the predecessor."""
+        """Forgets the predecessor, so that any server may become the next one."""
         self.new_predecessor(None)
 
 

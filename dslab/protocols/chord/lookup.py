@@ -80,6 +80,7 @@ class Router(Ring):
             self.proceed(self.numbers, *self.find_closer(key, avoid))  # R1
 
     def ask(self, number, name):
+        """Asks the server `name` for the next step of the lookup with this `number`."""
         search = self.searches[number]
         self.expect(number, name)
         self.send(name, FindSuccessor(number, search["key"], search["avoid"]))
@@ -153,12 +154,14 @@ class Router(Ring):
         self.finish(number, "found")
 
     def finish(self, number, state):
+        """Ends the lookup with this `number`, and records `state` as its outcome."""
         search = self.searches[number]
         search["asking"], search["state"] = [], state
         self.show(number)
         del self.searches[number]
 
     def show(self, number):
+        """Copies the lookup with this `number` to `lookups`, where the lab finds it, unless it repairs a finger."""
         search = self.searches[number]
         if search["task"][0] != "finger":                # repairs would crowd out what somebody asked for
             shown = {**self.lookups, str(number): {name: search[name] for name in

@@ -38,7 +38,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "#<number 54>")
 
 
 class Server(Storage):
-    """A server of the ring that keeps keys."""
+    """A Chord server, which maintains the ring, answers lookups and stores keys."""
 
     shows: tuple[str, ...] = ("position", "bits", "metric", "predecessor", "successors", "list_length", "fingers",
                               "keys", "lookups")
@@ -48,7 +48,7 @@ class Server(Storage):
 @copyable(last="clients")
 def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, server=Server, clients=1, latency=LATENCY,
             disk=0, **options):
-    """A ring of servers n1 to nN.
+    """Returns a Chord ring of servers n1, n2, and so on.
 
     Args:
         nodes, clients: how many of each, those included that are absent.

@@ -45,7 +45,7 @@ class Ring(FailureDetector):
     # ---- one hop of a lookup (section IV-D)
 
     def find_closer(self, key, avoid):
-        """(True, the owner) or (False, who is closer to it), as far as this server knows.
+        """Returns `(True, owner)` if this server knows the owner of `key`, and otherwise `(False, a closer server)`.
 
         Args:
             key: an identifier.
@@ -147,13 +147,15 @@ class Ring(FailureDetector):
         self.notify_successor()
 
     def precedes_successor(self, name):
+        """Returns whether the server `name` lies strictly between this server and its successor."""
         return between(self.position_of(name), self.position, self.position_of(self.successor), self.bits)
 
     def consider(self, name):
-        """There is somebody between this server and its successor: it is adopted when it answers, because it lives."""
+        """Queries the server `name`, which lies before the current successor and replaces it only if it answers."""
         self.send(name, GetPredecessor())
 
     def notify_successor(self):
+        """Sends `Notify` to the successor, to say that this server may be its predecessor."""
         self.send(self.successor, Notify(self.fresh))
 
     def on_notify(self, sender, m):

@@ -31,13 +31,13 @@ BITS = 6                         # a circle of 64 identifiers, so that one can c
 
 
 def routed(nodes, **options):
-    """A finished ring of POSITIONS without repairs, lookups as in the paper; options as for chord.cluster."""
+    """Returns a complete ring that routes lookups as in the paper. It takes the options of `chord.cluster`."""
     system = _placed(nodes, **options)
     return system.replace(code=f"chord.steps.routed({nodes}{keywords(options)})")
 
 
 def routing(answer, nodes, **options):
-    """A finished ring of POSITIONS whose servers ask a function where a lookup goes next.
+    """Returns a complete ring whose servers call your function to choose the next hop of a lookup.
 
     Args:
         answer: called as answer(server, key); returns the name of the last server before the key among those in
@@ -173,7 +173,7 @@ OTHER_RINGS = (
 
 
 class Skeleton(chord.Server):
-    """A server that joins, looks up and asks, but draws no conclusions: `reconcile` and `notify` are missing."""
+    """The base class for your Chord server. It can join and look up keys, and you write `reconcile` and `notify`."""
 
     named_in_task = ("successors", "predecessor", "Notify", "GetPredecessor")
     shows = (*chord.Server.shows, "informed", "answerer")
@@ -245,7 +245,7 @@ def successors_have_answered(world):
 
 
 def stabilizing(answer, nodes, **options):
-    """A ring of POSITIONS whose servers mend it with a class from outside.
+    """Returns a ring whose servers stabilize it with your class.
 
     Args:
         answer: a class derived from Skeleton, with `reconcile` and `notify`.
@@ -260,7 +260,7 @@ def stabilizing(answer, nodes, **options):
 
 
 def stabilized(nodes, **options):
-    """The same with the rules of chord/ring.py."""
+    """Returns the ring of `stabilizing`, with ready-made servers in place of yours."""
     system = stabilizing(Stabilized, nodes, **options)
     return system.replace(code=f"chord.steps.stabilized({nodes}{keywords(options)})")
 

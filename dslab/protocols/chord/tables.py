@@ -89,7 +89,7 @@ class Tables(Node):
     # ---- reading and changing the tables
 
     def position_of(self, name):
-        """The identifier of a server."""
+        """Returns the position on the ring of the server `name`."""
         if self.positions and name not in self.positions:
             raise NodeError(f"{name!r} is not the name of a server, such as {self.id!r}")
         return self.positions[name] if self.positions else identifier(name, self.bits)
@@ -100,7 +100,7 @@ class Tables(Node):
         return self.successors[0] if self.successors else self.id
 
     def adopt_list(self, names):
-        """The successor list: clockwise, nobody twice, the server itself not at all."""
+        """Makes `names` the successor list, stopping when it is full or a name is not further clockwise."""
         kept, far = [], 0
         for name in names:
             distance = way(self.position, self.position_of(name), self.bits)

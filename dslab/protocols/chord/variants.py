@@ -11,7 +11,7 @@ from . import protocol as chord
 
 
 class DeadPredecessor(chord.Server):
-    """Who stops answering need not be forgotten as predecessor: somebody closer will call (as figure 7 has it).
+    """A faulty server that never forgets a crashed predecessor, as in the paper's Figure 7.
 
     A server that lies before the dead one never replaces it, so the last living one before the gap is told again and
     again that its successor is the dead one: the ring does not mend. `check_predecessor` of 2003 repairs this.
@@ -24,7 +24,7 @@ class DeadPredecessor(chord.Server):
 
 
 class AdoptsUnseen(chord.Server):
-    """Whom the successor names is there, so it becomes the successor at once (as figure 7 has it).
+    """A faulty server that adopts the server named by its successor without contacting it, as in the paper's Figure 7.
 
     It may be dead, and takes the place of a living name in the list. Asking it first repairs this.
     """
@@ -36,7 +36,7 @@ class AdoptsUnseen(chord.Server):
 
 
 class JoinsWithOne(chord.Server):
-    """To know one's successor is enough to be in the ring (as figure 7 has it).
+    """A faulty server that joins with only one successor in its list, as in the paper's Figure 7.
 
     If that one fails before the first round of repairs, nothing is left to go on with. To take over the whole list
     of the successor repairs this.
@@ -50,7 +50,7 @@ class JoinsWithOne(chord.Server):
 
 
 class Chord2001(DeadPredecessor, AdoptsUnseen, JoinsWithOne):
-    """The rules of 2001: all three."""
+    """A server that follows the 2001 paper, and so has all three faults of its base classes."""
 
 
 # ---- mutants

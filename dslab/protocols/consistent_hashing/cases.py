@@ -12,7 +12,7 @@ ABSENT = {4: (), 6: ("n6",), 8: ()}
 
 
 def stage(nodes, *, server=consistent_hashing.Server, **options):
-    """The system of a case.
+    """Returns the system for which the cases of this module were written.
 
     Args:
         nodes: 4 (two on each of two hosts), 6 (n6 joins later) or 8.

@@ -30,7 +30,7 @@ def first_at(ring, position):
 
 
 def owner(ring, position):
-    """Who owns a position: the server of the first point at or after it."""
+    """Returns the server that owns `position`, which is the one with the first point at or after it on `ring`."""
     return ring[first_at(ring, position)][1]
 
 

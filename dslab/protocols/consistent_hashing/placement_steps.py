@@ -79,14 +79,14 @@ class Got:
 
 
 def position_of(key, bits=BITS):
-    """Where a key is on the ring: `#200` says so itself, any other key is hashed."""
+    """Returns the position of `key` on the ring, which is its hash. A key such as "#200" names its own position."""
     if key.startswith("#"):
         return int(key[1:]) % 2**bits
     return int.from_bytes(hashlib.sha1(key.encode()).digest(), "big") % 2**bits
 
 
 def clockwise(points, position):
-    """The nodes in the order in which somebody who walks clockwise from a position meets a point of theirs."""
+    """Returns the nodes of `points` in the order in which you first meet them, going clockwise from `position`."""
     met = sorted(points, key=lambda point: (point[0] - position) % 2**BITS)
     return list(dict.fromkeys(node for _, node in met))
 
@@ -232,7 +232,7 @@ def _small_copies() -> Iterator[tuple[Any, ...]]:
 
 @small_inputs(_small_owners)
 def owning(answer, nodes=5, *, clients=1):
-    """A table without replication, placed by a function.
+    """Returns a hash table without replication that calls your function to find each key's owner.
 
     Args:
         answer: called as answer(points, position); points is a sorted list of (position, node); returns a node.
@@ -260,7 +260,7 @@ def owning(answer, nodes=5, *, clients=1):
 
 @small_inputs(_small_copies)
 def copying(answer, nodes=6, *, clients=1):
-    """A table with replicas on different hosts, placed by a function.
+    """Returns a replicated hash table that calls your function to place the replicas on different hosts.
 
     Args:
         answer: called as answer(points, hosts, position, copies); hosts is {node: host}; returns a list of nodes.
@@ -280,12 +280,12 @@ def copying(answer, nodes=6, *, clients=1):
 
 
 def owned_by_ring(nodes=5, *, clients=1):
-    """A table without replication, placed as the ring says; arguments as for owning."""
+    """Returns the hash table of `owning`, with the ready-made placement in place of yours."""
     return _system(Server, nodes, clients, (owned,), f"owned_by_ring({nodes}, clients={clients})")
 
 
 def copied(nodes=6, *, clients=1):
-    """A table with replicas on different hosts, placed as the ring says; arguments as for copying."""
+    """Returns the hash table of `copying`, with the ready-made placement in place of yours."""
     return _system(Spread, nodes, clients, SPREAD, f"copied({nodes}, clients={clients})")
 
 
@@ -327,7 +327,7 @@ def _system(server, nodes, clients, always, code):
 
 
 def by_point(nodes=6, *, clients=1):
-    """A table whose replicas lie on the next three nodes, whatever their hosts; arguments as for copying."""
+    """Returns a hash table that places replicas on the next three nodes, even if they share a host."""
     return _system(SpreadsByPoint, nodes, clients, SPREAD, f"by_point({nodes}, clients={clients})")
 
 

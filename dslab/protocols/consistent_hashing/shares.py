@@ -70,7 +70,7 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
 
 
 def measure(answer: Callable[..., Any], limit: int) -> str:
-    """How a function spreads KEYS keys over SERVERS, with one point each and with sixteen.
+    """Returns a report of how your function spreads the keys, first with one point per server and then with sixteen.
 
     Args:
         answer: called as answer(points, positions, limit); returns the server of each key.

@@ -8,7 +8,7 @@ from . import protocol as consistent_hashing
 
 
 class Modulo(consistent_hashing.Server):
-    """hash % n spreads keys evenly, and that is what counts (instead of a ring, on which few keys move)."""
+    """A server that places keys by hash % n instead of on a ring, so most keys move when the membership changes."""
 
     catalogue = "S11"
 
@@ -24,7 +24,7 @@ class Modulo(consistent_hashing.Server):
 
 
 class OnePoint(consistent_hashing.Server):
-    """A hash is random, so one point per server balances by itself (instead of many)."""
+    """A server with only one point on the ring, which leaves the load uneven."""
 
     catalogue = "S12"
     each = 1

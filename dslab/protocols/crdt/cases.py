@@ -17,7 +17,7 @@ GOSSIP = (10_000, 20_000)        # ms; long after what the schedules do
 
 
 def stage(nodes=2, *, gossip=GOSSIP, clients=2, **options):
-    """The system that these runs are made for; arguments as for crdt.cluster, such as crdt="g-counter" or server=..."""
+    """Returns the system for which these cases were written. It takes the options of `crdt.cluster`."""
     return crdt.cluster(nodes, latency=10, disk=0, gossip=gossip, clients=clients, **options)
 
 

@@ -81,7 +81,7 @@ class ByTag(operations.Replica):
 
 
 class ByPosition(ByTag):
-    """A position means the same place at every replica (instead of naming the letter by its tag)."""
+    """A faulty editor whose edits name a letter by its position instead of its tag."""
 
     catalogue = "S20"
     payload = Positions()

@@ -17,14 +17,14 @@ from .sets import ORSet
 
 
 class Counter:
-    """A counter without its decisions: inc(state, amount, replica), merge(state, other) and value(state)."""
+    """The base class for your counter. You write inc(state, amount, replica), merge(state, other) and value(state)."""
 
     def initial(self):
         return {}
 
 
 class Set:
-    """A set without its decisions: add(state, element, tag), remove(state, element), merge(state, other), value(state).
+    """The base class for your set. You write add(state, element, tag), remove(state, element), `merge` and `value`.
 
     No two adds have the same tag; it is text, such as "n2.7".
     """
@@ -34,7 +34,7 @@ class Set:
 
 
 class AnsweredCounter(GCounter):
-    """A counter whose methods are the answer's."""
+    """Wraps your subclass of `Counter`, so that a replica or a check can use it."""
 
     def __init__(self, answer):
         self.name, self.answer = answer.__name__, answer()
@@ -58,7 +58,7 @@ class AnsweredCounter(GCounter):
 
 
 class AnsweredSet(ORSet):
-    """A set whose methods are the answer's."""
+    """Wraps your subclass of `Set`, so that a replica or a check can use it."""
 
     def __init__(self, answer):
         self.name, self.answer = answer.__name__, answer()
@@ -110,7 +110,7 @@ def _state(name, method, state):
 
 
 def counting(answer, nodes=3, **options):
-    """Replicas of a counter from outside.
+    """Returns a system of replicas of your counter.
 
     Args:
         answer: a class derived from Counter.
@@ -128,7 +128,7 @@ def counting(answer, nodes=3, **options):
 
 
 def sets(answer, nodes=3, **options):
-    """Replicas of a set from outside.
+    """Returns a system of replicas of your set.
 
     Args:
         answer: a class derived from Set.
@@ -146,12 +146,12 @@ def sets(answer, nodes=3, **options):
 
 
 def counted(nodes=3, **options):
-    """Replicas of a counter as in the report; arguments as for crdt.cluster."""
+    """Returns a system of replicas of the ready-made G-Counter. It takes the options of `crdt.cluster`."""
     return crdt.cluster(nodes, crdt="g-counter", **options)
 
 
 def or_set(nodes=3, **options):
-    """Replicas of an OR-set as in the report."""
+    """Returns a system of replicas of the ready-made OR-Set. It takes the options of `crdt.cluster`."""
     return crdt.cluster(nodes, crdt="or-set", **options)
 
 

@@ -217,7 +217,7 @@ SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMO
 
 
 def storms(seeds, payload: type[Payload] = GCounter, nodes=3):
-    """Random runs: two clients ask any replicas; messages get lost, doubled and late, links fail, replicas restart.
+    """Returns random cases in which messages are lost, duplicated or delayed, links fail and replicas restart.
 
     All faults end after STORM_MS, and every replica is read when QUIET_MS have passed after that.
 

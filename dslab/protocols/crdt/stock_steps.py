@@ -63,7 +63,7 @@ def _shop(answer: Callable[..., Any]) -> type[protocol.Replica]:
 
 
 def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
-    """What becomes of orders at n1 and n2, which share five bicycles and are cut off from each other meanwhile."""
+    """Returns a report on `orders` placed at n1 and n2, which share five bicycles and are cut off from each other."""
     if not set(orders) <= {"n1", "n2"}:
         return 'Each order must go to "n1" or to "n2".'
     schedule = [at(10 + 30 * step, "request", command=command, to=to) for step, (to, command) in enumerate(_BEFORE)]

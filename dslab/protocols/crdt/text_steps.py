@@ -83,7 +83,7 @@ def random_situation(seed: int) -> tuple[Any, ...]:
 
 
 def editors(answer: Callable[[list[Row]], Any], text: str = "cat") -> System:
-    """Two editors that show what the answer reads, and ask for missing edits every 200 ms."""
+    """Returns a system of two editors that show the text as your function `answer` reads it."""
 
     class Read(shared_text.Tags):
         """A text that the answer reads."""

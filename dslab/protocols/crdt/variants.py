@@ -169,14 +169,14 @@ class ByPlace(Payload):
 
 
 class AddsUp(crdt.Replica):
-    """To merge two counters is to add them (instead of taking the larger of each slot)."""
+    """A faulty replica that merges two counters by adding them, instead of taking the maximum of each slot."""
 
     catalogue = "S16"
     payload = Added()
 
 
 class SingleTotal(crdt.Replica):
-    """One total is enough: the larger one is the newer one (instead of a slot for each replica)."""
+    """A faulty replica that keeps a single total instead of one slot per replica, and merges by taking the larger."""
 
     catalogue = "S17"
     payload = OneTotal()
@@ -190,7 +190,7 @@ class OneSlotForBoth(crdt.Replica):
 
 
 class Sells(crdt.Replica):
-    """Who sees one left may sell one, because replicas agree in the end (instead of having the right to it)."""
+    """A faulty replica that sells an item whenever it sees one in stock, although another may sell the same item."""
 
     catalogue = "S18"
     payload = Stock()
@@ -232,7 +232,7 @@ class KeepsEverything(crdt.Replica):
 
 
 class TakesOut(crdt.Replica):
-    """Removed is removed: no need to remember it (instead of a second set)."""
+    """A faulty replica that removes an element without remembering the removal."""
 
     catalogue = "S19"
     payload = RemovedOnce()
@@ -267,7 +267,7 @@ class EditsByPlace(crdt.Replica):
 
 
 class RunsAgain(crdt_operations.Replica):
-    """An update that arrives again does no harm (instead of being recognised by its number)."""
+    """A faulty replica that applies an update again when a duplicate of it arrives."""
 
     catalogue = "S20"
     payload = crdt_operations.OpCounter()
@@ -280,7 +280,7 @@ class RunsAgain(crdt_operations.Replica):
 
 
 class RunsAtOnce(crdt_operations.Replica):
-    """Updates may run in any order, because they commute (instead of after all that their replica had seen)."""
+    """A faulty replica that applies an update without waiting for those from other replicas that it depends on."""
 
     catalogue = "S20"
 

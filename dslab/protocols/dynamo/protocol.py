@@ -82,6 +82,7 @@ class Replica(quorum.Coordinator):
         return (command, False, None) if isinstance(command, str) else (command["key"], True, command)
 
     def ask(self, name):
+        """Starts the operation `name`. A read queries the replicas, whereas a write sends them its value at once."""
         if name in self.reads:
             return super().ask(name)
         write = self.writes[name]
@@ -184,7 +185,7 @@ class Customer(Client):
 @checks_arguments
 def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Replicas that keep conflicts, and clients that reconcile them; arguments as for quorum.cluster."""
+    """Returns a store that keeps conflicting values for clients to reconcile. It takes `quorum.cluster`'s options."""
     return quorum.assembled("dynamo", {"server": Replica, "client": Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ALWAYS, eventually=EVENTUALLY,
                             **options)

@@ -11,7 +11,7 @@ from .small_writes import small_writes
 
 
 class LastWriterWins(dynamo.Replica):
-    """The write with the latest time is the one that counts (instead of section 4.4)."""
+    """A replica that keeps only the write with the latest clock time, instead of keeping siblings."""
 
     catalogue = "S9"
 
@@ -98,5 +98,5 @@ def merging(answer, nodes=3, **options):
 
 
 def merged(nodes=3, **options):
-    """The store with the rule as it should be; arguments as for dynamo.cluster."""
+    """Returns the store of `merging`, with the ready-made rule in place of yours."""
     return dynamo.cluster(nodes, **options)

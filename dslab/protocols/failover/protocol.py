@@ -163,7 +163,7 @@ def nothing_lost(world: World) -> Violation | None:
 
 @checks_arguments
 def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> System:
-    """The primary n1, the backup n2 and two clients. Any command of a client is the name of an order.
+    """Returns a system with the primary n1, the backup n2 and two clients, whose commands are the names of orders.
 
     Args:
         timeout: the ms of silence after which n2 takes over, or a function that computes them from the latest gaps.

@@ -36,5 +36,5 @@ def record(name: str = "", *, every: float = EVERY, latency: Latency = LATENCY, 
 
 
 def five_minutes() -> Recording:
-    """A network on which most heartbeats are quick and a few are very late. Its scene holds one of those."""
+    """Returns a five-minute recording of heartbeats, most of which arrive quickly while a few are very late."""
     return record(latency=LogNormal(20, 1.0), seconds=300, scene=(174_200, 176_050))

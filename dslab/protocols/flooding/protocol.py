@@ -42,6 +42,7 @@ class Server(Node):
             self.broadcast(Wave())
 
     def on_wave(self, sender: str, m: Wave) -> None:
+        """Takes the sender of the first wave as the parent, and passes that wave on to the other neighbours."""
         if self.parent is None:
             self.parent = sender
             for peer in self.peers:
@@ -78,7 +79,7 @@ def done_comes_last(world: World) -> Violation | None:
 @checks_arguments
 def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | None = None,
             latency: Latency = 10) -> System:
-    """Servers that flood a graph. A class with a handler for `Echo` must also set `done` at the root in the end.
+    """Returns a system of servers that flood a graph. If your class handles `Echo`, its root must set `done`.
 
     Args:
         graph: a networkx graph or a dict, as for `System(topology=...)`.

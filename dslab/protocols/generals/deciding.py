@@ -105,7 +105,7 @@ def _findings(answer: Answer, nodes: int) -> Iterator[Finding]:
 
 
 def search(answer: Answer, nodes: int = 4) -> Finding:
-    """For `judge_search`: the first lie of one general that breaks a property, or else the last run."""
+    """Searches for a lie by one general that makes `answer` violate a property, and returns a `Finding`."""
     for runs, found in enumerate(_findings(answer, nodes), start=1):
         if found.broken:
             return found._replace(text=with_question(found.text, "Which values has each correct lieutenant counted?"),
@@ -115,7 +115,7 @@ def search(answer: Answer, nodes: int = 4) -> Finding:
 
 
 def try_every_lie(answer: Answer | None, sizes: tuple[int, ...] | list[int] = (3, 4)) -> str:
-    """For each number of generals, how many runs with a faulty one go wrong; or what to do without an answer.
+    """Returns a report of how many runs with one faulty general go wrong, for each number of generals in `sizes`.
 
     Raises:
         DslabError: a number is not from 3 to 6, or the answer raises.

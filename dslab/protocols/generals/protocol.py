@@ -166,12 +166,12 @@ def messages_of(n, m):
 
 @copyable()
 def cluster(nodes=4, *, server=General, clients=0, latency=LATENCY, **options):
-    """Generals on hills around a city; n1 commands.
+    """Returns a system of Byzantine generals, in which n1 is the commander.
 
     Args:
         nodes: how many generals.
         server: the class to run, General or a variant of it.
-        clients: of no use here; 0.
+        clients: leave this at 0, because the generals have no clients.
         latency: ms one way, less than ROUND: a number or a pair (lowest, highest).
         options: attributes of the class: m=1 (the faulty generals to tolerate), order="attack".
     """

@@ -31,7 +31,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "#<number 54>")
 
 
 class Server(Tasks):
-    """A server with its k-buckets."""
+    """A Kademlia server, which keeps its contacts in k-buckets."""
 
     shows = ("position", "bits", "metric", "k", "buckets", "keys", "lookups")
     shown_as = ("hash_ring",)
@@ -41,7 +41,7 @@ class Server(Tasks):
     # ---- buckets (section 2.2): "length of the shared prefix" -> names, longest unseen first
 
     def seen(self, name):
-        """A message has come from a server: it goes to the end of its bucket, or the oldest there is pinged."""
+        """Records a message from `name` by moving it to the end of its bucket, or pings the oldest in a full one."""
         if name == self.id:
             return
         length = str(prefix(self.position, self.position_of(name), self.bits))
@@ -159,7 +159,7 @@ class Server(Tasks):
 @copyable(last="clients")
 def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, server=Server, clients=1, latency=LATENCY,
             disk=0, **options):
-    """A network of servers n1 to nN.
+    """Returns a Kademlia network of servers n1, n2, and so on.
 
     Args:
         nodes, clients: how many of each, those included that are absent.

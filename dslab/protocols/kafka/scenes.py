@@ -12,7 +12,10 @@ from .protocol import cluster
 
 
 def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
-    """Six orders go to three partitions while the consumer is paused. With `pairs`, a customer orders twice running."""
+    """Returns `Lab` arguments in which six orders go to three partitions while the consumer is paused.
+
+    With `pairs`, a customer places two orders in a row.
+    """
     return {
         "system": cluster(**{"partitions": 3, "consumers": 1, **settings}),
         "schedule": [at(200, "pause", node="c1"), *(PAIRS if pairs else SIX_ORDERS)],
@@ -23,7 +26,7 @@ def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
 
 
 def group(**settings: Any) -> dict[str, Any]:
-    """Two slow consumers have a backlog, so nearly every crash falls between shipping and committing."""
+    """Returns `Lab` arguments in which two slow consumers work through a backlog of orders."""
     return {
         "system": cluster(**{"partitions": 2, "consumers": 2, "gap": 800, **settings}).expecting(shipped_once),
         "schedule": BACKLOG,
@@ -34,7 +37,7 @@ def group(**settings: Any) -> dict[str, Any]:
 
 
 def leader(**settings: Any) -> dict[str, Any]:
-    """Orders keep coming to one partition, which b1 leads."""
+    """Returns `Lab` arguments in which orders keep arriving at one partition, whose leader is b1."""
     return {
         "system": cluster(**settings),
         "schedule": STEADY_ORDERS,
@@ -45,6 +48,6 @@ def leader(**settings: Any) -> dict[str, Any]:
 
 
 def cut_off_leader(**settings: Any) -> dict[str, Any]:
-    """The leader b1 is cut off from the other brokers, while a producer with acks=1 still reaches it."""
+    """Returns `Lab` arguments in which the leader b1 is cut off from its followers, but not from an acks=1 producer."""
     cut = at(800, "partition", groups=[["b1"]])
     return leader(**{"acks": 1, **settings}) | {"schedule": [*STEADY_ORDERS, cut]}

@@ -44,13 +44,13 @@ def _two(name: str, shows: str, question: str, until: float, *actions: Action) -
 
 
 def stale_read(cut_off: str) -> list[Action]:
-    """c1 writes x=1, a server is cut off from the others, c2 writes x=2, and then c1 reads x at n1."""
+    """Returns a schedule in which c1 writes x=1, `cut_off` is isolated, c2 writes x=2, and c1 reads x at n1."""
     return _led(("n1",), [*ask(100, "c1", "x=1"), at(200, "partition", groups=[[cut_off]]),
                           *ask(600, "c2", "x=2", to="n2"), *ask(1_000, "c1", "x", to="n1")])
 
 
 def write_in_a_move(write_at: float) -> list[Action]:
-    """c3 begins to move the shard x at 200 ms, c1 writes x1=new at the given time, and c2 reads x1 at 600 ms."""
+    """Returns a schedule in which shard x starts to move at 200 ms, c1 writes x1 at `write_at`, and c2 reads it."""
     return _led(("a1", "b1"), [*ask(50, "c1", "x1=old"), *move(200, "x"), *ask(write_at, "c1", "x1=new"),
                                *ask(600, "c2", "x1", to="b1")])
 

@@ -19,7 +19,7 @@ DEFINITIONS = (ast.Import, ast.ImportFrom, ast.FunctionDef, ast.ClassDef)
 
 
 def read(notebook: str | Path) -> type[Skeleton]:
-    """The class `Restarting` of a saved notebook, or else the ready Raft. Prints which it is, and why.
+    """Returns the class `Restarting` from your saved `notebook`, or else the ready-made Raft, and prints which.
 
     It runs the notebook's set-up cells and answers. Of cells that the student has added, it runs only imports,
     functions and classes.

@@ -48,7 +48,7 @@ def parse(command: str) -> Command:
 
 
 class Service(Skeleton):
-    """What every service begins with: an empty `store` and no `sessions`, unless `durable` names them."""
+    """The base class for a service. It starts with empty `store` and `sessions`, unless `durable` lists them."""
 
     shows = (*raft.Server.shows, "sessions", "replies")
     private = (*Skeleton.private, "replies")  # type: ignore[assignment]
@@ -67,6 +67,7 @@ class ReadyService(Service):
     """Sends every new request through the log, and answers a retry from its table."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
+        """Replies with the saved result if `m` repeats the client's last request, or else passes it to Raft."""
         number, result = self.sessions.get(sender, (0, None))
         if m.number == number:                           # it is committed, so even a follower may say so
             self.send(sender, ClientReply(number, True, result))
@@ -74,6 +75,7 @@ class ReadyService(Service):
             super().on_client_request(sender, m)
 
     def run(self, entry: raft.Entry) -> Any:
+        """Executes a committed `entry` unless it is a duplicate, and returns the client's latest result."""
         if entry.number > self.sessions.get(entry.client, (0, None))[0]:
             self.sessions[entry.client] = (entry.number, self.execute(entry))
         return self.sessions[entry.client][1]
@@ -95,7 +97,7 @@ class Server(ReadyService, Restarted):
 
 @copyable()
 def one_group(nodes: int = 3, *, server: type[Service] = Server, clients: int = 2, latency: Any = LATENCY) -> System:
-    """The servers n1, n2, ... with one log.
+    """Returns a key-value service whose servers n1, n2, ... replicate one log.
 
     Args:
         nodes, clients: how many of each.

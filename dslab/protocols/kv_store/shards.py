@@ -45,7 +45,7 @@ def shard_of(command: Any) -> str | None:
 
 
 class ShardService(ReadyService):
-    """The ready service with a list `shards`. Missing: give(shard), take(parcel), and a `run` that can refuse."""
+    """The base class for your sharded service. You write give(shard), take(parcel) and a `run` that checks `shards`."""
 
     shows = ("role", "serves", "store")
     shown_as = ("sharded_store",)  # type: ignore[assignment]  # the views of a log would count both groups as one
@@ -82,6 +82,7 @@ class ShardServer(ShardService, Restarted):
     """Serves the shards that its group has at this place in the log."""
 
     def run(self, entry: Entry) -> Any:
+        """Runs a committed `entry` and returns its result, or `WRONG_GROUP` if this group lacks its shard."""
         return super().run(entry) if shard_of(entry.command) in (None, *self.shards) else WRONG_GROUP
 
     def give(self, shard: str) -> Parcel:
@@ -161,7 +162,7 @@ def _other(group: str) -> str:
 @copyable()
 def two_groups(nodes: int = 3, *, server: type[ShardService] = ShardServer, clients: int = 3,
                latency: Any = LATENCY) -> System:
-    """The groups a1, a2, ... and b1, b2, ..., each with `nodes` servers and its own log; the rest as for one_group."""
+    """Returns a service with the groups a1, a2, ... and b1, b2, ..., each with `nodes` servers and its own log."""
     groups = [[f"{group}{i}" for i in range(1, nodes + 1)] for group in "ab"]
     return System(server, topology={name: members for members in groups for name in members}, clients=clients,
                   client=ShardClient, network=Network(latency=latency), disk=DISK, name="two groups")

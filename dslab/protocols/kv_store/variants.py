@@ -15,6 +15,7 @@ class ReadsAlone(Server):
     """The leader answers a get from its own store, without the log."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
+        """Handles the request `m`. The leader answers a read from its own store, without using the log."""
         command = parse(str(m.command))
         if self.role == "leader" and command.do == "get":
             self.send(sender, ClientReply(m.number, True, self.store.get(command.key)))
@@ -23,7 +24,7 @@ class ReadsAlone(Server):
 
 
 class MovesOnlyKeys(ShardServer):
-    """A parcel has keys and values, but no replies."""
+    """A faulty server that hands over a shard's keys and values, but not the saved replies."""
 
     def give(self, shard: str) -> Parcel:
         return Parcel(shard, super().give(shard).store, {})
@@ -33,10 +34,12 @@ class ChecksOnArrival(ShardServer):
     """The leader looks at its shards when a request arrives, and not when the request is committed."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
+        """Handles the request `m`, which the leader refuses at once if its group lacks the shard."""
         if self.role == "leader" and shard_of(m.command) not in (None, *self.shards):
             self.send(sender, ClientReply(m.number, True, WRONG_GROUP))
         else:
             super().on_client_request(sender, m)
 
     def run(self, entry: Entry) -> Any:
+        """Runs a committed `entry` without checking its shard, and returns the result."""
         return ReadyService.run(self, entry)

@@ -36,12 +36,12 @@ def with_drift(rates: Mapping[str, float], second_write: float) -> list[Action]:
 
 def paused(storage: type[Node] = protocol.Storage, *, pause: float = PAUSE, announce: bool = False,
            lease: float = protocol.LEASE) -> Trace:
-    """The run in which c1 pauses; times are ms. With `announce`, the lock service is an `AnnouncingLock`."""
+    """Returns the trace of a run in which c1 pauses for `pause` ms. With `announce`, new tokens are announced."""
     return _run(storage, with_pause(pause), announce, lease)
 
 
 def drifting(storage: type[Node] = protocol.Storage, *, rate: float = 0.7, announce: bool = False) -> Trace:
-    """The run in which c1's clock has this rate, and c1 writes "c" just before that clock tells it to stop."""
+    """Returns the trace of a run in which c1's clock runs at `rate`, and c1 writes "c" just before it must stop."""
     schedule = with_drift({"c1": rate}, 2 * protocol.LATENCY + round(LAST_WRITE / rate))
     return _run(storage, schedule, announce, protocol.LEASE)
 

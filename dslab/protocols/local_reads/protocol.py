@@ -143,7 +143,7 @@ def result(values, command):
 
 @copyable()
 def cluster(nodes=3, *, server=Server, client=Client, clients=2, latency=LATENCY, **options):
-    """Replicas with one order of writes; clients write "x=1", compare and set "x:1>2", read "x".
+    """Returns replicas that agree on the order of writes. Commands are "x=1", "x" and the compare-and-set "x:1>2".
 
     Args:
         nodes, clients: how many of each.

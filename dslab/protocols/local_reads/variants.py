@@ -17,7 +17,7 @@ class EverythingInOrder(Server):
 
 
 class AnswersCasItself(Server):
-    """Belief: a compare-and-set that succeeds has seen the newest value. Left out: it is put in order like a write.
+    """A faulty server that answers some compare-and-set operations itself, instead of ordering them like writes.
 
     A compare-and-set that would leave the value as it is changes nothing, so this server asks its own replica.
     """

@@ -17,7 +17,7 @@ SILENCES = {
 
 
 def counter(trace: Trace) -> object:
-    """The value of the counter when a run ends."""
+    """Returns the value of n1's counter at the end of `trace`."""
     return trace.state_at(len(trace.events) - 1)["n1"].get("counter")
 
 

@@ -56,6 +56,7 @@ class Server(Node):
     staging = Staging(role="server", picture="Lanes")
 
     def on_request(self, sender, m):
+        """Runs the command in the request `m`, and replies to `sender` with the result."""
         result = self.run(m.command)
         self.send(sender, Reply(m.number, result))
 
@@ -95,6 +96,7 @@ class RetryingClient(PatientClient):
         self.set_timer("retry", after=TIMEOUT)  # R3
 
     def on_retry_timeout(self) -> None:
+        """Sends the outstanding request again, because no reply has arrived in time."""
         self._ask()
 
 

@@ -11,7 +11,7 @@ CHANGE_AT = 2_000    # ms
 
 
 class Appending(Worker):
-    """A reduce task needs no temporary file: it can append its lines to the output file."""
+    """A faulty worker whose reduce tasks append directly to the output file, instead of writing a temporary file."""
 
     @property
     def file(self) -> str:

@@ -42,7 +42,7 @@ class Worker(Node):
 
     @property
     def task(self) -> str:
-        """The task that it runs."""
+        """The task that this worker is running, or "none"."""
         return self.queue[0].task if self.queue else "none"
 
     @property

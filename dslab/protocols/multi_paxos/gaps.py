@@ -125,7 +125,7 @@ def taking_over(answer: Answer, nodes: int = 3, *, clients: int = 1) -> System:
 
 
 def at_work(answer: Answer | None) -> Finding | str:
-    """For `show_finding`: TWO_GAPS with the answer, and what the servers execute; or what to do if there is none."""
+    """Runs `TWO_GAPS` with your function, and returns what the servers execute, for `show_finding`."""
     if answer is None:
         return UNANSWERED
     case = TWO_GAPS

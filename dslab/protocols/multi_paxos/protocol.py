@@ -95,7 +95,7 @@ class Chosen:
 
 
 class Server(Node):
-    """Proposer, acceptor and learner; `slots` holds for each slot what it has accepted, and whether that is chosen."""
+    """A Multi-Paxos server that plays all three roles. `slots` records what it has accepted and what is chosen."""
 
     slots: dict[int, dict]
     durable = {"ballot": [0, ""], "slots": {}}           # ballot: the highest promised

@@ -10,7 +10,7 @@ from .protocol import Accepted
 
 
 class OutOfOrder(multi_paxos.Server):
-    """What is chosen can be executed (instead of when everything before it has been, section 3)."""
+    """A faulty server that executes each chosen command at once, without waiting for the earlier slots."""
 
     catalogue = "C31"
 
@@ -21,7 +21,7 @@ class OutOfOrder(multi_paxos.Server):
 
 
 class LeavesHoles(multi_paxos.Server):
-    """A slot in which nothing was begun is left alone (instead of filled with a no-op, section 3)."""
+    """A faulty server that leaves a gap in the log empty, instead of filling it with a no-op."""
 
     catalogue = "C31"
 

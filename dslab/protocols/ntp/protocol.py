@@ -104,7 +104,7 @@ class Estimator(Node):
 
 
 class IntervalClient(Node):
-    """Calls `interval` five times a second, and shows the result in `display`. A subclass does the rest."""
+    """The base class for your client. It calls your `interval` five times a second and shows the result."""
 
     shows: tuple[str, ...] = ("drift", "display")
     caption = ("interval {display.0} to {display.1}", "no interval")
@@ -114,7 +114,7 @@ class IntervalClient(Node):
 
     @property
     def now(self) -> float:
-        """Its monotonic clock, in ms. Only a difference of two readings has a meaning."""
+        """This client's monotonic clock in ms. Only the difference between two readings is meaningful."""
         return self.clock_at_start + super().now
 
     def on_start(self) -> None:
@@ -149,12 +149,12 @@ def pair(client: type[Node], call: str, always: Any = (), **options: Any) -> Sys
 
 @checks_arguments
 def estimating(queries: int = 1) -> System:
-    """An `Estimator` that sends so many queries."""
+    """Returns a system in which an `Estimator` sends `queries` queries to a time server."""
     return pair(Estimator, f"estimating({queries})", queries=queries)
 
 
 def bounding(client: type[Node], **options: Any) -> System:
-    """A subclass of `IntervalClient`, with the options `drift` and `clock_at_start`, and the server's `work_ms`."""
+    """Returns a system with your `client` and a time server. You may set `drift`, `clock_at_start` and `work_ms`."""
     if not 0 <= options.get("drift", DRIFT) < 1:
         raise ScheduleError("drift must be at least 0 and less than 1; 0.05 allows a clock to be 5% fast or slow")
     system = pair(client, f"bounding({client.__name__}{keywords(options)})", (holds_true_time,), **options)

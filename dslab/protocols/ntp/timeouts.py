@@ -47,5 +47,5 @@ def waits_one_second(world: World) -> Violation | None:
 
 
 def waiting() -> System:
-    """A `Waiter` and the time server."""
+    """Returns a system with a `Waiter` and a time server."""
     return pair(Waiter, "timeouts.waiting()", (waits_one_second,))

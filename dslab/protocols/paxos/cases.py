@@ -18,7 +18,7 @@ TURN_MS = 15                     # between two ballots in a duel: less than the 
 
 
 def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):
-    """The system that these runs are made for.
+    """Returns the system for which the cases of this module were written.
 
     Args:
         acceptors, proposers: how many of each; p1 wants v, p2 w, p3 x.
@@ -182,7 +182,7 @@ ONE_DOWN = Case(
 
 
 def duel(rounds):
-    """Two proposers that take turns so that neither gets a value chosen: each ballot overtakes the one before.
+    """Returns a case in which two proposers keep pre-empting each other's ballots, so that no value is chosen.
 
     Args:
         rounds: ballots of each proposer, 1 or more; while they last nothing is chosen, whatever the back-off.

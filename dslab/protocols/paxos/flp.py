@@ -38,7 +38,7 @@ def pair() -> System:
 
 
 def decides_within(ballots: int) -> Callable[[Any], Any]:
-    """A property that Paxos does not have, to be refuted by a search of `pair()`.
+    """Returns the property that a value is accepted within `ballots` ballots, which a search of `pair()` refutes.
 
     Args:
         ballots: how many, 1 or more, have asked for a value; all these requests have arrived.

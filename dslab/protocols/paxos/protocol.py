@@ -153,6 +153,7 @@ class Proposer(Learner):
 
     @property
     def quorum(self):
+        """The number of acceptors that form a quorum."""
         return len(self.acceptors) // 2 + 1
 
     def propose_later(self):
@@ -224,7 +225,7 @@ class Server(Proposer, Acceptor):
         return [max(ballot[0] if ballot else 0 for ballot in (self.ballot, self.promised)) + 1, self.id]
 
     def send(self, to, m):
-        """What a server tells itself takes no message."""
+        """Sends `m` to the node `to`. A message to this server itself is handled at once, without the network."""
         if to == self.id:
             getattr(self, self.message_handler(type(m), to, to))(to, m)
         else:
@@ -251,7 +252,7 @@ class Server(Proposer, Acceptor):
 @checks_arguments
 def cluster(nodes=3, *, proposers=0, acceptors=3, learners=0, server=Server, proposer=Proposer, acceptor=Acceptor,
             clients=1, latency=LATENCY, disk=DISK, **options):
-    """Paxos on a local network: servers that play all roles, or each role in processes of its own.
+    """Returns a Paxos system in which either every server plays all roles, or each role has its own nodes.
 
     Args:
         nodes, clients: how many servers and clients, where servers play all roles.

@@ -18,7 +18,7 @@ from . import protocol as paxos
 
 
 class Voter(Node):
-    """An acceptor without its decisions: on_prepare, on_accept, and what is durable."""
+    """The base class for your acceptor. You write `on_prepare` and `on_accept`, and declare what is `durable`."""
 
     shows = paxos.Acceptor.shows
     shown_as = ("ballots",)
@@ -67,7 +67,7 @@ class Asked(paxos.Proposer):
 
 
 def asked(nodes=5, *, acceptor=Acceptor, proposer=Asked, clients=1, **options):
-    """Paxos that clients ask for a value.
+    """Returns a Paxos system in which clients ask two proposers to get a value chosen.
 
     Args:
         nodes: how many servers, two of them proposers; at least 3.
@@ -85,7 +85,7 @@ def asked(nodes=5, *, acceptor=Acceptor, proposer=Asked, clients=1, **options):
 
 
 def accepting(answer, nodes=5, **options):
-    """A cluster with acceptors from outside.
+    """Returns a Paxos system whose acceptors run your class.
 
     Args:
         answer: a class derived from Voter.

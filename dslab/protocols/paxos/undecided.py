@@ -97,7 +97,7 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
 
 
 def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding:
-    """For `judge_search`: the first of these waits at which the answer fails, or else the last one."""
+    """Tries `answer` with each of the `waits`, and returns a `Finding` for the first failure or the last run."""
     for wait in waits:
         found = attempt(answer, wait)
         if found.broken:
@@ -106,7 +106,7 @@ def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding
 
 
 def at_work(answer: Answer | None, wait: float, chance: float = 0) -> Finding | str:
-    """For `show_finding`: as `attempt`, but without a question; or what to do if there is no answer yet."""
+    """Runs `attempt` with your answer and this `wait`, and returns the result for `show_finding`."""
     if answer is None:
         return UNANSWERED
     found = attempt(answer, wait, chance=chance)

@@ -26,7 +26,7 @@ class OwnValue(OwnValueProposer, paxos.Server):
 
 
 class CommonestValueProposer(paxos.Proposer):
-    """Lets the promises vote."""
+    """A faulty proposer that proposes the value which the promises report most often."""
 
     def pick(self, promises):
         values = [value for ballot, value in promises.values() if ballot is not None]
@@ -123,7 +123,7 @@ class WaitsForAll(WaitsForAllProposer, paxos.Server):
 
 
 class HastyAcceptor(paxos.Acceptor):
-    """Accepts under any ballot."""
+    """A faulty acceptor that accepts every proposal, whatever it has promised."""
 
     def on_accept(self, sender, m):
         self.promised = max(self.promised or m.ballot, m.ballot)

@@ -34,7 +34,7 @@ def byzantine_quorum(n, f):
 
 
 class Replica(Checkpoints):
-    """One replica in the normal case (section 4.2)."""
+    """A PBFT replica, with the rules for the normal case (section 4.2 of the paper)."""
 
     durable = {"view": 0, "changing": False, "slots": {}, "prepared": {}, "last_executed": 0, "store": {},
                "replies": {}, "stable": Stable(0, ""), "snapshots": {}, "new_view": None}
@@ -81,6 +81,7 @@ class Replica(Checkpoints):
 
     @property
     def quorum(self):
+        """The number of replicas that form a quorum."""
         return byzantine_quorum(len(self.replicas), faults_of(self, len(self.replicas)))
 
     @property

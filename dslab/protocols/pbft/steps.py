@@ -28,7 +28,7 @@ def _small_clusters() -> Iterator[tuple[Any, ...]]:
 
 @small_inputs(_small_clusters)
 def counting(answer, nodes=4, **options):
-    """A PBFT service whose replicas ask a function how many of them make a quorum.
+    """Returns a PBFT service whose replicas call your function to compute the quorum size.
 
     Args:
         answer: called as answer(n, f) with the number of replicas and of faulty ones among them; returns 1 to n.

@@ -16,7 +16,7 @@ _PREPARED = ("prepared", "committed", "executed")
 
 
 class TwoRounds(protocol.Replica):
-    """A request that is prepared can be run (instead of after a quorum has sent Commit, section 4.2)."""
+    """A faulty replica that executes a request once it is prepared, without waiting for a quorum of `Commit`s."""
 
     def is_committed(self, slot: dict[str, Any]) -> bool:
         return True

@@ -10,7 +10,7 @@ from . import protocol as pbft
 
 
 class MajorityQuorum(pbft.Replica):
-    """A majority is a quorum, whoever lies (instead of more than (n+f)/2, section 4)."""
+    """A faulty replica that takes a simple majority as its quorum, instead of more than (n+f)/2 replicas."""
 
     catalogue = "C33"
 
@@ -108,7 +108,7 @@ class TrustsAnyCheckpoint(pbft.Replica):
 
 
 class BelievesFirst(pbft.Client):
-    """The first reply is the answer (instead of f+1 equal ones, section 4.1)."""
+    """A faulty client that accepts the first reply, instead of waiting for f+1 matching ones."""
 
     catalogue = "C34"
 

@@ -10,7 +10,7 @@ from dslab.sim.case import at
 
 
 def one_minute(*, slowest: float = 60, loss: float = 0) -> Recording:
-    """A heartbeat takes from 10 to `slowest` ms, and is lost with the chance `loss`. A chart shows the longest gap."""
+    """Returns a recording of heartbeats that take 10 to `slowest` ms, and are lost with probability `loss`."""
     recording = record(every=100, latency=(10, slowest), loss=loss, seed=6)
     gaps = [(end - start, start) for start, end in pairwise(recording.arrivals[20:-20])]
     if not gaps:
@@ -20,7 +20,7 @@ def one_minute(*, slowest: float = 60, loss: float = 0) -> Recording:
 
 
 def busy_spell() -> Recording:
-    """A calm network that becomes busier step by step in the last quarter of the minute."""
+    """Returns a recording of heartbeats on a calm network that grows steadily busier in the last 15 seconds."""
     steps = [at(45_000 + 1_500 * step, "link", source="n1", target="n2", latency=[10, 30 + 12 * step])
              for step in range(9)]
     return record(every=100, latency=(10, 20), schedule=steps)

@@ -48,13 +48,13 @@ def _in_order(*actions: dict[str, Any]) -> Schedule:
 
 
 def two_crashes(primary_at: float) -> Schedule:
-    """c1 writes x=1, the backup n2 crashes at 800 ms, and the primary n1 at `primary_at`. At 2,000 ms, c2 reads x."""
+    """Returns a schedule in which c1 writes x=1, n2 crashes at 800 ms and n1 at `primary_at`, and c2 reads x."""
     return _in_order(_request(600, "c1", "x=1", "n1"), at(800, "crash", node="n2"), at(primary_at, "crash", node="n1"),
                      _request(2_000, "c2", "x", "n3"))
 
 
 def two_writers(cut_links: Iterable[tuple[str, str]] = ()) -> Schedule:
-    """c1 writes x=1, and c2 reads it and writes x=2. Then n2 and n1 crash, one after the other, and c2 reads x again.
+    """Returns a schedule in which c1 writes x=1, c2 reads it and writes x=2, n2 and n1 crash in turn, and c2 reads x.
 
     Args:
         cut_links: (sender, receiver) of each link that loses all messages from 590 ms on.
@@ -65,13 +65,13 @@ def two_writers(cut_links: Iterable[tuple[str, str]] = ()) -> Schedule:
 
 
 def tail_cut_off() -> Schedule:
-    """x is 1 when the tail n3 is cut off from the other servers. c1 writes x=2, and afterwards c2 reads x at n3."""
+    """Returns a schedule in which the tail n3 is cut off while x is 1, c1 writes x=2, and c2 then reads x at n3."""
     return [_request(600, "c1", "x=1", "n1"), at(800, "partition", groups=[["n3"], ["n1", "n2", "m"]]),
             _request(1_300, "c1", "x=2", "n1"), _request(1_600, "c2", "x", "n3")]
 
 
 def write_and_crash(crashes: str, cut_links: Iterable[tuple[str, str]] = ()) -> Schedule:
-    """x is 1 in a chain. c1 writes x=2, a server crashes, and c2 reads x after the chain has been repaired.
+    """Returns a schedule in which c1 changes x from 1 to 2, a server crashes, and c2 reads x after the repair.
 
     Args:
         crashes: the name of the server that crashes.

@@ -33,7 +33,7 @@ class AnswersFirst(primary_backup.Server):
 
 
 class PromotesAtOnce(primary_backup.ViewService):
-    """Who is called backup has everything, so it can be promoted whenever the primary is silent."""
+    """A faulty view service that promotes the backup without waiting for the current view to be confirmed."""
 
     catalogue = "T6"
 
@@ -43,7 +43,7 @@ class PromotesAtOnce(primary_backup.ViewService):
 
 
 class TrustsItself(chain.Server):
-    """Nobody has told me that I am not the tail, so I am."""
+    """A faulty server that answers reads from its own store, without making sure that it is still the tail."""
 
     catalogue = "T4"
 
@@ -52,7 +52,7 @@ class TrustsItself(chain.Server):
 
 
 class HeadAnswers(chain.Server):
-    """An update is safe when the head has it; the others will get it."""
+    """A faulty server that, as the head, confirms a write before it has reached the tail."""
 
     catalogue = "T9"
 

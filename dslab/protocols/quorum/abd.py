@@ -49,7 +49,7 @@ class Server(quorum.Replica):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """An atomic register for each key; arguments as for quorum.cluster."""
+    """Returns a store in which each key is an atomic register (ABD). It takes the arguments of `quorum.cluster`."""
     return quorum.assembled("abd", {"server": Server, "client": quorum.Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ATOMIC, eventually=EVENTUALLY,
                             **options)

@@ -98,12 +98,13 @@ class Coordinator(Node):
         self.forget()
 
     def forget(self):
-        """Sets all attributes that a server may lose."""
+        """Resets every attribute that a server may lose in a crash."""
         self.reads, self.writes = {}, {}                 # the newest operation of each client
         self.latest = {}                                 # client -> its number
         self._started_empty = not getattr(self, "versions", None)
 
     def servers(self):
+        """The names of all servers in order, including this one."""
         return sorted([self.id, *self.peers], key=lambda name: (len(name), name))
 
     def home(self, key):
@@ -113,9 +114,11 @@ class Coordinator(Node):
         return [servers[(first + i) % len(servers)] for i in range(min(self.N, len(servers)))]
 
     def held(self, key):
+        """Returns this server's `[version, value]` for `key`, or `[[0, ""], None]` if it has stored nothing."""
         return self.versions.get(key, [[0, ""], None])   # a key that was never written: before all [counter, writer]
 
     def operation(self, name):
+        """Returns the dict that records the read or write called `name`, or None if there is no such operation."""
         return self.writes.get(name) or self.reads.get(name.partition(" for ")[0])
 
     def _write_id(self, name):
@@ -189,6 +192,7 @@ class Coordinator(Node):
     # ---- first, both kinds ask what there is
 
     def ask(self, name):
+        """Asks the replicas that have not yet answered for their version of the key in the operation `name`."""
         operation = self.operation(name)
         for replica in operation["asked"]:
             if replica != self.id and replica not in operation["answers"]:
@@ -224,6 +228,7 @@ class Coordinator(Node):
     # ---- then a write, and a read that repairs, has it stored
 
     def put(self, name, version=None):
+        """Sends the value of the operation `name` to its replicas, with `version` or else the one that it has."""
         operation = self.operation(name)
         if version is not None:
             operation["version"] = version
@@ -257,6 +262,7 @@ class Coordinator(Node):
             self.finish(name)
 
     def finish(self, name):
+        """Marks the operation `name` as done, and replies to its client."""
         self.operation(name)["state"] = "done"
         self.answer(name)
 

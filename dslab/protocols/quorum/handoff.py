@@ -124,7 +124,7 @@ class Handing(quorum.Replica):
 
 
 class Sloppy(Handing):
-    """A hint counts as a replica, so who keeps it counts, for writes and for reads (Dynamo's sloppy quorum)."""
+    """A replica with Dynamo's sloppy quorums, in which a stand-in counts towards both write and read quorums."""
 
     catalogue = "S8"
     _breaks_rules = ("quorum R9",)
@@ -155,14 +155,14 @@ MUTANTS = (Sloppy,)
 @checks_arguments
 def cluster(nodes=4, *, server=Handing, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Replicas with stand-ins: more servers than N; arguments as for quorum.cluster."""
+    """Returns a store with hinted handoff, which needs more than N servers. It takes `quorum.cluster`'s arguments."""
     return quorum.assembled("quorum_handoff", {"server": Handing, "client": quorum.Customer}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk, always=ALWAYS,
                             eventually=EVENTUALLY, **options)
 
 
 def stage(server=Handing):
-    """Three clients and four servers, of which one stands in; fresh reads are promised, and nothing else."""
+    """Returns a store with three clients and four servers, one of them a stand-in. It checks only for stale reads."""
     code = f"quorum.handoff.stage({'' if server is Handing else server.__name__})"
     system = cluster(server=server, clients=3, latency=10, disk=0).replace(code=code)
     system.always = (reads_are_fresh,)

@@ -24,7 +24,7 @@ COMMANDS = Commands(*WRITE_AND_READ)
 
 
 class Replica(Coordinator):
-    """A server that decides as Gifford and Dynamo do."""
+    """A server of the quorum store, which stores replicas and coordinates reads and writes."""
 
     durable = {"versions": {}, "requests": {}, "counter": 0}
     tries: int | None = 3
@@ -33,24 +33,26 @@ class Replica(Coordinator):
         self.forget()
 
     def keep(self, key, version, value):
-        """Stores what is newer than what it has: messages overtake each other."""
+        """Stores `value` under `key` only if `version` is newer than the stored one, as messages can be reordered."""
         if list(version) > self.held(key)[0]:
             self.versions[key] = [list(version), value]  # R8
 
     def new_version(self, answers):
-        """Newer than all that R replicas hold, so than every acknowledged write (Gifford, section 2).
+        """Returns a version newer than all in `answers`, or None if fewer than R replicas have answered.
 
-        No other write has it: the name tells those of two servers apart, the counter those of one.
+        The version is unique, because it contains this server's name and a counter that this server never reuses.
         """
         if len(answers) >= self.R:
             self.counter = max(self.counter, *(version[0] for version, _ in answers.values())) + 1
             return [self.counter, self.id]  # R5
 
     def newest(self, answers):
+        """Returns the newest `[version, value]` in `answers`, or None if fewer than R replicas have answered."""
         if len(answers) >= self.R:
             return max(answers.values(), key=lambda answer: answer[0])
 
     def is_stored(self, acks):
+        """Returns whether `acks`, the replicas that have acknowledged a write, form a write quorum."""
         return len(acks) >= self.W
 
     def found(self, name):

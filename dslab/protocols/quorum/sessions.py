@@ -78,7 +78,7 @@ class Server(quorum.Replica):
 
 
 class Forgetful(Traveller):
-    """A store that converges never goes backwards, so there is nothing to bring along."""
+    """A faulty client that forgets which versions it has seen, so its reads can go back in time."""
 
     catalogue = "S10"
 
@@ -109,7 +109,7 @@ def no_client_goes_back(world):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=Traveller, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Replicas that answer alone; arguments as for quorum.cluster."""
+    """Returns a store in which each replica answers on its own. It takes the arguments of `quorum.cluster`."""
     return quorum.assembled("quorum_sessions", {"server": Server, "client": Traveller}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk,
                             always=(no_client_goes_back, one_value_per_version), eventually=EVENTUALLY, **options)

@@ -25,7 +25,7 @@ _UNSET: Any = None               # an attribute until on_start or a disk sets it
 
 
 class Skeleton(quorum.Coordinator):
-    """A server without its decisions.
+    """The base class for your quorum store. It exchanges the messages, and you write the methods that decide.
 
     The record of an operation, `self.operation(name)`, has "answers" {replica: [version, value]}, "acks" [replicas that
     have stored its version], "version" and "value", "key", "asked" [replicas], "repairs" [].
@@ -120,19 +120,19 @@ def _is_version(version):
 
 
 class Written(Skeleton):
-    """Writes as in quorum/protocol.py."""
+    """The ready-made server after step 1, which can write."""
 
     new_version, keep, is_stored = quorum.Replica.new_version, quorum.Replica.keep, quorum.Replica.is_stored
 
 
 class Read(Written):
-    """Writes and reads as in quorum/protocol.py, without its repairs."""
+    """The ready-made server after step 2, which can write and read but does not write back."""
 
     newest = quorum.Replica.newest
 
 
 class Repaired(Read):
-    """Reads write back, as in quorum/abd.py."""
+    """The ready-made server after step 3, whose reads write back before they return."""
 
     found = abd.Server.found
 
@@ -154,7 +154,7 @@ class Restarted(Repaired):
 
 
 def writing(server, nodes=3, **options):
-    """A store that is written to; what it reads is not judged.
+    """Returns a store of your `server` class for step 1, in which only writes are checked.
 
     Args:
         server: a class derived from Skeleton.
@@ -165,37 +165,37 @@ def writing(server, nodes=3, **options):
 
 
 def reading(server, nodes=3, **options):
-    """A store whose reads are fresh; arguments as for writing."""
+    """Returns a store of your `server` class for step 2, in which reads must be fresh."""
     return _cluster("reading", server, nodes, ALWAYS, options)
 
 
 def repairing(server, nodes=3, **options):
-    """An atomic register that need not survive restarts; arguments as for writing."""
+    """Returns a store of your `server` class for step 3, in which each key must be an atomic register."""
     return _cluster("repairing", server, nodes, ATOMIC, options)
 
 
 def restarting(server, nodes=3, **options):
-    """An atomic register; arguments as for writing."""
+    """Returns a store of your `server` class for step 4, which must remain atomic when servers restart."""
     return _cluster("restarting", server, nodes, ATOMIC, options)
 
 
 def written(nodes=3, **options):
-    """The store of step 1, done; arguments as for writing."""
+    """Returns the store of step 1 with ready-made servers. `nodes` and `options` are as for `writing`."""
     return writing(Written, nodes, **options)
 
 
 def read(nodes=3, **options):
-    """The store of step 2, done."""
+    """Returns the store of step 2 with ready-made servers. `nodes` and `options` are as for `writing`."""
     return reading(Read, nodes, **options)
 
 
 def repaired(nodes=3, **options):
-    """The register of step 3, done."""
+    """Returns the store of step 3 with ready-made servers. `nodes` and `options` are as for `writing`."""
     return repairing(Repaired, nodes, **options)
 
 
 def restarted(nodes=3, **options):
-    """The register of step 4, done."""
+    """Returns the store of step 4 with ready-made servers. `nodes` and `options` are as for `writing`."""
     return restarting(Restarted, nodes, **options)
 
 

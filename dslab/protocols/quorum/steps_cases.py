@@ -546,7 +546,7 @@ RESTART = (READ_BACK, ALL_RESTART, ASKED_AGAIN, ONLY_DOOR, HALF_WRITTEN, OVERTAK
 
 
 def storms(seeds, restarts=False):
-    """Storms on three, four and five servers.
+    """Returns cases with random requests and faults, on three, four or five servers.
 
     Args:
         seeds: one storm for each.

@@ -20,7 +20,7 @@ EVERYTHING = (*RESTARTS, "pause", "twice", "skew", "deaf")
 
 
 def storm(seed, nodes=3, clients=4, faults=RESTARTS, latency=(10, 10), outside=()):
-    """One such run.
+    """Returns a case with random requests and faults, after which the network recovers.
 
     Args:
         seed: any integer.

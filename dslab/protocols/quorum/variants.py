@@ -60,7 +60,7 @@ class LocalVersions(abd.Server):
 
 
 class WallClock(abd.Server):
-    """Clocks are synchronised, so the time is a version (instead of asking what there is)."""
+    """A faulty server that takes a write's version from its own clock, instead of from the replicas' answers."""
 
     catalogue = "F11"
 
@@ -99,7 +99,7 @@ class StoresWhatComes(abd.Server):
 
 
 class Volatile(abd.Server):
-    """A majority has it in memory, and not all crash at once."""
+    """A faulty server that keeps its values only in memory, and so loses them in a crash."""
 
     catalogue = "C28"
 
@@ -111,7 +111,7 @@ class Volatile(abd.Server):
 
 
 class EveryTryIsNew(abd.Server):
-    """What was not answered did not happen, so a second try is a new write."""
+    """A faulty server that forgets its requests in a crash, and so treats a client's retry as a new write."""
 
     catalogue = "F4"
 

@@ -7,7 +7,7 @@ from .configuration import leave_joint
 
 
 class SwitchesAtOnce(membership.Server):
-    """The new servers count from the moment they are named (instead of C_old,new first, section 6)."""
+    """A faulty server that switches straight to the new configuration, without the joint configuration C_old,new."""
 
     catalogue = "C22"
 

@@ -28,7 +28,7 @@ def _named(system: System, maker: str, answer: Any, nodes: int, options: dict[st
 
 
 def ready_may_answer(term: int, applied_term: int, asked: int, confirmed: dict[str, int], size: int) -> bool:
-    """Whether a leader may answer a read of round `asked` from its store."""
+    """Returns whether a leader may answer, from its own store, a read that waits for the round `asked`."""
     behind = size - 1 - len([last for last in confirmed.values() if last >= asked])
     return applied_term == term and 2 * behind < size
 
@@ -58,7 +58,7 @@ def ready_may_decide(agreed: list[str], old: list[str], new: list[str]) -> bool:
 
 
 def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) -> System:
-    """A cluster whose elections and commits are decided by `may_decide`, a function like ready_may_decide."""
+    """Returns a cluster that calls `may_decide(agreed, old, new)` to decide its elections and commits."""
 
     class Server(membership.Server):
         """A Raft server that asks a given function whether enough servers agree."""
@@ -180,7 +180,7 @@ def _after_snapshot(server: type, follower: dict[str, Any], snapshot: dict[str, 
 # Runs hardly reach these states, because our leaders always send all entries that a follower lacks.
 @small_inputs(lambda: practice_cases.LOGS_AND_SNAPSHOTS, through=_after_snapshot)
 def installing(server: type, nodes: int = 3, **options: Any) -> System:
-    """A cluster of servers that are judged by what they do with a snapshot that arrives.
+    """Returns a cluster of your `server` class, with properties that check how it installs a snapshot.
 
     Args:
         server: a class derived from Follower or from raft.snapshots.Server.
@@ -192,11 +192,11 @@ def installing(server: type, nodes: int = 3, **options: Any) -> System:
 
 
 class Installed(snapshots.Server):
-    """The ready server. Right answers differ in what they keep, so a check does not compare their steps with its."""
+    """The ready-made server that can install a snapshot."""
 
     named_in_task = ()
 
 
 def installed(nodes: int = 3, **options: Any) -> System:
-    """The cluster of `installing`, done."""
+    """Returns the cluster of `installing`, with ready-made servers in place of yours."""
     return installing(Installed, nodes, **options)

@@ -69,7 +69,7 @@ class Appended:
 
 
 class Server(Node):
-    """One Raft server (Figure 2)."""
+    """A Raft server that follows Figure 2 of the paper."""
 
     term: int
     log: list[Entry]
@@ -91,10 +91,12 @@ class Server(Node):
 
     @property
     def quorum(self):
+        """The number of servers that form a quorum, which in Raft is a majority."""
         return (len(self.peers) + 1) // 2 + 1
 
     @property
     def last_index(self):
+        """The index of the last log entry, counted from 1, or 0 if the log is empty."""
         return len(self.log)
 
     @property
@@ -107,17 +109,19 @@ class Server(Node):
         vars(self)["last_term"] = term
 
     def after(self, index, to=None):
-        """The entries behind an index, up to another or to the end."""
+        """Returns the log entries after `index`, up to and including the index `to`, or else to the end of the log."""
         return self.log[index:to]
 
     def term_at(self, index):
+        """Returns the term of the log entry at `index`, counted from 1, or 0 if there is no such entry."""
         return self.log[index - 1].term if 0 < index <= len(self.log) else 0
 
     def reset_election_timer(self):
+        """Restarts the election timer with a new random timeout."""
         self.set_timer("election", between=self.election_timeout)
 
     def adopt(self, term):
-        """A newer term makes everybody a follower, with a fresh vote (section 5.1)."""
+        """Adopts `term` if it is newer, which makes this server a follower that has not yet voted (section 5.1)."""
         if term > self.term:
             if self.role == "leader":
                 self.cancel_timer("heartbeat")
@@ -172,6 +176,7 @@ class Server(Node):
             self.become_leader()
 
     def become_leader(self):
+        """Makes this server the leader, resets `next_index` and `match_index`, and sends the first heartbeats."""
         self.role, self.leader, self.votes = "leader", self.id, {}
         self.next_index = {peer: self.last_index + 1 for peer in self.peers}
         self.match_index = {peer: 0 for peer in self.peers}
@@ -186,6 +191,7 @@ class Server(Node):
         self.set_timer("heartbeat", after=self.heartbeat)
 
     def replicate(self, peer):
+        """Sends `peer` an `AppendEntries` with the entries from its `next_index` onwards."""
         prev = self.next_index[peer] - 1
         self.send(peer, AppendEntries(self.term, prev, self.term_at(prev), self.after(prev), self.commit_index))  # R8
 
@@ -203,7 +209,7 @@ class Server(Node):
         self.send(sender, Appended(self.term, True, match))
 
     def append(self, m):
-        """Adds what is new. Only an entry that conflicts is deleted, with all that follow it (section 5.3)."""
+        """Appends the new entries of `m`. A conflicting entry is deleted with all that follow it (section 5.3)."""
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:
                 if index <= self.last_index:
@@ -225,7 +231,7 @@ class Server(Node):
             self.replicate(sender)
 
     def committable(self):
-        """The highest index that a majority holds and that is of this term (section 5.4.2, Figure 8)."""
+        """Returns the new commit index: the highest that a majority holds, if its entry is from the current term."""
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         index = held[self.quorum - 1]
         if index > self.commit_index and self.term_at(index) == self.term:
@@ -233,6 +239,7 @@ class Server(Node):
         return self.commit_index
 
     def commit_up_to(self, index):
+        """Raises `commit_index` to `index`, and applies the newly committed entries in order."""
         self.commit_index = max(index, self.commit_index)
         for entry in self.after(self.last_applied, self.commit_index):
             self.last_applied += 1  # R18
@@ -252,7 +259,7 @@ class Server(Node):
             self.commit_up_to(self.committable())        # a cluster of one is its own majority
 
     def apply(self, entry):
-        """Runs a command on the state machine, exactly once however often it stands in the log."""
+        """Runs the command of `entry` on the state machine, only once even if it appears in the log several times."""
         done, result = self.sessions.get(entry.client, (0, None))
         if entry.number > done or entry.client is None:
             key, is_write, value = str(entry.command).partition("=")
@@ -266,7 +273,7 @@ class Server(Node):
 
 @copyable(last="clients")
 def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **options):
-    """A Raft cluster on a local network.
+    """Returns a Raft cluster on a local network.
 
     Args:
         nodes, clients: how many of each. One node alone commits before its disk has written; its answers wait for that.

@@ -88,6 +88,7 @@ class Server(Opening):
         self.send(sender, Confirmed(self.term, m.round))
 
     def on_confirmed(self, sender, m):
+        """Records that `sender` has confirmed this leader in a round, and answers the reads that are now safe."""
         self.adopt(m.term)
         if self.role == "leader" and m.term == self.term:
             self.confirmed[sender] = max(m.round, self.confirmed.get(sender, 0))

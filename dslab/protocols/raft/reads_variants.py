@@ -15,7 +15,7 @@ DRIFT = 1.1      # how much faster than another a clock may run
 
 
 class LocalReads(reads.Server):
-    """A leader knows that it leads, so its own state is good enough (instead of asking a majority)."""
+    """A faulty server that, as leader, answers reads without confirming with a majority that it is still the leader."""
 
     catalogue = "C3"
 
@@ -24,7 +24,7 @@ class LocalReads(reads.Server):
 
 
 class AnswersAtOnce(reads.Server):
-    """A new leader holds all that was committed, so it may answer at once (instead of opening its term, section 8)."""
+    """A faulty server that, as leader, answers reads at once, even before it has committed an entry of its own term."""
 
     catalogue = "C20"
     on_heartbeat_timeout = raft.Server.on_heartbeat_timeout          # no entry opens the term
@@ -88,5 +88,5 @@ class Leasing(Attentive, reads.Server):
 
 
 def leasing(nodes=5, **options):
-    """A cluster whose leaders hold leases; nodes and options as for raft.reads.cluster."""
+    """Returns a Raft cluster whose leaders hold leases. It takes the options of `raft.reads.cluster`."""
     return reads.cluster(nodes, server=Leasing, **options)

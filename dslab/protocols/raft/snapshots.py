@@ -41,7 +41,7 @@ class Server(raft.Server):
         self.load()
 
     def load(self):
-        """The state machine as it was when the snapshot was taken."""
+        """Restores the state machine from the snapshot, and sets `commit_index` and `last_applied` to its index."""
         for name, value in self.snapshot["state"].items():
             setattr(self, name, copied(value))
         self.commit_index = self.last_applied = self.snapshot_index
@@ -54,9 +54,11 @@ class Server(raft.Server):
 
     @property
     def last_index(self):
+        """The index of the last log entry, counting the entries that the snapshot has replaced."""
         return self.snapshot_index + len(self.log)
 
     def term_at(self, index):
+        """Returns the term at `index`, which may be the snapshot's last index, or 0 if the log lacks that entry."""
         if index == self.snapshot_index:
             return self.snapshot["term"]                 # the check of the first entry behind it needs this term
         place = index - self.snapshot_index

@@ -6,9 +6,9 @@ from . import snapshots
 
 
 class TrimsAfterwards(snapshots.Server):
-    """First the snapshot is saved, then the log is shortened; where the log begins, the snapshot says.
+    """A faulty server that saves its snapshot and shortens its log in two separate writes.
 
-    Two writes instead of one, and no index on the disk with the log itself.
+    The log on disk does not record its first index, so after a crash between the writes it is misread.
     """
 
     catalogue = "C21"

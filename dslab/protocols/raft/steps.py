@@ -55,6 +55,7 @@ def deduplication_table(former_name: str) -> Any:
         return "sessions" if "sessions" in node.durable else former_name
 
     def read(node: Node) -> Any:
+        """The deduplication table, which holds the number and result of each client's last executed request."""
         if stored_name(node) not in vars(node):
             raise AttributeError(f"{type(node).__name__} has no `sessions`: create it in on_start")
         return vars(node)[stored_name(node)]
@@ -66,7 +67,7 @@ def deduplication_table(former_name: str) -> Any:
 
 
 class Skeleton(Node):
-    """A Raft server without its decisions: by itself it stands for nothing, stores nothing and forgets everything."""
+    """The base class for your Raft server. Until you add the rules, it holds no elections and saves nothing to disk."""
 
     shows = (*raft.Server.shows, "ran", "heard")
     private = ("ran", "heard", "votes")                  # an answer need not note refusals, or clear old votes
@@ -94,18 +95,22 @@ class Skeleton(Node):
 
     @property
     def quorum(self):
+        """The number of servers that form a majority of the cluster."""
         return (len(self.peers) + 1) // 2 + 1
 
     @property
     def last_index(self):
+        """The index of the last log entry, counted from 1, or 0 if the log is empty."""
         return len(self.log)
 
     last_term = raft.Server.last_term
 
     def term_at(self, index):
+        """Returns the term of the log entry at `index`, counted from 1, or 0 if there is no such entry."""
         return self.log[index - 1].term if 0 < index <= len(self.log) else 0
 
     def reset_election_timer(self):
+        """Restarts the election timer with a new random timeout."""
         self.set_timer("election", between=self.election_timeout)
 
     adopt: Callable[..., None] = raft.Server.adopt       # a newer term ends every role (section 5.1)
@@ -115,6 +120,7 @@ class Skeleton(Node):
     follows: Callable[..., bool]
 
     def become_leader(self):
+        """Makes this server the leader, resets `next_index` and `match_index`, and sends the first heartbeats."""
         self.role, self.leader, self.votes = "leader", self.id, {}
         self.next_index = {peer: self.last_index + 1 for peer in self.peers}
         self.match_index = {peer: 0 for peer in self.peers}
@@ -130,6 +136,7 @@ class Skeleton(Node):
         self.set_timer("heartbeat", after=self.heartbeat)
 
     def on_append_entries(self, sender, m):
+        """Handles an `AppendEntries` by calling `follows` and then `append`, and replies with `Appended`."""
         if m.prev_index < 0:
             raise ValueError(f"{sender} sent prev_index={m.prev_index}: its next_index must not fall below 1")
         followed = yes_or_no("follows", self.follows(sender, m.term))
@@ -146,6 +153,7 @@ class Skeleton(Node):
     # ---- step 2: replication. Until then a leader says yes to every client, and a log is handed to a server
 
     def on_client_request(self, sender, m):
+        """Handles a client's request `m`. In the skeleton, a leader replies with its name, and others redirect."""
         if re.fullmatch(r"log( \d+)+", str(m.command)):  # "log 1 1 2": three entries, of these terms
             self.log = [raft.Entry(int(term), "x=1") for term in m.command.split()[1:]]
             self.adopt(self.term_at(self.last_index))
@@ -156,9 +164,11 @@ class Skeleton(Node):
             self.redirect(sender, m)
 
     def redirect(self, client, m):
+        """Refuses the request `m`, and tells `client` which server is the leader, if this server knows."""
         self.send(client, ClientReply(m.number, False, leader=self.leader))
 
     def append(self, m):
+        """Returns whether the follower accepts the entries of `m`. Your version must also add them to the log."""
         return True
 
     def on_appended(self, sender, m):
@@ -167,6 +177,7 @@ class Skeleton(Node):
     # ---- step 3: commitment. Until then what a majority has stored counts, and followers apply as far as they can
 
     def committable(self):
+        """Returns the leader's new commit index. The skeleton's version only counts the servers that hold an entry."""
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         return max(self.commit_index, held[self.quorum - 1])
 
@@ -174,6 +185,7 @@ class Skeleton(Node):
         return min(m.commit_index, self.last_index)
 
     def commit_up_to(self, index):
+        """Raises `commit_index` to `index`, and calls `run` and `answer` for each newly committed entry in order."""
         if not is_whole(index, 0, self.last_index):
             raise TypeError(f"this {self.role}'s new commit index must be from 0 to {self.last_index}, not {index!r}")
         self.commit_index = max(self.commit_index, int(index))
@@ -189,10 +201,11 @@ class Skeleton(Node):
     # ---- step 4: restart. Until then nothing is durable, and a request that stands twice in the log runs twice
 
     def run(self, entry):
+        """Runs a committed `entry` and returns its result. The skeleton's version simply calls `execute`."""
         return self.execute(entry)
 
     def execute(self, entry):
-        """Runs a command on the state machine; its result."""
+        """Runs the command of `entry` on the state machine and returns its result."""
         self.ran = [*self.ran, [entry.client, entry.number]]
         key, is_write, value = str(entry.command).partition("=")
         if is_write:
@@ -204,7 +217,7 @@ class Skeleton(Node):
 
 
 class Elected(Skeleton):
-    """Elections as in raft/protocol.py."""
+    """The ready-made server after step 1, which can elect a leader."""
 
     at_rest_after = raft.Server.at_rest_after
 
@@ -221,7 +234,7 @@ class Elected(Skeleton):
 
 
 class Replicated(Elected):
-    """Elections and replication as in raft/protocol.py."""
+    """The ready-made server after step 2, which can elect a leader and replicate its log."""
 
     _add_entries: Callable[..., None] = raft.Server.append
 
@@ -235,6 +248,7 @@ class Replicated(Elected):
         return ("log", "AppendEntries", "ClientReply") if is_retry else ()
 
     def on_client_request(self, sender, m):
+        """Appends the client's command to the log and replicates it, or redirects the client if not the leader."""
         if self.role != "leader":
             return self.redirect(sender, m)
         self.log.append(raft.Entry(self.term, m.command, sender, m.number))
@@ -242,6 +256,7 @@ class Replicated(Elected):
             self.replicate(peer)
 
     def replicate(self, peer):
+        """Sends `peer` an `AppendEntries` with the entries from its `next_index` onwards."""
         prev = self.next_index[peer] - 1
         entries = self.log[prev:]
         self.send(peer, raft.AppendEntries(self.term, prev, self.term_at(prev), entries, self.commit_index))
@@ -266,7 +281,7 @@ class Replicated(Elected):
 
 
 class Committed(Replicated):
-    """All but restarts as in raft/protocol.py."""
+    """The ready-made server after step 3, which also commits entries but does not survive a restart."""
 
     committable = raft.Server.committable
 
@@ -279,7 +294,7 @@ class Committed(Replicated):
 
 
 class Restarted(Committed):
-    """All as in raft/protocol.py."""
+    """The ready-made server after step 4, which also survives restarts and executes each request only once."""
 
     durable = raft.Server.durable
     sessions = done = deduplication_table("done")        # the methods use `done`, as a Service has its own `sessions`
@@ -290,6 +305,7 @@ class Restarted(Committed):
         self.reset_election_timer()
 
     def run(self, entry):
+        """Executes a committed `entry` unless it is a duplicate, and returns the client's latest result."""
         number, result = self.done.get(entry.client, (0, None))
         if entry.number > number:
             result = self.execute(entry)
@@ -318,7 +334,7 @@ _ELECTIONS = (election_safety, nobody_follows_the_past, who_follows_is_no_candid
 
 
 def electing(server, nodes=3, **options):
-    """A cluster that elects leaders: a client asks who leads.
+    """Returns a cluster of your `server` class, with the properties that step 1 (elections) must satisfy.
 
     Args:
         server: a class derived from Skeleton.
@@ -329,14 +345,14 @@ def electing(server, nodes=3, **options):
 
 
 def replicating(server, nodes=3, **options):
-    """A cluster that replicates a log; arguments as for electing."""
+    """Returns a cluster of your `server` class, with the properties that step 2 (replication) must satisfy."""
     promises = (election_safety, leader_append_only, log_matching, counted_is_there, committed_is_stored,
                 answered_is_committed, match_index_grows, next_index_in_log, next_index_advances)
     return _cluster("replicating", server, nodes, promises, options)
 
 
 def committing(server, nodes=3, **options):
-    """A cluster that commits; arguments as for electing."""
+    """Returns a cluster of your `server` class, with the properties that step 3 (committing) must satisfy."""
     promises = (*ALWAYS, answered_is_committed, told_what_it_returned, hears_what_is_committed, applied_once,
                 commits_what_is_safe, only_leaders_reply)
     majority = (committed_is_stored,) if nodes == 4 else ()    # two of four are no quorum, but break no other promise
@@ -344,28 +360,28 @@ def committing(server, nodes=3, **options):
 
 
 def restarting(server, nodes=3, **options):
-    """A cluster that survives restarts; arguments as for electing."""
+    """Returns a cluster of your `server` class, with the properties that step 4 (restarts) must satisfy."""
     promises = (*ALWAYS, answered_is_committed, runs_once, stores_follow_the_log, answers_are_results)
     return _cluster("restarting", server, nodes, promises, options)
 
 
 def elected(nodes=3, **options):
-    """The cluster of step 1, done; arguments as for electing."""
+    """Returns the cluster of step 1 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
     return _cluster("elected", Elected, nodes, _ELECTIONS, options)
 
 
 def replicated(nodes=3, **options):
-    """The cluster of step 2, done."""
+    """Returns the cluster of step 2 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
     return replicating(Replicated, nodes, **options)
 
 
 def committed(nodes=3, **options):
-    """The cluster of step 3, done."""
+    """Returns the cluster of step 3 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
     return committing(Committed, nodes, **options)
 
 
 def restarted(nodes=3, **options):
-    """The cluster of step 4, done."""
+    """Returns the cluster of step 4 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
     return restarting(Restarted, nodes, **options)
 
 

@@ -60,7 +60,7 @@ class EasilyCalmed(raft.Server):
 
 
 class Truncating(raft.Server):
-    """What follows the entries of a message is deleted (instead of what conflicts with them, section 5.3)."""
+    """A faulty server that deletes everything after the entries it receives, even if nothing conflicts."""
 
     catalogue = "C12"
 
@@ -69,7 +69,7 @@ class Truncating(raft.Server):
 
 
 class CommitsAnyTerm(raft.Server):
-    """What a majority holds is committed, whatever its term (instead of section 5.4.2)."""
+    """A faulty server that commits any entry which a majority holds, even one from an earlier term (section 5.4.2)."""
 
     catalogue = "C14"
 
@@ -290,7 +290,7 @@ def serving(nodes=5, **options):
 
 
 def pipelining(nodes=5, **options):
-    """A cluster whose leaders pipeline; nodes and options as for raft.cluster."""
+    """Returns a Raft cluster whose leaders pipeline their entries. It takes the options of `raft.cluster`."""
     return raft.cluster(nodes, server=Pipelining, **options)
 
 
@@ -363,7 +363,7 @@ def voting(answer, nodes=5, **options):
 
 @small_inputs(small_states.commits, through=small_states.on_server)
 def committing(answer, nodes=5, **options):
-    """A cluster whose pipelining leaders ask a function how far the log is committed.
+    """Returns a Raft cluster whose leaders pipeline their entries, and call your function for the commit index.
 
     Args:
         answer: called as answer(server); returns an index from 0 to server.last_index.

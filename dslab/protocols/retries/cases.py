@@ -18,13 +18,13 @@ UNTIL_WITH_WAITS = 30_000       # retries that come later need longer to show wh
 
 def slow_disk(fault: float = 2_000, tries: int = 3, budget: bool = False, shedding: bool = False, *, seed: int = 1,
               until: float = UNTIL) -> Run:
-    """The disk is slow for `fault` ms, and clients retry at once. See `service` for the two remedies."""
+    """Returns a run in which the disk is slow for `fault` ms and clients retry at once. See also `service`."""
     system = service(waits=((0,) * (tries - 1),), slow=(FAULT_AT, FAULT_AT + fault), budget=budget, shedding=shedding)
     return run(system, seed=seed, until=until)
 
 
 def slow_disk_with(function: Callable[[int], Any]) -> Callable[..., Run]:
-    """As `slow_disk`, with clients that wait and give up as a student's function says."""
+    """Returns a function like `slow_disk`, whose clients wait or give up as your `function` decides."""
 
     def own(fault: float = 2_000, budget: bool = False, shedding: bool = False) -> Run:
         system = service(waits=drawn(function), slow=(FAULT_AT, FAULT_AT + fault), budget=budget, shedding=shedding)

@@ -57,7 +57,7 @@ class Database(Node):
 
 
 def one_click(tries: int = 3, only_top: bool = False) -> Trace:
-    """The run after one click, if each service makes this many tries, or if only the first one does."""
+    """Returns the trace of one click when each service makes `tries` attempts, or only the first does (`only_top`)."""
     classes: dict[str, type[Node]] = dict(zip(CHAIN, (User, Service, Service, Service, Database)))
     system = System(classes, network=Network(latency=LATENCY), options={"tries": tries, "only_top": only_top},
                     name="layers")

@@ -170,7 +170,7 @@ class Clients(Node):
 @copyable()
 def service(*, users: float = USERS, crowd: int = 0, waits: tuple[Waits, ...] = ((0, 0),), budget: bool = False,
             slow: tuple[float, float] = (0, 0), shedding: bool = False) -> System:
-    """The server s1 and its clients. With one seed, the same users come at the same times, whatever else differs.
+    """Returns a system with the server s1 and its clients. The seed alone decides when each user arrives.
 
     Args:
         users: new users a second, on average.

@@ -24,7 +24,7 @@ RINGS: dict[int, dict] = {       # by the number of servers: their numbers, in r
 
 
 def right(nodes, **options):
-    """One of RINGS, with the decision as in the paper; options as for ring.cluster."""
+    """Returns the ring of `passing`, with the paper's rule in place of yours. It takes `ring.cluster`'s options."""
     return ring.cluster(nodes, **RINGS[nodes], **options)
 
 
@@ -38,7 +38,7 @@ def _small_numbers() -> Iterator[tuple[Any, ...]]:
 
 @small_inputs(_small_numbers)
 def passing(answer, nodes, **options):
-    """One of RINGS, whose servers ask a function what to pass on.
+    """Returns a ring whose servers call your function to decide which number to pass on.
 
     Args:
         answer: called as answer(own, received, marked) when another server's number arrives; returns the number that

@@ -15,17 +15,17 @@ LOCAL = [at(0, "link", source=source, target=target, latency=0)
 
 
 def call(ms: float, command: str) -> dict[str, Any]:
-    """The action by which the caller makes a call, or makes it as soon as the open one has ended."""
+    """Returns the action that makes the caller issue `command` at `ms`, or as soon as its previous call has ended."""
     return at(ms, "request", command=command)
 
 
 def restart(ms: float, node: str) -> Schedule:
-    """A crash, and a restart 10 ms later."""
+    """Returns the actions that crash `node` at `ms` and restart it 10 ms later."""
     return [at(ms, "crash", node=node), at(ms + 10, "restart", node=node)]
 
 
 def slow(ms: float, source: str, target: str, latency: float) -> dict[str, Any]:
-    """The next message on this link takes so long."""
+    """Returns the action that makes the next message from `source` to `target` after `ms` take `latency` ms."""
     return at(ms, "delay_next", source=source, target=target, latency=latency)
 
 

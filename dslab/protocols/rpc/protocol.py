@@ -102,7 +102,7 @@ class Caller(Client):
 
 
 class Stub(Node):
-    """What every stub has. A subclass handles `Call` and `Reply`."""
+    """The base class for your stub. You write the handlers for `Call` and `Reply`."""
 
     def finish(self, status: object, result: object = None) -> None:
         """Ends the call: the caller gets this status code and this result."""
@@ -198,7 +198,7 @@ class SavesFirst(Node):
 
 
 class PrintsFirst(SavesFirst):
-    """It saves an id only after it has printed the page."""
+    """A server that saves a request's id only after it has printed the page."""
 
     def begin(self, request_id: str) -> None:
         pass

@@ -58,7 +58,7 @@ def only_reads_and_writes(world: World) -> str | None:
 
 
 def lock_users(enter: Function, leave: Function, rounds: Sequence[int] = (1, 1)) -> System:
-    """t0 and t1 run `enter(memory, me)`, `critical(memory)` and `leave(memory, me)`, as often as `rounds` says."""
+    """Returns threads t0 and t1 that run `enter`, a critical section and `leave` as often as `rounds` says."""
     if not isinstance(rounds, Sequence) or len(rounds) != 2:
         raise NodeError(f"rounds needs one number for t0 and one for t1, such as (2, 1), not {rounds!r}")
     threads: dict[str, Any] = {f"t{me}": [(enter, me), critical, (leave, me)] * count
@@ -105,7 +105,7 @@ def two_eat_together(world: World) -> bool:
 
 
 def table(philosopher: Function, seats: int = 3, hungry: Sequence[int] = ()) -> System:
-    """p0, p1, ... each run `philosopher(memory, me, left, right)`, where `left` and `right` are numbers of forks.
+    """Returns threads p0, p1, ... that each run `philosopher(memory, me, left, right)` with the numbers of two forks.
 
     Args:
         philosopher: eats by `memory["fed", me] = True`.

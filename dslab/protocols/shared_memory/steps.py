@@ -40,7 +40,7 @@ TABLE_ALONE = {
 
 
 def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, int]] = ((1, 1), (2, 1))) -> Trials:
-    """Each thread alone, and then both; `rounds` says how often t0 and t1 want the lock."""
+    """Yields the trials of a lock: each thread alone, and then both, acquiring it as often as `rounds` says."""
     for pair in [(1, 0), (0, 1), (2, 0), (0, 2), *rounds]:
         wishes = [f"t{me} wants the lock {'once' if count == 1 else 'twice' if count == 2 else f'{count} times'}"
                   if count else f"t{me} does not want the lock" for me, count in enumerate(pair)]
@@ -48,7 +48,7 @@ def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, in
 
 
 def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials:
-    """For each size of table: each philosopher alone, and then all of them."""
+    """Yields the trials for each table size in `seats`: each philosopher alone, and then all of them together."""
     for size in seats:
         for me in range(size):
             yield f"p{me} is alone at a table with {size} seats.", table(philosopher, size, [me]), TABLE_ALONE
@@ -59,7 +59,7 @@ def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials
 
 
 def without_one_write(function: Function) -> Iterator[tuple[str, Function]]:
-    """For each statement of a function that assigns to a cell: its text, and the function with `pass` in its place."""
+    """Yields each assignment to a cell in `function` as text, with a copy of the function that omits it."""
     tree, lines = definition(function)
     text = "\n" * (min(lines) - 1) + "\n".join(lines.values()) + "\n"
     writes = [node for node in ast.walk(ast.parse(text))

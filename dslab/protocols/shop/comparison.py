@@ -35,7 +35,7 @@ def two_stores() -> Callable[[Cut | None], Compared]:
 
 
 def two_shops(decide: protocol.Decide) -> Callable[[Cut | None], Compared]:
-    """The shop with a student's function beside one that never uses its own replica."""
+    """Returns the comparison, for `show_cut`, of a shop that uses your `decide` with one that always asks."""
     return lambda cut: Compared([
         _shop("Your shop", "", run(protocol.cluster(decide=decide), [ELECT, *SHOPPING], cut)),
         _shop("The simple shop", "always asks", run(protocol.cluster(), [ELECT, *SHOPPING], cut)),

@@ -79,7 +79,7 @@ class Timed(Node):
     replicas = 1
 
     def true_time(self) -> Interval:
-        """This node's own clock, minus and plus the bound."""
+        """Returns the interval from `earliest` to `latest`: this node's clock minus and plus the error bound."""
         ends = (round(float(self.now + error), 3) for error in (-self.epsilon, self.epsilon))
         return Interval(*(int(end) if end.is_integer() else end for end in ends))
 

@@ -255,6 +255,7 @@ class Server(Shard):
         self.on_wait_timeout()
 
     def on_wait_timeout(self) -> None:
+        """Finishes each decided transaction whose timestamp has certainly passed, and keeps waiting for the others."""
         decided = sorted((one["timestamp"], name) for name, one in self.ledger.items() if one["step"] == "decided")
         for timestamp, name in decided:
             if (ahead := timestamp - self.true_time().earliest) >= 0:

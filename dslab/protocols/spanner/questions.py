@@ -9,7 +9,7 @@ from dslab.sim.staging import Staging
 
 
 def party(boss_reads_at: float = 500) -> list[Action]:
-    """Ada (c1) hides her album. When she has the reply, she posts a photo. Her boss (c2) reads both keys."""
+    """Returns a schedule in which Ada (c1) hides her album and then posts a photo, and her boss (c2) reads both."""
     return [at(20, "request", command="album=private"), at(20, "request", command="photo=party"),
             at(boss_reads_at, "request", command="album photo", client="c2")]
 

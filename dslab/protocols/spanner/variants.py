@@ -6,7 +6,7 @@ from .protocol import Server
 
 
 class NoWait(Server):
-    """If all clocks keep their bound, `latest` alone puts the transactions in order. So it finishes at once."""
+    """A faulty server that finishes a transaction as soon as it is decided, without the commit wait."""
 
     catalogue = "T19"
     tint = "{versions.-1.-1.1}"  # the newest value

@@ -10,7 +10,7 @@ from dslab.sim.errors import ScheduleError
 
 
 def cut(links: Iterable[tuple[str, str]]) -> list[dict[str, Any]]:
-    """A schedule in which each link, such as ("n2", "n1"), loses all messages from the first server to the second."""
+    """Returns a schedule that cuts each of the `links`. The link ("n2", "n1") carries the messages from n2 to n1."""
     schedule = []
     for link in links:
         if not isinstance(link, tuple | list) or len(link) != 2:

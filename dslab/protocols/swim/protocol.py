@@ -79,6 +79,7 @@ class DirectServer(Node):
         self.send(sender, Ack(self.id))
 
     def on_ack(self, sender: str, m: Ack) -> None:
+        """Stops suspecting the server that the ack `m` names, and stops waiting for it."""
         if m.server in self.suspects:
             self.suspects.remove(m.server)
         if m.server == self.waits_for:
@@ -124,6 +125,7 @@ class Server(DirectServer):
         self.send(m.server, Ping())
 
     def on_ack(self, sender: str, m: Ack) -> None:
+        """Handles the ack `m`, and forwards it to each server that asked this one to ping on its behalf."""
         super().on_ack(sender, m)
         for asker, about in list(self.owed):
             if about == m.server:

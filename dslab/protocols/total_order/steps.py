@@ -54,7 +54,7 @@ SITUATIONS = [
 
 
 def delivering(deliverable: Callable[[list[Entry], dict[str, int]], list[Entry]]) -> System:
-    """Three servers that deliver what this function returns."""
+    """Returns a system of three servers that deliver the updates which `deliverable(queue, heard)` returns."""
     class YourServer(Server):
         def enqueue(self, entry: Entry) -> None:
             self.queue.append(entry)

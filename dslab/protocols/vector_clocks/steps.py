@@ -100,7 +100,7 @@ def _events(trace: Trace, graph: Any) -> dict[int, _Event]:
 
 
 def ticks(graph_of: GraphOf, *seeds: int) -> list[tuple[Any, ...]]:
-    """A call tick(clock, me, stamp) for each event. Those in which two mistakes give one result come last."""
+    """Returns the calls that test `tick(clock, me, stamp)`, for the events of some chats."""
 
     def ambiguous(situation: tuple[Any, ...]) -> bool:
         *_, expected, questions = situation
@@ -141,7 +141,7 @@ def _wrong_ticks(event: _Event, clock: Vector, me: int) -> list[tuple[Any, str]]
 
 
 def pairs(graph_of: GraphOf, *seeds: int) -> Iterator[tuple[Any, ...]]:
-    """A call before(a, b) for each pair of events."""
+    """Returns the calls that test `before(a, b)`, for the pairs of events in some chats."""
     return _distinct(_pairs(graph_of, seeds))
 
 

@@ -18,25 +18,25 @@ def _scene(title: str, system: System, schedule: list[Action], until: float = 1_
 
 
 def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
-    """c1, whose server is `at`, keeps the lock until somebody interferes."""
+    """Returns `Lab` arguments in which c1, connected to the server `at`, holds the lock until you interfere."""
     system = cluster(**{"lines": None, **settings})
     return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
 
 
 def crashed_holder(**settings: Any) -> dict[str, Any]:
-    """c1 crashes, and its session runs out."""
+    """Returns `Lab` arguments in which the lock holder c1 crashes and its session expires."""
     system = cluster(**{"lock": "simple", "lines": None, **settings})
     return _scene("The holder crashes", system, cases.CRASHED_HOLDER.schedule, cases.CRASHED_HOLDER.until)
 
 
 def herd(**settings: Any) -> dict[str, Any]:
-    """Five clients do a job each. They are woken ten times, or four times with `lock="line"`."""
+    """Returns `Lab` arguments in which five clients share a lock, and are woken ten times, or four with lock="line"."""
     system = cluster(**{"lock": "herd", "clients": 5, "lines": 4, **settings})
     return _scene("Many clients and one lock", system, cases.queue(len(system.clients)), until=1_400)
 
 
 def cut_off_follower(**settings: Any) -> dict[str, Any]:
-    """c1 is cut off with a follower, and the lock gets two holders."""
+    """Returns `Lab` arguments in which c1 and a follower are cut off, and the lock ends up with two holders."""
     return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
 
 

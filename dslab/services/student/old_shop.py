@@ -16,7 +16,7 @@ _SWITCHES = ssl.OP_NO_SSLv3, ssl.OP_NO_TLSv1, ssl.OP_NO_TLSv1_1
 
 
 def old_settings(context: ssl.SSLContext) -> None:
-    """The settings of the old shop."""
+    """Applies the old shop's TLS versions and cipher suites to `context`."""
     context.minimum_version = ssl.TLSVersion.MINIMUM_SUPPORTED
     context.maximum_version = ssl.TLSVersion.TLSv1_2
     context.set_ciphers("AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:AES128-SHA")

@@ -62,10 +62,10 @@ def _session() -> requests.Session:
 
 
 def get(url: str, params: Any = None, **options: Any) -> requests.Response:
-    """Like `requests.get`, from one site of the small web to another."""
+    """Sends a GET request to another of the lesson's sites and returns the response, like `requests.get`."""
     return _session().get(url, params=params, **options)
 
 
 def post(url: str, data: Any = None, **options: Any) -> requests.Response:
-    """Like `requests.post`, from one site of the small web to another."""
+    """Sends a POST request to another of the lesson's sites and returns the response, like `requests.post`."""
     return _session().post(url, data, **options)

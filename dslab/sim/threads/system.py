@@ -81,7 +81,7 @@ class SharedMemory(Node):
 
 
 class Threads(System):
-    """Threads that share memory, as in `Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})`.
+    """Returns a system of threads that share memory, as in `Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})`.
 
     A thread is an ordinary function that takes `memory` first. Its steps are `memory["x"]`, `memory["x"] = 1`,
     `memory.test_and_set("x")`, `memory.compare_and_set("x", old, new)`, and both ends of `with memory.lock("x"):`.
@@ -90,7 +90,8 @@ class Threads(System):
     Args:
         cells: the names of the cells and their first values.
         ends: the values that cells must have when all threads have ended.
-        alone: the name of a function in which two threads must never be together; it has to take a step.
+        alone: the name of a critical section: a function that two threads must never be in at once. It must take at
+            least one step.
         lines: makes computing a step too, so that `memory["x"] += 1` has three. The results stay the same.
         threads: for each name a function, or (function, argument, ...), or a list of these to run one by one.
 
