@@ -36,6 +36,9 @@ def majority(n):
 # Below, a quorum is three of the four servers, and nobody lies yet. Following the paper, the lab calls each server a
 # `replica`, and each one except the primary a `backup`. Raft's followers respond only to the leader. Press play and
 # watch how, in PBFT, every server sends to every other.
+#
+# In the lab's messages, the number that the primary assigns is the field `sequence`. The field `number` is something
+# else: it counts each client's own requests, and the notes call it the request's timestamp.
 
 # %% name="liars-calm" tags=["play"] fold=true
 Lab(pbft.cluster(4), schedule=pbft.cases.CALM.schedule, until=200, title="Nobody lies")

@@ -20,6 +20,8 @@ from dslab.protocols import leases
 # after ten seconds. Such a lock is called a *lease*. Each new lease gets a higher number, called its *fencing token* or
 # just its token.
 #
+# In this part's code and messages, the token is called `ticket`.
+#
 # ![](system.svg)
 #
 # Before each write, a writer checks its lease against its own clock. As a precaution, it stops using the lease 1.5
