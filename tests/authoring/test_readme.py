@@ -78,7 +78,9 @@ def test_the_example_is_built_proved_and_graded(tmp_path, monkeypatch, capfd):
 def test_the_example_of_judge_calls_gives_its_feedback():
     with pytest.raises(CheckFailed) as failed:
         exec(blocks(PAGE, "python")[2], {"votes_needed": votes_needed})
-    assert str(failed.value).strip() == blocks(PAGE, "text")[1].strip()
+    opening = failed.value.plain_text().partition("The full report:")[0]
+    shown = re.sub(r"(?m)^ *\d+ (\|.*?)    \(in test_readme.py\)$", r"   3 \1", opening)  # a student's is in a cell
+    assert shown.strip() == blocks(PAGE, "text")[1].strip()
 
 
 def votes_needed(servers):
