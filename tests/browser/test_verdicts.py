@@ -125,6 +125,13 @@ def test_a_check_does_not_judge_deleted_code(student: Student, run_notebook):
     expect(check).to_contain_text("contains no code")
 
 
+def test_a_take_away_cell_runs_its_answer_first(student: Student, run_notebook):
+    student.open(ROOT / "notebooks" / "00-start-here.ipynb")
+    student.cell("start-echo-exercise", f"import dslab\n{ECHO}")  # this notebook has no set-up cell
+    frame = "%%take_away start-echo echo/echo.py\nfrom answer import echo_back"
+    expect(student.run("start-progress", frame)).to_contain_text("Wrote my-programs")
+
+
 def test_go_on_leads_to_the_end_of_the_part(student: Student, run_notebook):
     student.open(ROOT / "notebooks" / "00-start-here.ipynb")
     student.run("start-echo-exercise", ECHO)

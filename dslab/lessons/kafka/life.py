@@ -102,7 +102,9 @@ class Life(Listener):
                                  self.clocks.cause or "Where does it sleep, loop forever, or poll without a topic?")
             # A broker's fault can look like a known cause. The grader waits in full, so a long sleep costs no mark.
             if self.clocks.is_stuck and not (self._idle or self.held or self._stage.faults or is_grading()):
-                raise WrongError(_GOES_ON, f"It has made no progress for {waiting.STUCK:g} seconds.", self.clocks.cause)
+                found = (f"It has made no progress for {waiting.STUCK:g} seconds, so this check stopped early. The "
+                         f"grader waits for {waiting.PATIENCE:g} seconds, so a slow answer may still pass there.")
+                raise WrongError(_GOES_ON, found, self.clocks.cause)
 
     # ---- crashes
 

@@ -467,9 +467,9 @@ Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 # ### Run your store as real processes
 #
 # This step is optional and needs Linux or macOS. Run the checks, and then the next cell. It saves your class and a
-# client as a program, and prints the command that starts it. Type `x=1`, kill the leader with `kill -9` and its process
-# id in another terminal, and then type `x`. The servers use free ports on this computer, and their disks are deleted
-# when you press Ctrl-C.
+# client as a program, and prints the command that starts it. Type `x=1`, and then `status` to find the leader's
+# process id. Kill that process with `kill -9` in another terminal, and type `x`. The servers use free ports on this
+# computer, and their disks are deleted when you press Ctrl-C.
 
 # %% name="build-take-away" tags=["explain", "skip-writes-files"]
 # %%take_away whole-raft raft/store.py
@@ -494,8 +494,8 @@ with contextlib.suppress(KeyboardInterrupt), start(cluster(MyRaft, 3, clients=1)
                 running.restart(server)
                 reply = running.pids
             case [] | ["status"]:
-                states = running.states()
-                reply = {server: (pid, states[server].role) for server, pid in running.pids.items() if server in servers}
+                up = [node for node in running.states().values() if node.id in servers and node.status == "up"]
+                reply = {node.id: (running.pids[node.id], node.role) for node in up}
             case _:
                 try:
                     reply = running.request(line.strip()).result(10)

@@ -112,7 +112,7 @@ def test_the_grader_waits_for_an_answer_that_sleeps_before_it_connects(monkeypat
     monkeypatch.setenv("DSLAB_KAFKA", "none")
     monkeypatch.setattr(waiting, "STUCK", 0.2)
     sleeps = edited(WORDS[2], {"    writer = ": "    __import__('time').sleep(1)\n    writer = "})
-    assert "no progress" in complaint(dslab.judge_stream, sleeps, "count_words", "plain")
+    assert "stopped early. The grader waits" in complaint(dslab.judge_stream, sleeps, "count_words", "plain")
     monkeypatch.setattr(life, "is_grading", lambda: True)
     assert not complaint(dslab.judge_stream, sleeps, "count_words", "plain")
 

@@ -40,6 +40,8 @@ def test_two_clients_share_the_counter(tmp_path, answer):
     terminal = LESSON.write(tmp_path, *answer)
     [port] = terminal.use_free_ports(7001)
     server_command, client_command = terminal.commands
+    with terminal.start(f"{client_command} 2>&1") as too_early:
+        assert too_early.stdout.readline().endswith("Start exactly one server, and then its clients.\n")
     with terminal.start(server_command) as server:
         wait_until_listening(server, port)
         assert terminal.run(client_command, "ben 1 add 3\nnonsense\n").split() == ["13", "error"]

@@ -39,6 +39,7 @@ def test_raft_keeps_a_confirmed_write_when_its_leader_is_killed(tmp_path, answer
         roles = ast.literal_eval(ask(store, "status"))
         leader = max(roles, key=lambda server: roles[server][1] == "leader")
         os.kill(pids[leader], signal.SIGKILL)
+        assert any(leader not in ask(store, "status") for _ in range(100_000))  # until its end has been noticed
         assert ask(store, "x") == "1"
         assert ast.literal_eval(ask(store, f"restart {leader}"))[leader] != pids[leader]
         stop(store)

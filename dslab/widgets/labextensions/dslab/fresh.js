@@ -54,8 +54,9 @@ class Runs {
 
 /** What must run before a cell, in this order. Any other cell may have changed an answer's names, so that runs again. */
 function neededBy(cell, cells, runs) {
-  const part = above(cells, cell), { role, exercise } = about(cell);
-  if (role !== "check") return part.filter((one) => onlyImports(one) && !runs.isCurrent(one));
+  const takenAway = /^%%take_away +(\S+)/.exec(sourceOf(cell))?.[1]; // such a cell needs what its exercise's checks need
+  const part = above(cells, cell), { role, exercise = takenAway } = about(cell);
+  if (role !== "check" && !takenAway) return part.filter((one) => onlyImports(one) && !runs.isCurrent(one));
   const answer = answerOf(cells, exercise), helpers = answer ? helpersOf(cells, answer, runs.has) : [];
   const given = part.filter((one) => ["setup", "answer"].includes(about(one).role) && one.id !== answer?.id
     && (about(one).role === "setup" || about(one).exercise !== exercise));

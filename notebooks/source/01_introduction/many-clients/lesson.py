@@ -673,7 +673,6 @@ $ python counter.py server 7001
 $ python counter.py client 7001
 """
 import argparse
-import contextlib
 import socket
 import sys
 import threading
@@ -686,7 +685,7 @@ parser.add_argument("port", type=int)
 parser.add_argument("--host", default="127.0.0.1")  # other computers can't reach this address
 args = parser.parse_args()
 
-with contextlib.suppress(KeyboardInterrupt):
+try:
     if args.role == "server":
         server_socket = socket.create_server((args.host, args.port))
         print("Listening on", server_socket.getsockname(), flush=True)
@@ -699,7 +698,13 @@ with contextlib.suppress(KeyboardInterrupt):
         with socket.create_connection((args.host, args.port)) as connection, connection.makefile() as replies:
             for request in sys.stdin:
                 connection.sendall(request.strip().encode() + b"\n")
-                print(replies.readline().strip() or sys.exit("The server has closed the connection."), flush=True)
+                if not (reply := replies.readline()):
+                    sys.exit("The server has closed the connection.")
+                print(reply.strip(), flush=True)
+except OSError as error:
+    sys.exit(f"Port {args.port}: {error.strerror}. Start exactly one server, and then its clients.")
+except KeyboardInterrupt:
+    pass
 
 # %% [markdown] name="many-summary" tags=["reflect"]
 # ### In short

@@ -540,7 +540,10 @@ class Provider:
 
     def __init__(self, issuer, secret):
         self.issuer, self.secret = issuer, secret
-        self.metadata = requests.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", timeout=10).json()
+        try:
+            self.metadata = requests.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", timeout=10).json()
+        except requests.RequestException:
+            parser.exit(1, f"No provider answers at {issuer}. Start it, or correct the address.\n")
         if self.metadata["issuer"] != issuer:
             parser.error(f"this provider calls itself {self.metadata['issuer']}")
 

@@ -427,9 +427,9 @@ chart
 # %% [markdown] name="ensemble-take-away-task" tags=["explain"]
 # ### Take your lock with you
 #
-# This step is optional. The next cell saves itself and your answer as a program that does not need the course. Start it
-# in two terminals, type a sentence into each, and stop one with Ctrl-C. If you have no ZooKeeper of your own, run this
-# code in another cell and use the addresses that it shows:
+# This step is optional. Run the checks, and then the next cell. It saves itself and your answer as a program that does
+# not need the course. Start it in two terminals, type a sentence into each, and stop one with Ctrl-C. If you have no
+# ZooKeeper of your own, run this code in another cell afterwards, and use the addresses that it shows:
 #
 # ```python
 # from dslab.services.zookeeper import zookeeper
@@ -476,13 +476,15 @@ def join(state):  # a new session needs a new node, and a listener must not bloc
         zk.create_async(f"/members/{name}", ephemeral=True, makepath=True)
 
 zk.add_listener(join)
-zk.start()
 try:
+    zk.start()
     zk.ensure_path("/line")
     zk.ensure_path("/members")
     zk.ChildrenWatch("/members", lambda names: print(f"I am {name}. Members:", *sorted(names), flush=True))
     for sentence in sys.stdin:
         lock_service(zk, SimpleNamespace(name=name, lines=sentence.split(), write=write))
+except zk.handler.timeout_exception:
+    sys.exit("ZooKeeper does not answer. Start it, or correct the address.")
 except KeyboardInterrupt:
     pass
 finally:

@@ -538,9 +538,10 @@ repeat_for_real(model)
 # %% [markdown] name="broker-take-away-task" tags=["explain"]
 # ### Take your application with you
 #
-# This step is optional. The next cell saves itself and your answer as a program that does not need the course. Start
-# `count`, type some lines into `send`, and run `show`. Then stop `count` with Ctrl-C and repeat these steps. If you
-# have no broker of your own, run this code in another cell and use the addresses that it shows:
+# This step is optional. Run the checks, and then the next cell. It saves itself and your answer as a program that does
+# not need the course. Start `count`, type some lines into `send`, and run `show`. Then stop `count` with Ctrl-C and
+# repeat these steps. If you have no broker of your own, run this code in another cell afterwards, and use the addresses
+# that it shows:
 #
 # ```python
 # from dslab.services.kafka import kafka
@@ -584,8 +585,11 @@ class Producer(confluent_kafka.Producer):
         super().__init__(cluster | settings)
 
 def create_topic(topic, replication_factor=1, settings=None):
-    admin = AdminClient(cluster)
-    metadata = admin.list_topics(timeout=30)
+    admin = AdminClient(cluster | {"log_level": 0})  # otherwise it logs every failed attempt to connect
+    try:
+        metadata = admin.list_topics(timeout=30)
+    except KafkaException:
+        sys.exit(f"No broker answers at {args.brokers}. Start one, or correct the address.")
     if topic in metadata.topics:
         return
     replicas = min(replication_factor, len(metadata.brokers))  # a laptop may have only one broker
