@@ -76,6 +76,9 @@ def _raft_runs(steers: list[Callable[[Run], None]], answer: Any, seed: int) -> I
         run = Run(cluster_of(RAFT, answer, 3), seed)
         run.simulation.budget = MOST_EVENTS
         with run.simulation, suppress(Missed):
+            if run.random.random() < 0.75:  # an earlier term's messages can fill the first rows, so keys vary more
+                run.call("c1", "z=#", leader := run.leader())
+                run.reboot(leader)
             run.wait(0)
             steer(run)
             run.finish(True)
@@ -85,8 +88,6 @@ def _raft_runs(steers: list[Callable[[Run], None]], answer: Any, seed: int) -> I
 def _restarted_leader(run: Run) -> None:
     """A leader crashes with an entry that nobody else has, and restarts just as another server asks for votes."""
     leader = run.leader()
-    if run.random.random() < 0.5:
-        run.call("c1", "x=#", leader)
     run.split([leader, "c2"])
     run.ask("c2", "y=#", leader)
     run.wait(60)
@@ -256,7 +257,7 @@ def _shortened(table: Table, length: Callable[..., int]) -> Table | None:
 
 
 def _padded(table: Table, foreign: list[Input], fits: Callable[[Table], bool], random: Random) -> Table:
-    """Inserts late, repeated and foreign messages, also at the front, so that keys cannot be learnt by heart."""
+    """Inserts late, repeated and foreign messages, often at either end, so that keys cannot be memorised or guessed."""
     wanted = random.randint(max(8, len(table.inputs) + 2), MOST_ROWS)
     for _ in range(INSERTIONS):
         inputs = table.inputs
@@ -265,8 +266,8 @@ def _padded(table: Table, foreign: list[Input], fits: Callable[[Table], bool], r
         if len(inputs) == wanted or not choices:
             break
         row, at = random.choice(choices), random.randint(0, len(inputs))
-        if not row.answers and random.random() < 0.5:
-            at = 0
+        if (not row.answers or table.build == STORE) and random.random() < 0.5:
+            at = len(inputs) if row.answers else 0
         longer = table._replace(inputs=(*inputs[:at], row, *inputs[at:]))
         if inputs.count(row) < 2 and fits(longer):
             table = longer
