@@ -8,6 +8,7 @@ import traceback
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
+from symtable import symtable
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import read_course
@@ -15,13 +16,12 @@ from dslab.authoring.expected import expected_problems, problem_number
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
 from dslab.contents import PROBLEMS
-from dslab.grading.reading.cell_names import defined_names
+from dslab.grading.reading.cell_names import defined_names, import_statements
 from dslab.problems import FalseLine, Problem
 from dslab.problems.answering import run_in
 from dslab.problems.keys import run_key
 from dslab.problems.problem import KEY_FILE
 from dslab.sim.wording import count
-from dslab.widgets.needed import Cell
 
 _DROP = re.compile(r"(?ms)(.*?^#+ [^\n]*\n+)((?:(?!^#).)*^\| without \|.*?)(?=^#|\Z)(.*)")
 _SOLUTION = re.compile(r"(?m)^(?=<details\b(?![^>]*>\s*<summary>\s*Hint))")  # a hint stays above the answer
@@ -160,8 +160,9 @@ def problem_flaws(source: Source) -> Iterator[str]:
     graded = [*source.tagged("exercise"), *(cell for cell in source.cells if cell.kind == "code" and not cell.tags)]
     taken = {name for cell in graded for name in defined_names(cell.text)} if problems else set()
     for name, problem in problems.items():
-        assigned, _ = Cell(problem.answer_cell(name)).names()
-        for clash in sorted(assigned & taken):
+        starter = problem.answer_cell(name)
+        imported = symtable("\n".join(import_statements(starter)), "<cell>", "exec").get_identifiers()
+        for clash in sorted(taken & {*defined_names(starter), *imported}):
             yield f'the problem "{name}" would overwrite `{clash}`, which a set-up or answer cell defines: rename one'
         try:
             yield from (f'the problem "{name}": {flaw}' for flaw in problem.flaws(name))

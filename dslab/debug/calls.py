@@ -8,42 +8,38 @@ from contextlib import suppress
 from types import FrameType
 from typing import Any
 
-from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values_in
 
 from .suspects import OPERATION
 
 MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
+STOPPED = "Your code stopped here."
 
 
 class _TooLong(BaseException):
     """Ends a traced call. The answer's own `except Exception` does not catch it."""
 
 
-def point_at_exception(failed: CheckFailed) -> Pointer | None:
+def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | None:
     """Returns the student's line that raised or never ended, followed by the lines that called it."""
-    origin, entries = own_stack(failed.error)
+    origin, entries = own_stack(error)
     loop = getattr(origin, "endless_loop", None)
     lines: dict[tuple[str, int], Quotation] = {}
     for entry in reversed(entries):
         frame, number = entry.tb_frame, entry.tb_lineno
-        if (place := place_of(frame.f_code.co_filename, failed.name)) is not None:
+        if (place := place_of(frame.f_code.co_filename, exercise)) is not None:
             code = source_line(frame, number)
             # A timeout comes at any moment, so only the values that never change would be the same next time.
             values = values_in(frame, code) if not loop else loop.unchanged if frame is loop.frame else ()
             lines.setdefault((place, number), Quotation(place, number, code, tuple(values)))
-    if lines:
-        reason = "This loop never ends." if loop else "Your code stopped here."
-        return Pointer(tuple(lines.values())[:3], reason, is_guess=False)
-    if (line := failed.answer_line) and line[1]:  # it was raised in another process
-        return Pointer((Quotation(getattr(line, "file", ""), *line),), "Your code stopped here.", is_guess=False)
-    return None
+    reason = "This loop never ends." if loop else STOPPED
+    return Pointer(tuple(lines.values())[:3], reason, is_guess=False) if lines else None
 
 
-def point_at_call(failed: CheckFailed) -> Pointer | None:
+def point_at_call(call: Callable[[], object], exercise: str) -> Pointer | None:
     """Repeats the wrong call, and returns the lines that ran. Late lines with many operations come first."""
-    lines = _trace(failed.call, failed.name) if failed.call else []
+    lines = _trace(call, exercise)
     weights = {
         line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9**distance
         for distance, line in enumerate(reversed(lines))
@@ -76,7 +72,7 @@ def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:
     before = sys.gettrace()
     sys.settrace(on_event)
     try:
-        with suppress(_TooLong, CheckFailed):
+        with suppress(_TooLong, AssertionError):  # a judge's call may fail the check again
             call()
     finally:
         sys.settrace(before)

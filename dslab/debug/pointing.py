@@ -35,10 +35,9 @@ def point_at(recording: Recording, steps: Sequence[Step], observations: Sequence
             )
         )
     cause = occasion(recording.trace, event)
-    if any(cause in sentence for sentence in observations):
-        sentences = [*observations, "The values are from that step."]
-    else:
-        sentences = [*observations, f"The values are from {event.time_us / 1000:g} ms, when {cause}."]
+    is_told = any(cause in sentence for sentence in observations)
+    when = "that step" if is_told else f"{event.time_us / 1000:g} ms, when {cause}"
+    sentences = [*observations, f"The values are from {when}."]
     return Pointer(tuple(quotations), " ".join(sentences + ([] if observations else _omissions(moment))))
 
 

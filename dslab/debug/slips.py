@@ -6,6 +6,7 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from itertools import count
 from types import FrameType
 from typing import Any
 
@@ -15,10 +16,11 @@ from dslab.sim.frames import values_in
 
 # A line, what to say about it, a statement, and an expression that is true before that statement if the slip does harm.
 Slip = tuple[int, str, ast.stmt, str]
+MOST_EVENTS = 1_000_000  # of a traced replay, so that an endless loop is not waited for a second time
 
 
-class _Confirmed(BaseException):
-    """Ends a replay, which might otherwise loop forever. A student's `except Exception` lets it through."""
+class _Ended(BaseException):
+    """Ends a replay with a pointer or None. A student's `except Exception` lets it through."""
 
 
 def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -> Pointer | None:
@@ -32,12 +34,16 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
             if f"return {name}[" not in ast.unparse(tree):  # a cache is meant to be shared
                 found.append((line, reason, tree, f"id({name}) == {id(value)}"))
 
+    events = count()
+
     def trace(frame: FrameType, *_: object) -> Any:
+        if frame.f_code.co_filename in slips and next(events) > MOST_EVENTS:
+            raise _Ended(None)
         for line, reason, statement, witness in slips.get(file := frame.f_code.co_filename, ()):
             if frame.f_lineno == statement.lineno and _may_hold(witness, frame):
                 code = linecache.getline(file, line).strip()
                 quoted = Quotation(place_of(file, exercise) or "", line, code, tuple(values_in(frame, code)))
-                raise _Confirmed(Pointer((quoted,), reason, is_guess=False))
+                raise _Ended(Pointer((quoted,), reason, is_guess=False))
         return trace if slips.get(file) else None
 
     previous = sys.gettrace()
@@ -46,8 +52,8 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
             sys.settrace(trace)
             with suppress(Exception):  # it is expected to fail again
                 replay()
-    except _Confirmed as confirmed:
-        return confirmed.args[0]
+    except _Ended as ended:
+        return ended.args[0]
     finally:
         sys.settrace(previous)
     return None

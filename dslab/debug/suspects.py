@@ -12,6 +12,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from itertools import count
 from pathlib import Path, PureWindowsPath
@@ -149,9 +150,26 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
     quoted = _likeliest({step: score for step, score in scores.items() if places[step.file] is not None})
     lines = set(map(_line, quoted))
     reasons = sentences[:1] + [anomaly.sentence for anomaly in odd if lines.intersection(map(_line, anomaly.steps))]
+    if event is not None:       # the run may go on after the violation
+        earlier_steps = {_line(step): step for step in own if step.event <= event}
+        quoted = [step if step.event <= event else earlier_steps.get(_line(step), step) for step in quoted]
     pointer = point_at(recording, quoted, reasons, exercise) if quoted else None
+    if pointer and event is not None:
+        pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, event, places)]))
     sentences += [anomaly.sentence for anomaly in odd]
     return Hint(first.id, first.time_us / 1000, tuple(sentences), _ranked(scores), pointer)
+
+
+def _sender(recording: Recording, event: int, places: dict[str, str | None]) -> list[str]:
+    """Names the student's line that sent the message with which a property is violated, if there is one."""
+    delivery = recording.trace.events[event] if event < len(recording.trace) else None
+    if delivery is None or delivery.kind != "deliver" or delivery.message not in recording.senders:
+        return []
+    sent = recording.senders[delivery.message]
+    if (place := places.get(sent.file)) is None:
+        return []
+    where = f"line {sent.line} of {place}" if place else f"line {sent.line}"
+    return [f"The violation shows when {delivery.node} receives a message that {sent.node} sent in {where}."]
 
 
 def _is_outside_package(file: str) -> bool:

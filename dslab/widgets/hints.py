@@ -8,10 +8,11 @@ from functools import partial, wraps
 from typing import ParamSpec
 
 from dslab.check.exercises.feedback import CheckFailed, folded
-from dslab.check.exercises.pointer import Pointer
+from dslab.check.exercises.pointer import Pointer, Quotation
 from dslab.check.exercises.printed import captured
 from dslab.check.grading_mode import is_grading, is_hidden_check, is_in_grader
 from dslab.sim import simulate
+from dslab.sim.frames import own_stack
 
 Arguments = ParamSpec("Arguments")
 IGNORED: tuple[type[Exception], ...] = (Exception,)  # a fault in a hint must not hide the verdict; tests set ()
@@ -21,9 +22,7 @@ def add_hint(failed: CheckFailed) -> None:
     """Sets `failed.pointer` from the best evidence there is. In the grader and in hidden checks, it does nothing."""
     if is_grading() or is_in_grader() or is_hidden_check() or failed.pointer or failed.clues is None:
         return
-    from dslab.debug.calls import point_at_call, point_at_exception  # a right answer need not load the debugger
-
-    for find in (_from_slip, point_at_exception, point_at_call, _from_run):
+    for find in (_from_slip, _from_exception, _from_call, _from_run):
         if failed.pointer is None or find is _from_run:  # the lab needs the run's hint in any case
             with suppress(*IGNORED), captured():
                 found = find(failed)
@@ -45,7 +44,7 @@ def pointing(judge: Callable[Arguments, None]) -> Callable[Arguments, None]:
 
 
 def _from_slip(failed: CheckFailed) -> Pointer | None:
-    from dslab.debug.slips import find_slip
+    from dslab.debug.slips import find_slip  # a right answer need not load the debugger
     from dslab.debug.suspects import MOST_EVENTS
 
     if call := failed.call:
@@ -55,6 +54,21 @@ def _from_slip(failed: CheckFailed) -> Pointer | None:
         run = partial(simulate, system, seed=case.seed, schedule=case.schedule, until=case.until, budget=MOST_EVENTS)
         return find_slip(failed.name, [*system.classes.values()], run)
     return None
+
+
+def _from_exception(failed: CheckFailed) -> Pointer | None:
+    from dslab.debug.calls import STOPPED, point_at_exception
+
+    line = failed.answer_line
+    if line and line[1] and not own_stack(failed.error)[1]:  # it was raised in another process
+        return Pointer((Quotation(getattr(line, "file", ""), *line),), STOPPED, is_guess=False)
+    return point_at_exception(failed.error, failed.name)
+
+
+def _from_call(failed: CheckFailed) -> Pointer | None:
+    from dslab.debug.calls import point_at_call
+
+    return point_at_call(failed.call, failed.name) if failed.call else None
 
 
 def _from_run(failed: CheckFailed) -> Pointer | None:

@@ -68,6 +68,7 @@ def test_the_sender_of_a_harmful_message_is_quoted_without_values_from_another_m
     failed, line = fail(44)
     quoted = {quotation.number: quotation for quotation in failed.pointer.lines}
     assert failed.pointer.lines[0].values and not quoted[line].values
+    assert f"sent in line {line}." in failed.pointer.reason
 
 
 def test_the_step_that_a_judge_objects_to_is_found(fail):
@@ -86,6 +87,7 @@ def test_a_mistake_with_the_election_timer_is_named(fail, number, words):
 def test_an_election_is_not_reported_as_slow_heartbeats(fail):
     failed, _ = fail(45)
     assert "a new election" in failed.observed and "slower" not in str(failed)
+    assert "stays in office" in failed.expected
 
 
 def test_a_deposed_leader_without_a_timer_is_named(fail):

@@ -15,7 +15,7 @@ SETTING = "c1 sends a request, and its reply is lost. " * 3
     ("story", "facts", "said"),
     [
         (SETTING, [("Seen", "3"), ("Expected", "15"), ("Your server", "c1 gets 20")], "With your server, c1 gets 20."),
-        (SETTING, [("Expected", "b'1'"), ("Your server", "no reply")], "With your server, the result is no reply."),
+        (SETTING, [("Expected", "b'1'"), ("Your server", "no reply")], "With your server, there is no reply."),
         (SETTING, [("Your stub", "raises KeyError"), "  on_reply, line 3"], "Your stub raises KeyError."),
         ("your action breaks no property.", ["  The run has seed 1."], "your action breaks no property."),
         ("the property is broken.", [("It says", "All reply."), ("What happens", "c1 waits.")], "c1 waits."),

@@ -1,12 +1,14 @@
 """A failed check opens with its finding and the student's own lines, in plain text and on its card."""
 
 import linecache
+import re
+import socket
 import sys
 from html import unescape
 
 import pytest
 
-from dslab import CheckFailed, judge_calls, judge_server
+from dslab import CheckFailed, echo, judge_calls, judge_server, verify
 from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import NO_MODULES
 from dslab.widgets import hints
@@ -59,10 +61,11 @@ def test_an_exception_is_no_guess_and_quotes_its_callers(run_cell):
     assert "guess" not in failed.plain_text()
 
 
+@pytest.mark.parametrize("story", ["Four servers vote.", ""])
 @pytest.mark.parametrize("result", ["n // 2", "n // 0"])
-def test_a_given_cell_is_not_quoted(run_cell, result):
+def test_a_given_cell_is_not_quoted(run_cell, result, story):
     run_cell(f"def given(n):\n    return {result}")
-    failed = failure(run_cell(HEADING + "def votes(n):\n    return given(n)")["votes"])
+    failed = failure(run_cell(HEADING + "def votes(n):\n    return given(n)")["votes"], (story, (4,), 3))
     assert [line[:3] for line in quoted(failed)] == [("", 3, "return given(n)")]
 
 
@@ -93,6 +96,21 @@ def test_a_repeated_call_that_never_ends_is_cut_short(run_cell):
     tracer = sys.gettrace()
     assert failure(run_cell(HEADING + text)["votes"]).observed == "`votes(4)` returns 2."
     assert sys.gettrace() is tracer
+
+
+def test_a_call_with_a_socket_is_not_repeated(run_cell):
+    near, far = socket.socketpair()
+    with near, far:
+        failure(run_cell(HEADING + "def votes(link):\n    link.send(b'x')")["votes"], ("", (near,), 3))
+        assert far.recv(10) == b"x"
+
+
+def test_values_are_not_from_after_the_violation(run_cell):
+    answer = run_cell(HEADING + "def votes(command):\n    return 'hello'")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
+    ms = re.search(r"values are from ([\d.]+) ms", caught.value.pointer.reason)[1]
+    assert float(ms) * 1000 <= caught.value.verdict.time_us
 
 
 @pytest.mark.parametrize("variable", ["DSLAB_GRADING", "DSLAB_HIDDEN_CHECK"])

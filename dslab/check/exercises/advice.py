@@ -54,7 +54,7 @@ def _differences(function: FunctionType, tree: ast.FunctionDef) -> Iterator[tupl
     names = {key: value for key, value in function.__globals__.items() if key not in function.__code__.co_varnames}
     objects = {key for key, value in names.items() if type(value) not in (str, bytes, int, float, tuple)}
     enums = [rf"{key}\.\w+" for key in objects if isinstance(names[key], EnumMeta)]
-    never_copied = "|".join([r"None|True|False|self|type\(.*", *objects, *enums])  # the objects include sentinels
+    never_copied = "|".join([r"None|True|False|self|type\(.*", *map(re.escape, objects), *enums])  # with sentinels
     for node in ast.walk(tree):
         match node:
             case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):

@@ -298,7 +298,7 @@ def _failure(name: str, case: Case, systems: Pair, broken: Broken, printed: Prin
                          verdict=verdict, start=start_of(broken), expected=verdict.sentence, setting=case.shows,
                          observed=f"{verdict.violation.text}." if verdict.violation else "",
                          question=case.question or QUESTIONS.get(verdict.title, ANY_QUESTION))
-    if reference is not None:
+    if reference is not None and not is_grading():
         failed.clues = {"divergence": find_divergence(trace, reference, *limits)}
     return failed
 

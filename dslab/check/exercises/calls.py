@@ -6,6 +6,8 @@ import copy
 import math
 import traceback
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from functools import partial
 from numbers import Real
 from types import SimpleNamespace
 from typing import Any, NamedTuple
@@ -159,6 +161,13 @@ def call_answer(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
         return Raised(error)
 
 
+def _call_again(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
+    """Repeats a call, unless an argument cannot be copied. A socket or a lock would be used a second time."""
+    with suppress(TypeError):
+        copy.deepcopy([argument for argument in arguments if not callable(argument)], {STAY_FROZEN: True})
+        call_answer(answer, arguments)
+
+
 def _copied(argument: Any) -> Any:
     """A copy, so that a function that changes its argument does not spoil the student's next attempt."""
     try:
@@ -268,7 +277,7 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     failed = wrong_answer(name, case.story, *((label, Verbatim(value)) for label, value in rows),
                           question=_question(case, found), answer_line=line,
                           observed=sentence(f"`{call}` {outcome}" if is_short else f"Your function {outcome}"),
-                          call=lambda: call_answer(answer, case.arguments))
+                          call=partial(_call_again, answer, case.arguments))
     if is_short:
         failed.details.remove(("The call", call))
     return failed.caused_by(found.error) if isinstance(found, Raised) else failed

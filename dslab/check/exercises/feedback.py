@@ -54,6 +54,7 @@ class CheckFailed(AssertionError):
     """The error that a check raises when an answer fails. Its text is the full report.
 
     Attributes:
+        name: the exercise's id. Unless a judge sets it, it is the word with which the report begins.
         observed, expected: what the answer did or failed to do, in one sentence, and what it should have done.
         setting, question: the story of the case, and a question that leads towards the mistake.
         details: further facts that are shown after the setting, outside the folded report.
@@ -88,6 +89,7 @@ class CheckFailed(AssertionError):
         call: Callable[[], object] | None = None,
     ) -> None:
         super().__init__(text)
+        self.name = str(text).partition(":")[0]
         self.observed, self.expected, self.setting, self.question = observed, expected, setting, question
         self.details: list[Fact] = []
         self.call = call
@@ -108,11 +110,6 @@ class CheckFailed(AssertionError):
             facts, gap, rest = str(self).partition("\n\n")
             self.args = ("\n".join([facts, *stack_lines(error)]) + gap + rest,)
         return self
-
-    @property
-    def name(self) -> str:
-        """The exercise's id, with which every report begins."""
-        return str(self).partition(": ")[0]
 
     @property
     def has_opening(self) -> bool:
@@ -167,7 +164,7 @@ def wrong_answer(name: str, story: str, *facts: Fact, question: str = "", system
     lines = feedback_lines(*facts, question=question)
     failed = CheckFailed(folded(f"{name}: {story}", *lines), system=system, case=case, verdict=verdict, start=start,
                          call=call)
-    failed.answer_line = answer_line
+    failed.name, failed.answer_line = name, answer_line
     questions = [line.removeprefix(QUESTION) for line in lines if line.startswith(QUESTION)]
     failed.question = questions[0] if len(questions) == 1 else ""
     _sort_facts(failed, story, list(takewhile(bool, lines)), observed)
@@ -205,7 +202,9 @@ def _finding(label: str, value: str) -> str:
         return f"The check found: {value}"
     if re.match(r"([a-z]+s|cannot|sent|still) ", value):
         return f"{label} {value}"
-    is_noun = re.match(r"(an?|no|nothing)\b|b?['\"]", value)
+    if value.startswith("no "):
+        return f"With {label.lower()}, there is {value}"
+    is_noun = re.match(r"(an?|nothing)\b|b?['\"]", value)
     return f"With {label.lower()}, the result is {value}" if is_noun else f"With {label.lower()}, {value}"
 
 

@@ -245,7 +245,8 @@ def _measure(name: str, answer: Any, target: Target, printed: Printed, step: str
                               *[("Most sent", details)] * bool(details),
                               question=target.question, system=cluster(answer, 5), case=case,
                               start=case.schedule[:2][-1]["at"] if case.schedule else 0)
-        failed.expected, failed.setting = allowed, target.story
+        failed.expected = "A leader stays in office as long as nothing fails." if disturbance else allowed
+        failed.setting = target.story
         failed.details = [("Most sent", details)] if details else []
         failed.observed = disturbance or (f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}.")
         from .monitors import FOR_TARGETS

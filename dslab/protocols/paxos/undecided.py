@@ -85,11 +85,11 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
     else:
         wrong = _not_a_delay(actions)
     if wrong:
-        return Finding(True, f"{story}\n{wrong}", system, case, 0)
+        return Finding(True, f"{story}\n{wrong}", system, case._replace(shows=story), 0)
     case = case._replace(schedule=[*(action for action in actions if action["at"] <= case.until), *starts])
     trace = simulate(system, seed=seed, schedule=case.schedule, until=case.until)
     if wrong := _too_slow(trace, wait) or _chosen(trace) or _stuck_in_phase_1(trace, wait):
-        return Finding(True, f"{story}\n{wrong}", system, case, 1)
+        return Finding(True, f"{story}\n{wrong}", system, case._replace(shows=story), 1)
     sent = [m for m in trace.messages if m.sent_us < (START_MS + ROUNDS * wait) * 1000]
     ballots = {told(m.fields["ballot"]) for m in sent}
     return Finding(False, f"{story} All {len(sent)} messages sent in the first {START_MS + ROUNDS * wait:g} ms have "

@@ -25,7 +25,7 @@ from IPython.display import display
 from dslab.check.exercises.advice import with_warning
 from dslab.check.exercises.feedback import CheckFailed
 from dslab.check.exercises.stubs import NOT_CHECKED
-from dslab.check.grading_mode import is_in_grader
+from dslab.check.grading_mode import is_grading, is_in_grader
 from dslab.contents import Exercise, Notebook, course_folder, read_contents, read_outline
 from dslab.host import cell_id, has_extension
 from dslab.sim import DslabError
@@ -321,7 +321,7 @@ def show_outcome(name: str, text: str) -> None:
         return
     if _workspace and _workspace.has_modules() and (note := _Check(name, {"content": {}}).hand_in):
         text += f"\n{note}"
-    if _RIGHT.match(text) and not is_in_grader():
+    if _RIGHT.match(text) and not (is_grading() or is_in_grader()):
         cells = [frame for frame, _ in walk_stack(sys._getframe()) if frame.f_globals.get("__name__") == "__main__"]
         text = with_warning(name, text, [cell.f_globals.get(key) for cell in cells for key in cell.f_code.co_names])
     request, right, unanswered = request_of_person(), _RIGHT.match(text), _UNANSWERED.match(text)
@@ -358,7 +358,7 @@ def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType
         if check.run and check.exercise and error.name in check.exercise.names:
             text = f"Your answer does not define `{error.name}`. Use the names given in the task and check again."
     elif not (check := _Check("", request)).id:
-        check = _Check(text.partition(": ")[0], request)
+        check = _Check(error.name if isinstance(error, CheckFailed) else text.partition(": ")[0], request)
     try:
         check.refuse_failed_answer()
     except NotJudged as refusal:
