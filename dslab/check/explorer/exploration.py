@@ -33,7 +33,7 @@ class Stage(NamedTuple):
 
 
 class Exploration:
-    """The result of `explore`. Test its `passed`, because the object itself is always true (and warns if it failed).
+    """The result of `explore`. Test its `passed`: the object itself is always true, and warns if it has not passed.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".

@@ -67,7 +67,10 @@ class OldReports(NamedTuple):
 
 
 def old_reports(seed: int = 1, slow: int = 3) -> list[OldReports]:
-    """Returns two trials with outdated load reports: one with equal servers, and one with a slow server."""
+    """Returns two trials with outdated load reports: one with equal servers, and one with a slow server.
+
+    The bounds of the trials are fixed, so choose a seed that brings no more work than seed 1.
+    """
     return [OldReports(0, seed), OldReports(slow, seed)]
 
 
@@ -150,7 +153,10 @@ class LostDatabase(NamedTuple):
 
 
 def lost_databases(seed: int = 1) -> list[LostDatabase]:
-    """Returns trials in which servers crash or lose their database. The seed chooses the servers and the requests."""
+    """Returns trials in which servers crash or lose their database, while at least three keep running.
+
+    The seed chooses the servers and the requests.
+    """
     draw, trials = stream("lost databases", seed).random, []
     for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):
         names = sorted(server_names(cases.SHOP_SERVERS), key=lambda _: draw())

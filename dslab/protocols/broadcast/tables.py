@@ -52,7 +52,10 @@ def when_sure(wait: float = 50) -> Table:
 
 
 def try_all_settings(server: type[Node]) -> Table | None:
-    """Returns a table of the settings in which all correct servers of your class deliver the same message or none."""
+    """Returns a table that says, for each setting, whether all correct servers deliver the same message or none.
+
+    If your `server` class cannot run, it prints the reason and returns None.
+    """
     try:
         with redirect_stdout(StringIO()):       # what the class prints, it would print in hundreds of runs
             outcomes = {name: examine(system_of(server), name) for name in SETTINGS}

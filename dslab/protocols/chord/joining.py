@@ -30,5 +30,8 @@ def three_join(lookup_at: float) -> list[dict[str, Any]]:
 
 
 def cut_in_two(ms: float) -> list[dict[str, Any]]:
-    """Returns a schedule that separates n1 and n2 from n4 and n5 for `ms` ms, starting at 300 ms."""
+    """Returns a schedule that separates n1 and n2 from n4 and n5 for `ms` ms, starting at 300 ms.
+
+    It is meant for a ring of only these four servers.
+    """
     return [at(300, "partition", groups=[["n1", "n2"], ["n4", "n5"]]), at(300 + ms, "heal")]

@@ -26,7 +26,7 @@ class DeadPredecessor(chord.Server):
 class AdoptsUnseen(chord.Server):
     """A faulty server that adopts the server named by its successor without contacting it, as in the paper's Figure 7.
 
-    It may be dead, and takes the place of a living name in the list. Asking it first repairs this.
+    The named server may be dead, and takes the place of a living one in the list. Asking it first repairs this.
     """
 
     catalogue = "S14"

@@ -1,4 +1,4 @@
-"""Variants of consistent hashing: one rule taken out of each; the docstring says what people believe."""
+"""Variants of consistent hashing: one rule taken out of each; the docstring states the mistake or the belief."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from . import protocol as consistent_hashing
 
 
 class Modulo(consistent_hashing.Server):
-    """A server that places keys by hash % n instead of on a ring, so most keys move when the membership changes."""
+    """A server that places keys by hash % n instead of on a ring."""
 
     catalogue = "S11"
 
@@ -24,7 +24,7 @@ class Modulo(consistent_hashing.Server):
 
 
 class OnePoint(consistent_hashing.Server):
-    """A server with only one point on the ring, which leaves the load uneven."""
+    """A server with only one point on the ring, instead of many."""
 
     catalogue = "S12"
     each = 1

@@ -1,6 +1,6 @@
 """Variants of replicated data types: one rule taken out of each.
 
-The docstring of each says what people believe who leave the rule out; `catalogue` is its name among misconceptions. All
+The docstring of each states the mistake or the belief behind it; `catalogue` is its name among misconceptions. All
 of them work while one replica is asked and every message arrives once, in order.
 """
 
@@ -190,7 +190,7 @@ class OneSlotForBoth(crdt.Replica):
 
 
 class Sells(crdt.Replica):
-    """A faulty replica that sells an item whenever it sees one in stock, although another may sell the same item."""
+    """A faulty replica that sells an item whenever it sees one in stock, instead of needing the right to sell it."""
 
     catalogue = "S18"
     payload = Stock()
@@ -232,7 +232,7 @@ class KeepsEverything(crdt.Replica):
 
 
 class TakesOut(crdt.Replica):
-    """A faulty replica that removes an element without remembering the removal."""
+    """A faulty replica that simply deletes an element, instead of remembering its removal."""
 
     catalogue = "S19"
     payload = RemovedOnce()
@@ -267,7 +267,7 @@ class EditsByPlace(crdt.Replica):
 
 
 class RunsAgain(crdt_operations.Replica):
-    """A faulty replica that applies an update again when a duplicate of it arrives."""
+    """A faulty replica that applies every copy of an update, instead of recognising duplicates by their number."""
 
     catalogue = "S20"
     payload = crdt_operations.OpCounter()
@@ -280,7 +280,7 @@ class RunsAgain(crdt_operations.Replica):
 
 
 class RunsAtOnce(crdt_operations.Replica):
-    """A faulty replica that applies an update without waiting for those from other replicas that it depends on."""
+    """A faulty replica that applies an update at once, instead of after the other replicas' updates that it needs."""
 
     catalogue = "S20"
 

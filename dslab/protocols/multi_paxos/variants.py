@@ -1,4 +1,4 @@
-"""Variants of Multi-Paxos: one rule taken out of each; the docstring says what people believe who leave it out.
+"""Variants of Multi-Paxos: one rule taken out of each; the docstring states the mistake or the belief behind it.
 
 All of them work while nothing fails.
 """

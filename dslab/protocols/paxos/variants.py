@@ -1,6 +1,6 @@
 """Variants of Paxos: one rule taken out of each.
 
-The docstring of each says what people believe who leave the rule out; `catalogue` is its name among misconceptions. All
+The docstring of each states the mistake or the belief behind it; `catalogue` is its name among misconceptions. All
 of them work while one proposes and nothing fails. A variant is a server that plays all roles; `roles` gives the classes
 for roles apart.
 """

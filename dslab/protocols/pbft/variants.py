@@ -1,6 +1,6 @@
 """Variants of PBFT: one guard taken out of each.
 
-Every class is something that people believe or write; its docstring says the belief. All of them work while
+Every class is something that people believe or write; its docstring says what. All of them work while
 nothing fails.
 """
 

@@ -33,7 +33,7 @@ class AnswersFirst(primary_backup.Server):
 
 
 class PromotesAtOnce(primary_backup.ViewService):
-    """A faulty view service that promotes the backup without waiting for the current view to be confirmed."""
+    """A faulty view service that promotes the backup whenever the primary has been silent for too long."""
 
     catalogue = "T6"
 

@@ -104,7 +104,7 @@ class Coordinator(Node):
         self._started_empty = not getattr(self, "versions", None)
 
     def servers(self):
-        """The names of all servers in order, including this one."""
+        """Returns the names of all servers in order, including this one."""
         return sorted([self.id, *self.peers], key=lambda name: (len(name), name))
 
     def home(self, key):

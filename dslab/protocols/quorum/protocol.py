@@ -47,7 +47,7 @@ class Replica(Coordinator):
             return [self.counter, self.id]  # R5
 
     def newest(self, answers):
-        """Returns the newest `[version, value]` in `answers`, or None if fewer than R replicas have answered."""
+        """Returns the `[version, value]` that a read with these `answers` yields, or None to wait for more."""
         if len(answers) >= self.R:
             return max(answers.values(), key=lambda answer: answer[0])
 

@@ -78,7 +78,7 @@ class Server(quorum.Replica):
 
 
 class Forgetful(Traveller):
-    """A faulty client that forgets which versions it has seen, so its reads can go back in time."""
+    """A client that sends each request without saying which versions it has seen."""
 
     catalogue = "S10"
 

@@ -194,6 +194,7 @@ def installing(server: type, nodes: int = 3, **options: Any) -> System:
 class Installed(snapshots.Server):
     """The ready-made server that can install a snapshot."""
 
+    # Correct answers differ in what they keep, so a check does not compare their steps with this server's.
     named_in_task = ()
 
 

@@ -231,7 +231,10 @@ class Server(Node):
             self.replicate(sender)
 
     def committable(self):
-        """Returns the new commit index: the highest that a majority holds, if its entry is from the current term."""
+        """Returns the new commit index: the highest that a majority holds, if its entry is from the current term.
+
+        Otherwise it returns `commit_index`, which never decreases (section 5.4.2, Figure 8).
+        """
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         index = held[self.quorum - 1]
         if index > self.commit_index and self.term_at(index) == self.term:

@@ -8,7 +8,7 @@ from . import snapshots
 class TrimsAfterwards(snapshots.Server):
     """A faulty server that saves its snapshot and shortens its log in two separate writes.
 
-    The log on disk does not record its first index, so after a crash between the writes it is misread.
+    The log on disk does not record its first index. After a restart, the server takes that from the snapshot.
     """
 
     catalogue = "C21"

@@ -1,7 +1,7 @@
 """Variants of Raft: one guard taken out of each, or one decision handed to a function from outside.
 
-Every class without a guard is something that people believe or write; its docstring says the belief, and
-`catalogue` the misconception's name. All of them work while nothing fails.
+Every class without a guard is something that people believe or write; its docstring says what, and
+`catalogue` is the misconception's name. All of them work while nothing fails.
 """
 
 from __future__ import annotations

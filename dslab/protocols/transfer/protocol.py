@@ -135,7 +135,7 @@ class Patient(Participant):
         self.inquire()
 
     def on_wait_timeout(self) -> None:
-        """Calls `inquire`, because the decision has not arrived in time."""
+        """Runs when the decision has not arrived in time."""
         self.inquire()
 
     def inquire(self) -> None:
