@@ -39,10 +39,9 @@ def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | 
 
 def point_at_call(call: Callable[[], object], exercise: str) -> Pointer | None:
     """Repeats the wrong call, and returns the lines that ran. Late lines with many operations come first."""
-    lines = _trace(call, exercise)
     weights = {
         line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9**distance
-        for distance, line in enumerate(reversed(lines))
+        for distance, line in enumerate(reversed(_trace(call, exercise)))
     }
     likeliest = sorted(weights, key=lambda line: -weights[line])[:3]
     return Pointer(tuple(likeliest), "The values are from one call.") if likeliest else None

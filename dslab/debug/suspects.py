@@ -162,11 +162,9 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
 
 def _sender(recording: Recording, event: int, places: dict[str, str | None]) -> list[str]:
     """Names the student's line that sent the message with which a property is violated, if there is one."""
-    delivery = recording.trace.events[event] if event < len(recording.trace) else None
-    if delivery is None or delivery.kind != "deliver" or delivery.message not in recording.senders:
-        return []
-    sent = recording.senders[delivery.message]
-    if (place := places.get(sent.file)) is None:
+    delivery = recording.trace.events[min(event, len(recording.trace) - 1)]
+    sent = recording.senders.get(delivery.message) if delivery.message is not None else None
+    if delivery.kind != "deliver" or sent is None or (place := places.get(sent.file)) is None:
         return []
     where = f"line {sent.line} of {place}" if place else f"line {sent.line}"
     return [f"The violation shows when {delivery.node} receives a message that {sent.node} sent in {where}."]

@@ -59,8 +59,7 @@ def _from_slip(failed: CheckFailed) -> Pointer | None:
 def _from_exception(failed: CheckFailed) -> Pointer | None:
     from dslab.debug.calls import STOPPED, point_at_exception
 
-    line = failed.answer_line
-    if line and line[1] and not own_stack(failed.error)[1]:  # it was raised in another process
+    if (line := failed.answer_line) and line[1] and not own_stack(failed.error)[1]:  # raised in another process
         return Pointer((Quotation(getattr(line, "file", ""), *line),), STOPPED, is_guess=False)
     return point_at_exception(failed.error, failed.name)
 

@@ -33,7 +33,8 @@ from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
+# This folder must leave the path, because its click.py would hide the package that Flask imports.
+sys.path[:] = [str(ROOT), *(folder for folder in sys.path if Path(folder) != Path(__file__).resolve().parent)]
 
 from tests.builds import mutation  # noqa: E402
 

@@ -97,5 +97,5 @@ def test_a_deposed_leader_without_a_timer_is_named(fail):
 
 def test_counting_messages_stops_far_past_the_limit(fail):
     failed, _ = fail(53)
-    assert "so we stopped" in failed.observed
+    assert "so we stopped" in failed.observed and failed.expected.startswith("at most 400 messages")
     assert sum(action["do"] == "request" for action in failed.case.schedule) < targets.WRITES / 2

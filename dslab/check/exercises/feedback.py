@@ -202,8 +202,7 @@ def _finding(label: str, value: str) -> str:
         return f"The check found: {value}"
     if re.match(r"([a-z]+s|cannot|sent|still) ", value):
         return f"{label} {value}"
-    if value.startswith("no "):
-        return f"With {label.lower()}, there is {value}"
+    value = re.sub("^no ", "there is no ", value)
     is_noun = re.match(r"(an?|nothing)\b|b?['\"]", value)
     return f"With {label.lower()}, the result is {value}" if is_noun else f"With {label.lower()}, {value}"
 

@@ -48,7 +48,7 @@ def _faults(found: Survey) -> Iterator[tuple[str, str, str, str]]:
     """Story, what was expected, what the server did, and a question; in the order of the task."""
     for version in OLD_VERSIONS:
         if version in found.answered + found.allowed:
-            yield (f"A client offers only {version}.", "does not allow this version", "still allows this version",
+            yield (f"A client offers only {version}.", f"does not allow {version}", f"still allows {version}",
                    "What is `context.minimum_version` after your function has run?")
     if not found.payments:
         yield ("Customers with TLS 1.2 and TLS 1.3 want to pay.", "accepts their payments", "rejects them all",

@@ -245,7 +245,7 @@ def _measure(name: str, answer: Any, target: Target, printed: Printed, step: str
                               *[("Most sent", details)] * bool(details),
                               question=target.question, system=cluster(answer, 5), case=case,
                               start=case.schedule[:2][-1]["at"] if case.schedule else 0)
-        failed.expected = "A leader stays in office as long as nothing fails." if disturbance else allowed
+        failed.expected = "A leader stays in office if nothing fails." if disturbance and target in TIMERS else allowed
         failed.setting = target.story
         failed.details = [("Most sent", details)] if details else []
         failed.observed = disturbance or (f"your Raft needs {found} {target.what}." if isfinite(value) else f"{found}.")
