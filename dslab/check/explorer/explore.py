@@ -85,15 +85,12 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         traitors: {node: lies}; a lie is {field of a message: what to say instead}. For each message that it sends, a
             Byzantine node may choose the truth or a lie; silence is a message that never arrives.
         network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
-        search: "breadth-first" finds a shortest counterexample, whereas "depth-first" and "random walk" go deeper with
-            fewer states.
+        search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
         start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. This
-            search can be exhaustive only if the earlier one was. Byzantine nodes stay Byzantine, but tell the truth
-            unless `traitors` lists lies for them.
-        states, depth, memory: limits on the number of states (or steps, in a random walk), the steps from the start,
-            and the bytes used for states. The default memory is 2 GB, or less if that much is not free; in grading, it
-            is always 2 GB.
+            one is exhaustive only if that one was. Faulty nodes stay faulty, but lie only as `traitors` allows.
+        states, depth, memory: limits on the states (or steps, in a random walk), the steps from the start, and the
+            bytes used for states. The default is 2 GB, or less if that much is not free; the grader always allows 2 GB.
         seed: the seed of a random walk.
         symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
         copying: "deepcopy" copies every node at every step and remembers nothing, for comparison: same results, slowly.

@@ -44,21 +44,18 @@ def find_failure(
     Each `eventually` goal must be reached in some run, and each `after_faults` property must hold in every run.
 
     Args:
-        system: the system to run, with its properties. One of the course's protocols also gets the properties of its
-            playground offer. For a program in any language, pass `programs.cluster(...)`, which has its own kinds and
-            workload.
+        system: the system to run, with its properties. A protocol of the course also gets those of its offer.
+            For a program in any language, pass `programs.cluster(...)`, which has its own kinds and workload.
         runs: the maximum number of random runs.
         seed: any integer; equal arguments give equal results.
-        until: the length of each run in ms. For `after_faults` properties, the network is then repaired, and a period
-            without faults follows.
+        until: the length of each run in ms. For `after_faults` properties, repairs and a fault-free period follow.
         kinds: the actions that may occur, as in `random_schedule`. By default, requests and the faults of the
             protocol's offer, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
         workload: a list of commands to choose from, in which "{n}" stands for the number of the request, or a function
             `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
             says who asks whom. By default, the requests of the offer, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
-        events: a limit on the total number of events, after which no new run starts. No single run may exceed it, and
-            shortening gets the same budget again.
+        events: no run starts after this many events in total, or has more. Shortening gets the same budget again.
         shorten: False returns the failing run as it was found.
         progress: False shows none. A function is called with each line of progress.
 
