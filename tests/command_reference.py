@@ -22,10 +22,13 @@ SECOND_FORMS = {
 INTRODUCTION = """\
 # Commands
 
-Each command begins with `python -m dslab`, and shows the same arguments with `--help`.
-Before the set-up, that help may be short, because it installs nothing.
-`python -m dslab --version` and `dslab.__version__` give the edition.
-[Files and limits](files-and-limits.md) says what a command replaces, and how large its input may be."""
+Every command begins with `python -m dslab`. To see a command's arguments in the terminal, add `--help`, as in
+`python -m dslab run --help`. Asking for help never installs anything, so the help may be shorter than this page
+until the course has been set up.
+
+To find out which edition you have, run `python -m dslab --version`, or read `dslab.__version__` in Python.
+
+[Files and limits](files-and-limits.md) says which files a command overwrites, and how large its input may be."""
 
 
 def parser_of(module: str) -> argparse.ArgumentParser:
@@ -72,7 +75,7 @@ def section(heading: str, parser: argparse.ArgumentParser, summary: str = "") ->
     for group in parser._mutually_exclusive_groups:
         names = [f"`{_spelling(action, action.option_strings[-1:])}`" for action in group._group_actions]
         if len(names) > 1:
-            yield f"Give {'exactly' if group.required else 'at most'} one of {', '.join(names)}."
+            yield f"Pass {'exactly' if group.required else 'at most'} one of {', '.join(names)}."
     if parser.epilog:
         yield _escape(parser.epilog)
     for name, child_summary, child in subcommands(parser):

@@ -41,10 +41,11 @@ def build_parser() -> Parser:
     """The parser of this command."""
     parser = Parser(
         prog="python -m dslab explore",
-        description="Search every ordering of events within bounds. The result is exhausted, violated or budget spent.",
-        epilog="The exit status is 0 if the search was exhausted, every property held and every goal was reached; "
-        "1 otherwise; 2 for an invalid argument; 130 after Ctrl-C. An exhaustive search is often feasible with three "
-        "servers, but hardly ever with five.")
+        description="Search every ordering of events within the given bounds. The result is `exhausted` if the search "
+        "visited every state, `violated` if it found a violation, or `budget spent` if it had to stop early.",
+        epilog="The exit status is 0 if the search was exhausted, every property held and every goal was reached, "
+        "and 1 otherwise. An invalid argument gives status 2, and Ctrl-C gives 130. An exhaustive search is often "
+        "feasible with three servers, but hardly ever with five.")
     parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     for name in SIZES:
         parser.add_argument(f"--{name}", type=whole_number(0, 1000, separator=""), metavar="N",

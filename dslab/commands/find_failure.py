@@ -17,9 +17,11 @@ def build_parser() -> Parser:
     """The parser of this command."""
     parser = Parser(
         prog="python -m dslab find-failure",
-        description="Search random runs for one that violates a property, and shorten it. Playground protocols use the "
-        "playground's defaults. For a program in any language, see dslab/docs/testing-programs.md.",
-        epilog="The exit status is 0 if the search passed; 1 otherwise; 2 for an invalid argument; 130 after Ctrl-C.",
+        description="Search random runs for one that violates a property, and shorten that run. A protocol that is in "
+        "the playground starts from the playground's default settings. To search a program written in any language, "
+        "see dslab/docs/testing-programs.md.",
+        epilog="The exit status is 0 if the search passed, and 1 otherwise. An invalid argument gives status 2, and "
+        "Ctrl-C gives 130.",
     )
     add_system_arguments(parser, nodes="as in the playground, otherwise 5")
     parser.add_argument(

@@ -79,7 +79,8 @@ def _add_quiz(quiz: argparse.ArgumentParser) -> None:
     add("--minutes", type=_whole, metavar="N", help="duration of the quiz in minutes (the default is normally 30 for "
                                                     "Raft, plus 20 for the store)")
     add("--not-sat-yet", nargs="*", metavar="LOGIN",
-        help="let newer hand-ins replace these students' spare questions and their keys (default: everybody's)")
+        help="these students (without names, all students) have not sat the quiz, so newer hand-ins may replace "
+             "their spare questions and keys")
     add("--workers", type=_whole, metavar="N", help="number of hand-ins to process in parallel (default: based on "
                                                     "processors and memory)")
     add("--allow-reduced", action="store_true", help="run hand-ins even where they cannot be fully isolated")

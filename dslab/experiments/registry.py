@@ -295,13 +295,13 @@ EXPERIMENTS = {
         "figure_hops",
     ),
     "consistent-hashing": Experiment(
-        "Karger et al. 1997: the largest arc, and how much moves when a node joins",
+        "Karger et al. 1997: the largest arc of the ring, and the share of keys that move when a node joins",
         {"nodes": NODES._replace(usual=(10, 100, 1000))},
         _arcs,
         (100, "number of rings"),
     ),
     "bounded-loads": Experiment(
-        "Mirrokni et al. 2018: capacity of c times the mean load",
+        "Mirrokni et al. 2018: consistent hashing in which no node holds more than c times the mean load",
         {
             "nodes": NODES._replace(usual=(1000,)),
             "keys": KEYS._replace(usual=(100_000,)),
@@ -312,7 +312,7 @@ EXPERIMENTS = {
     ),
     "two-choices": Experiment(
         "Mitzenmacher 2001: mean response time (in units of service time) when requests join the shortest of a few "
-        "queues",
+        "randomly chosen queues",
         {
             "load": Option(number(0.001, 0.999), (0.9,), "fraction of time that a server is busy"),
             "choices": Option(whole_number(1, MILLION), (2,), "number of distinct servers compared per request"),
@@ -324,7 +324,8 @@ EXPERIMENTS = {
         check=_check_two_choices,
     ),
     "balls-into-bins": Experiment(
-        "Azar et al. 1994: the fullest of n bins when each of n balls goes into the emptiest of a few",
+        "Azar et al. 1994: the load of the fullest of n bins, when each of n balls goes into the emptiest of a few "
+        "randomly chosen bins",
         {
             "bins": Option(whole_number(1, 10 * MILLION), (256, 4096, 65_536), "number of bins, and of balls"),
             "choices": Option(whole_number(1, 100), (1, 2, 3), "number of bins compared per ball"),
@@ -355,7 +356,7 @@ EXPERIMENTS = {
         "figure_rumours",
     ),
     "phi": Experiment(
-        "Hayashibara et al. 2004: when phi reaches a threshold, and false alarms per heartbeat",
+        "Hayashibara et al. 2004: the time until phi reaches a threshold, and the false alarms per heartbeat",
         {
             "threshold": Option(number(0.001, 300), (1.0, 2.0, 3.0, 5.0, 8.0, 12.0), "threshold for phi"),
             "mean": Option(number(0.001, 100 * MILLION), (100.0,), "mean gap between heartbeats, in ms"),
@@ -368,7 +369,8 @@ EXPERIMENTS = {
         (MILLION, "number of heartbeats"),
     ),
     "swim": Experiment(
-        "Das et al. 2002: periods until a crashed server is pinged, and false alarms about a running one in that time",
+        "Das et al. 2002: the number of periods until a crashed server is pinged, and the number of false alarms about "
+        "a running server in that time",
         {
             "nodes": Option(whole_number(2, 1000 * MILLION), (10, 50, 500), "group size"),
             "live": Option(number(0.01, 1), (1.0,), "fraction of the other servers that are running"),

@@ -172,7 +172,7 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
     """Adds the options for marks, attempts, lateness and struck-out questions."""
     parser.add_argument("--marks", type=Path, action="extend", nargs=files_per_option, default=[], metavar="MARKS.csv",
                         help='files of saved marks, or tables of students with a "bonus", "deduction" or "new total"')
-    parser.add_argument("--attempt", choices=("last", "best"), help="which attempt counts (default: last)")
+    parser.add_argument("--attempt", choices=("last", "best"), help="which attempt counts: last (default) or best")
     parser.add_argument("--due", type=_time, metavar="TIME", help='the deadline, such as "2026-03-31 23:59"')
     parser.add_argument("--time-zone", type=_zone, metavar="ZONE",
                         help="the zone for times that do not specify one, such as America/New_York")
@@ -187,8 +187,8 @@ def add_rule_options(parser: Parser, files_per_option: int | str = "+") -> None:
                         help="strike out a question (3), a part (3b), a template, one part of a template (TEMPLATE:b, "
                              "as in parts.csv), or a check; can be repeated")
     parser.add_argument("--struck", choices=("full", "average"),
-                        help="what a struck-out question earns: full points (default), or the student's percentage on "
-                             "the rest")
+                        help="what a struck-out question earns: `full` points (default), or with `average` the "
+                             "percentage that the student earned on the other questions")
     parser.add_argument("--drop", action="append", default=[], metavar="RULE",
                         help="remove a saved rule: name a table or a struck-out question, or use one of the keywords "
                              "`marks`, `extensions`, `strike`, `grace`, `due` and `all`")

@@ -47,7 +47,7 @@ _IS_A_REPORT = marked(f"<title>{NAME}: ".encode(), b"Content-Security-Policy")
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab project", description="Runs a design project and reports which guarantees it "
+    parser = Parser(prog="python -m dslab project", description="Run a design project and report which guarantees it "
                                                                 "violates.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="one team's project, or all projects with --teams")
     what = parser.add_mutually_exclusive_group()
@@ -57,16 +57,19 @@ def _parser() -> Parser:
     what.add_argument("--search", action="store_true", help="quickly find one failing safety run, without a sandbox")
     what.add_argument("--figures", action="store_true", help="stop after measuring performance; safety is not judged")
     what.add_argument("--teams", action="store_true", help="judge each folder or zip in FOLDER; needs --seed and --out")
-    parser.add_argument("--raft", type=Path, metavar="NOTEBOOK", help="with --new: build on your build-raft.ipynb")
+    parser.add_argument("--raft", type=Path, metavar="NOTEBOOK",
+                        help="with --new: base the project on your own Raft from this notebook (build-raft.ipynb)")
     parser.add_argument("--service", type=Path, action="append", default=[], metavar="FILE",
                         help="the lecturer's own service; its code runs without a sandbox")
     parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
     parser.add_argument("--marking", type=int, choices=list(MARKINGS),
-                        help="version of the marking rules (default: the one in claims.toml, or 1; with --teams, 3 "
-                             f"if most teams specify 3, otherwise {DEFAULT.number})")
+                        help="the version of the marking rules: 1, 2 or 3. By default, a single project uses the "
+                             "version in its claims.toml, or 1 if there is none. With --teams, the default is 3 if "
+                             f"most teams specify 3, and {DEFAULT.number} otherwise")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
-    parser.add_argument("--names", action="store_true", help="with --teams: name consenting teams in class.html")
+    parser.add_argument("--names", action="store_true",
+                        help="with --teams: show in class.html the names of the teams that have agreed to it")
     parser.add_argument("--allow-reduced", action="store_true", help="with --teams: run even without full isolation")
     return parser
 

@@ -93,8 +93,9 @@ def _add_maelstroms(add: Callable[..., Any]) -> None:
     add("--rate", type=number(0, limits.PROGRAM_REQUESTS), default=5, metavar="N",
         help="requests per second across all clients (default: 5)")
     add("--latency", type=number(0, 60_000), default=0, metavar="MS",
-        help="the mean delay between servers (default: 0, which stands for 0.1 to 0.5)")
-    add("--latency-dist", choices=LATENCY_DISTS, default="constant")
+        help="the mean delay between servers (default: 0, which is simulated as 0.1 to 0.5 ms)")
+    add("--latency-dist", choices=LATENCY_DISTS, default="constant",
+        help="the distribution of the delays: constant (the default), uniform or exponential")
     add("--nemesis", type=_some_of(KINDS), action="extend", default=[], metavar="FAULTS",
         help=f"faults to inject: any of {','.join(KINDS)}")
     add("--nemesis-interval", type=number(0.01, 10**6), default=10, metavar="SECONDS",
@@ -141,7 +142,7 @@ def _add_ours(add: Callable[..., Any]) -> None:
 
 def _parser() -> _Parser:
     parser = _Parser(prog=f"{COMMAND} test", usage="%(prog)s -w NAME --bin FILE [flags] [-- program arguments]",
-                     allow_abbrev=False, description="Runs a program under a workload and faults, and checks its "
+                     allow_abbrev=False, description="Run a program under a workload and faults, and check its "
                                                      "replies. The exit status is 0 for ok, 1 for a violation and 2 "
                                                      "otherwise.",
                      epilog="For details, see dslab/docs/testing-programs.md.")
