@@ -26,6 +26,7 @@ TIMEOUT_SECONDS = 300
 ONLY_KAFKA = ("kafka", "landing and kafka")
 MARKS_KAFKA = re.compile(rb'mark\.kafka|needs\([^)]*"kafka"|each_notebook\(')
 QUICK_BY_DEFAULT = pytest.StashKey[bool]()
+CURRENT_TEST = pytest.StashKey[pytest.Item]()
 COLLECTED: dict[str, set[str]] = {}  # the markers of each test, even if the run then deselects it
 # Not in pyproject.toml, where the warning of a hub's older package would fail a student's nbval.
 WARNINGS = (  # an exception is added here by its message, with the reason
@@ -58,6 +59,7 @@ else:
     from dslab.terminal import command_line
     from tests.changes import Changes
     from tests.hard_timeout import HardTimeout
+    from tests.selection.costs import PROPERTY, longest_first
     from tests.selection.lists import quick_selection
 
     QUICK_TESTS = quick_selection()
@@ -72,11 +74,7 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:  # a shell's background jo
     signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
-# the files that take longest; a worker must not be left alone with one of them at the end
-LONGEST = ("notebooks/test_proofs.py", "notebooks/test_parts.py", "grading/test_hand_ins.py",
-           "grading/test_nbgrader.py", "publishing/test_publish.py", "lite/test_kernel.py", "lite/test_front.py",
-           "browser/test_hand_in.py", "lite/test_lesson.py", "browser/test_lesson.py", "grading/test_whole_class.py",
-           "semester/test_whole_semester.py", "project/test_judging.py", "test_cli.py", "test_setup.py")
+PROOFS = "tests/notebooks/test_proofs.py"
 # Like mypy, these go through all sources, so any change can affect them.
 READ_EVERYTHING = ("tests/language/", "tests/test_layers.py", "tests/test_windows.py")
 
@@ -210,8 +208,23 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         _deselect(config, items, {item for item in items if _name_in_report(item) in passed})
     if MISSING or config.option.markexpr == QUICK:  # none is long, and workers would compile Jupyter side by side
         return
-    places = {f"tests/{file}": place for place, file in enumerate(LONGEST)}
-    items.sort(key=lambda item: places.get(_file(item), len(LONGEST)))
+    places = {file: place for place, file in enumerate(longest_first())}  # or a worker ends up alone with a long one
+    items.sort(key=lambda item: places.get(_file(item), len(places)))
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> object:
+    """Share out the proofs by notebook, if there are more workers than the other files would keep busy."""
+    if config.option.dist != "loadscope" or len(config.option.tx) <= 3:
+        return None
+    from xdist.scheduler import LoadScopeScheduling
+
+    class ProofsByNotebook(LoadScopeScheduling):
+        def _split_scope(self, nodeid: str) -> str:
+            notebook = nodeid.partition("[")[2]  # its tests share one build, so they stay together
+            return f"{PROOFS}[{notebook}" if nodeid.startswith(PROOFS) else super()._split_scope(nodeid)
+
+    return ProofsByNotebook(config, log)
 
 
 def _deselect(config: pytest.Config, items: list[pytest.Item], unwanted: set[pytest.Item]) -> None:
@@ -246,6 +259,11 @@ def pytest_collection_finish() -> None:
     gc.freeze()
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol(item: pytest.Item) -> None:
+    item.config.stash[CURRENT_TEST] = item
+
+
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Leave a test out if a part it needs is missing; fail it where nothing may be left out."""
     if notebooks := _arguments(item, "notebook"):
@@ -273,6 +291,18 @@ def isolation() -> None:
     """Leave a test out where the grader refuses even with --allow-reduced. Unlike `needs`, this keeps a test fast."""
     if confinement.why_too_reduced([layer.name for layer in confinement.probe() if layer.works]):
         _leave_out(f"needs isolation: this machine has neither a private file tree nor Landlock; see {MANUAL}")
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _cpu_seconds(request: pytest.FixtureRequest):
+    """Note a file's CPU seconds on its last test, with which xdist carries them to the JUnit report.
+
+    This fixture ends before the shared browser does, whose whole time would otherwise go to a worker's last file.
+    """
+    before = sum(os.times()[:4])  # user and system time, of this process and of the children that it has waited for
+    yield
+    seconds = sum(os.times()[:4]) - before
+    request.config.stash[CURRENT_TEST].user_properties.append((PROPERTY + request.node.nodeid, f"{seconds:.2f}"))
 
 
 @pytest.fixture(autouse=True, scope="module")

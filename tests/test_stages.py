@@ -1,6 +1,8 @@
 """Every test belongs to a stage, a full run of CI has every stage, and a landing has its selection."""
 
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -11,7 +13,7 @@ import yaml
 from dslab.commands import test as command
 from dslab.commands.course.files import is_for_students
 from dslab.commands.outcomes import Outcome
-from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_workers
+from dslab.commands.stages import FOLDERS, LANDING, STAGES, paths_of, quick_workers, workers_of
 from tests.places import ROOT
 
 WORKFLOW = ".github/workflows/ci.yml"
@@ -137,10 +139,13 @@ def test_only_other_stages_than_a_landings_install_the_unpinned_peers(ci):
     assert "call peers" in ci("grading").stdout
 
 
-def test_the_hosted_workflow_has_a_scheduled_full_run():
+@needs_linux
+def test_the_hosted_workflow_has_a_job_for_each_stage_of_a_scheduled_full_run(ci):
     workflow = yaml.safe_load((ROOT / WORKFLOW).read_bytes())
     assert "schedule" in workflow[True]  # YAML reads the key `on` so
-    assert "'full'" in yaml.safe_dump(workflow["jobs"]["linux"])
+    matrix = workflow["jobs"]["linux"]["strategy"]["matrix"]["stage"]
+    full, default = map(json.loads, re.findall(r"'(\[.*?\])'", matrix))
+    assert (sorted(full), default) == (sorted(results_of(ci("full"))), [""])
 
 
 @pytest.mark.parametrize(("cores", "gigabytes", "workers"), [(1, 8, 1), (6, 8, 6), (64, 64, 8), (64, 1, 2), (4, 0, 1)])
@@ -148,6 +153,15 @@ def test_the_quick_run_uses_the_cores_that_the_memory_allows(monkeypatch, cores,
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
     monkeypatch.setattr("dslab.memory.free_bytes", lambda: gigabytes * 2**30)
     assert quick_workers() == workers
+
+
+@pytest.mark.parametrize(
+    ("cores", "gigabytes", "workers"), [(2, 64, [2, 3]), (6, 64, [6, 6]), (64, 8, [4, 4]), (64, 0, [2, 3])]
+)
+def test_a_stage_uses_the_machine_but_keeps_its_minimum(monkeypatch, cores, gigabytes, workers):
+    monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(cores)), raising=False)
+    monkeypatch.setattr("dslab.memory.free_bytes", lambda: gigabytes * 2**30)
+    assert [workers_of("notebooks"), workers_of("browser")] == workers
 
 
 @needs_linux

@@ -20,11 +20,20 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    # A full run can take over two and a half hours on two cores.
+    name: linux (${{ matrix.stage || 'default run' }})
     timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        # Weekly and by hand, each stage of `.ci/run full` gets its own job.
+        # Pushes and pull requests get one job that names no stage, which is the default run.
+        stage: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+          && '["newcomer", "quick", "kafka", "services", "grading", "browser", "library", "notebooks", "checks",
+          "newest-python", "container", "old-hub", "newest-packages", "running-hub", "mutants"]'
+          || '[""]') }}
     env:
-      # Weekly and by hand, everything runs. Pushes and pull requests get the selection for a landing.
-      SIZE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
+      STAGE: ${{ matrix.stage }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -41,7 +50,7 @@ jobs:
       # Debian has no geckodriver, so the runner lends its own, and micromamba for the oldest Python.
       - name: Run the stages
         run: |
-          docker run --rm --init --shm-size 2g --env CI --env SIZE --volume "$PWD":/checkout:ro \
+          docker run --rm --init --shm-size 2g --env CI --env STAGE --volume "$PWD":/checkout:ro \
             --volume "$GECKOWEBDRIVER/geckodriver":/usr/local/bin/geckodriver:ro \
             --volume "$RUNNER_TEMP/micromamba":/usr/local/bin/micromamba:ro \
             --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
@@ -49,7 +58,7 @@ jobs:
               apt-get update -qq
               apt-get install -y -qq python3-venv
               cp -r /checkout /course
-              /course/.ci/run $SIZE'
+              /course/.ci/run $STAGE'
 
   laptops:
     runs-on: ${{ matrix.os }}

@@ -13,23 +13,30 @@ LANDING = "landing"  # a selection from the other stages: the tests with this ma
 STAGES = ("checks", "kafka", *FOLDERS, "library", LANDING)
 _MOST_WORKERS = 8  # each imports all tests, so more would save no time
 _WORKER_BYTES = 500 * 2**20
+_STAGE_WORKER_BYTES = 2 * 2**30  # an allowance for the browser, services or kernels that a worker starts
 
 
 def quick_workers() -> int:
     """Return how many processes share the quick run: one for each core, as far as the memory allows."""
+    return _workers_that_fit(_WORKER_BYTES)
+
+
+def _workers_that_fit(bytes_each: int) -> int:
     from dslab.memory import free_bytes
 
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return max(1, min(cores, _MOST_WORKERS, free_bytes() // _WORKER_BYTES))
+    return max(1, min(cores, _MOST_WORKERS, free_bytes() // bytes_each))
 
 
 def workers_of(stage: str | None) -> int:
     """Return how many processes share the tests of a stage, or all tests for None.
 
-    A third one uses the time in which others wait for a browser or a service. CI runs `library` beside `notebooks`
-    for that, and with more processes, tests would come near their time limits.
+    There is one per core, as far as the memory allows, but even a small machine gets two or three. The third uses the
+    time in which others wait for a browser or a service. CI runs `library` beside `notebooks` for that, and with more
+    processes on two cores, tests would come near their time limits.
     """
-    return 2 if stage in ("library", "notebooks") else 3
+    fewest = 2 if stage in ("library", "notebooks") else 3
+    return max(fewest, _workers_that_fit(_STAGE_WORKER_BYTES))
 
 
 def paths_of(stage: str | None) -> list[str]:
