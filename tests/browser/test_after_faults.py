@@ -16,11 +16,11 @@ from tests.faults.labs import cells, open_labs
 from .beside_python import show
 
 
-def show_after(page: Page, name: str, ms: int, *faults: Action) -> None:
+def show_after(page: Page, name: str, ms: int, *faults: Action, **view: str) -> None:
     lab, options = open_labs(next(cell for cell in cells() if cell.name == name))[0]
     schedule = sorted([*lab.schedule(), *faults], key=lambda action: action["at"])
     page.set_viewport_size({"width": 1000, "height": 600})
-    show(page, Lab(lab._runs.system, **options | {"schedule": schedule, "until": ms + 100, "start": ms}))
+    show(page, Lab(lab._runs.system, **options | view | {"schedule": schedule, "until": ms + 100, "start": ms}))
 
 
 def test_the_lookup_of_a_join_is_right_and_has_its_time(page: Page) -> None:
@@ -137,10 +137,11 @@ def test_sentences_speak_of_no_backup_message_or_server_that_is_not_there(page: 
         ("02_consensus/election-play", 50, [at(11, "crash", node="n1")], "already regard it as their leader"),
         ("crdts/merging-predict-again", 96, [at(95, "leave", node="n1"), at(96, "partition", groups=[["n1"]])],
          "All current servers"),
-        ("quorum_store/quorum-predict-half-written", 605, [at(296, "crash", node="n2")], "n2 last held"),
     ):
         show_after(page, name, ms, *faults)
         expect(page.locator(".dslab-lab")).to_contain_text(words)
+    show_after(page, "quorum_store/quorum-predict-half-written", 605, at(296, "crash", node="n2"), tab="Versions")
+    expect(page.locator(".dslab-lab")).to_contain_text("n2 last held")
 
 
 def test_a_newcomer_revives_no_arc_of_a_server_that_has_left(page: Page) -> None:
