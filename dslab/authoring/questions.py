@@ -89,7 +89,8 @@ def _with_practice(source: Source) -> Source:
         number = folder and read_settings(folder / "part.toml").get("number", str)
         place = next((place for place, cell in enumerate(part) if "reading" in cell.tags), len(part))
         cells += part[:place]
-        if folder and number in practised:
+        # An excerpt without the notes, such as the sample class's assignment, has not taught what the questions ask.
+        if folder and number in practised and any("notes" in cell.tags for cell in part):
             name, code = f"{folder.name}-test-yourself", f'from dslab import practice\n\npractice("{number}")'
             text = replace(part[0], name=f"{name}-heading", text=_TEST_YOURSELF, tags=("problem",), keys={})
             tags, keys = ("problem", "skip-practice"), {"fold": "Questions: Test yourself"}

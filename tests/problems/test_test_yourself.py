@@ -60,3 +60,9 @@ def test_a_browser_says_which_questions_need_a_computer(monkeypatch, capsys):
     monkeypatch.setattr(practice, "_unavailable", lambda: practice.NOT_IN_A_BROWSER)
     assert practice.practice("5.1") is None
     assert "need a computer" in capsys.readouterr().out
+
+
+def test_an_excerpt_without_notes_gets_no_questions():
+    source = read_source(NOTEBOOKS / "source" / "02_consensus")
+    excerpt = replace(source, cells=tuple(cell for cell in source.cells if "notes" not in cell.tags))
+    assert not any("test-yourself" in cell.id for cell in student_notebook(excerpt).cells)
