@@ -18,12 +18,12 @@ TURN_MS = 15                     # between two ballots in a duel: less than the 
 
 
 def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):
-    """Returns the system for which the cases of this module were written.
+    """Returns a Paxos system for the cases in `paxos.cases`, in which every message takes 10 ms.
 
     Args:
-        acceptors, proposers: how many of each; p1 wants v, p2 w, p3 x.
-        retry: ms between the ballots of one proposer, (lowest, highest).
-        options: as for paxos.cluster with roles apart, such as proposer=...; not values, latency and disk.
+        acceptors, proposers: how many of each there are. p1, p2 and p3 want the values v, w and x.
+        retry: the range (lowest, highest) of the time between two ballots of one proposer, in ms.
+        options: other arguments of `paxos.cluster`, such as `proposer`, except `values`, `latency` and `disk`.
     """
     system = paxos.cluster(proposers=proposers, acceptors=acceptors, values=("v", "w", "x")[:proposers], latency=10,
                            disk=0, retry=retry, **options)
@@ -185,7 +185,7 @@ def duel(rounds):
     """Returns a case in which two proposers keep pre-empting each other's ballots, so that no value is chosen.
 
     Args:
-        rounds: ballots of each proposer, 1 or more; while they last nothing is chosen, whatever the back-off.
+        rounds: how many ballots each proposer starts, at least 1. The back-off has no effect on them.
     """
     schedule = [_proposes(("p1", "p2")[turn % 2], 10 + TURN_MS * turn) for turn in range(2 * rounds)]
     return Case(

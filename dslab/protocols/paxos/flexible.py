@@ -27,10 +27,12 @@ class FlexibleProposer(paxos.Proposer):
 
 
 def worst_run(promises: int, accepts: int) -> str:
-    """Tells what two proposers learn if the second one hears last from the acceptors that have the first one's value.
+    """Runs two proposers with the given quorum sizes, and returns a text that says which values are chosen.
+
+    p1 gets its value accepted first. The acceptors that hold this value are then the slowest to answer p2.
 
     Args:
-        promises, accepts: for how many of the five acceptors a proposer waits in phase 1 and in phase 2.
+        promises, accepts: how many of the five acceptors must answer a proposer in phase 1 and in phase 2.
 
     Raises:
         DslabError: one of the two is not a whole number from 1 to 5.

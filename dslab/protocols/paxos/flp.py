@@ -33,7 +33,7 @@ class NotingAcceptor(paxos.Acceptor):
 
 
 def pair() -> System:
-    """Two proposers and, to keep the search small, one acceptor that never fails."""
+    """Returns a Paxos system with two proposers and, to keep a search small, only one acceptor."""
     return paxos.cluster(proposers=2, acceptors=1, acceptor=NotingAcceptor)
 
 
@@ -41,7 +41,7 @@ def decides_within(ballots: int) -> Callable[[Any], Any]:
     """Returns the property that a value is accepted within `ballots` ballots, which a search of `pair()` refutes.
 
     Args:
-        ballots: how many, 1 or more, have asked for a value; all these requests have arrived.
+        ballots: how many ballots, at least 1, must have had all their `Accept` messages delivered before it applies.
     """
     @title(f"Decides within {ballots} ballot{'s' if ballots > 1 else ''}")
     def accepted_by_then(world: Any) -> Any:

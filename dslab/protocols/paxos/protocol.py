@@ -255,13 +255,13 @@ def cluster(nodes=3, *, proposers=0, acceptors=3, learners=0, server=Server, pro
     """Returns a Paxos system in which either every server plays all roles, or each role has its own nodes.
 
     Args:
-        nodes, clients: how many servers and clients, where servers play all roles.
-        proposers, acceptors, learners: how many of each, p1, a1, l1 and so on, where roles are apart: if proposers > 0.
-            There are no clients then.
+        nodes, clients: the numbers of servers and clients when every server plays all roles.
+        proposers, acceptors, learners: the numbers of nodes in each role, named p1, a1, l1 and so on. They apply only
+            if `proposers` is above 0, and the system then has no clients.
         server, proposer, acceptor: the classes to run, or variants of them.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the classes, such as retry=(100, 200), or ballots=1: how many a proposer may start, or
-            values=("v", "w"): what p1 and p2 want chosen; their own names if not given.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the classes. For example, ballots=1 limits each proposer to one ballot, and
+            values=("v", "w") gives the values that p1 and p2 want chosen, which are otherwise their own names.
     """
     usual = {"learners": 0, "server": Server, "proposer": Proposer, "acceptor": Acceptor, "clients": 1,
              "latency": LATENCY, "disk": DISK}

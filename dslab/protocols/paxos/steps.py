@@ -70,9 +70,9 @@ def asked(nodes=5, *, acceptor=Acceptor, proposer=Asked, clients=1, **options):
     """Returns a Paxos system in which clients ask two proposers to get a value chosen.
 
     Args:
-        nodes: how many servers, two of them proposers; at least 3.
+        nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
         acceptor, proposer: the classes to run.
-        clients: how many.
+        clients: the number of clients.
         options: attributes of the classes, such as retry=(100, 200).
     """
     names = [f"a{i}" for i in range(1, nodes - 1)]
@@ -88,8 +88,9 @@ def accepting(answer, nodes=5, **options):
     """Returns a Paxos system whose acceptors run your class.
 
     Args:
-        answer: a class derived from Voter.
-        nodes, options: as for asked.
+        answer: your acceptor class, derived from `Voter`.
+        nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
+        options: attributes to set on the classes, such as retry=(100, 200).
     """
     return _named(asked(nodes, acceptor=answer, **options), "accepting", answer, nodes, options)
 
@@ -105,12 +106,13 @@ def _small_promises() -> Iterator[tuple[Any, ...]]:
 
 @small_inputs(_small_promises)
 def proposing(answer, nodes=5, **options):
-    """A cluster whose proposers ask a function which value to propose.
+    """Returns a Paxos system whose proposers call your function to choose the value that they propose.
 
     Args:
-        answer: called as answer(promises, wish); promises is a list of (ballot, value), in the order of their arrival,
-            with None for both where an acceptor has accepted nothing; returns a value.
-        nodes, options: as for asked.
+        answer: called as answer(promises, wish), and returns the value to propose. `wish` is the proposer's own value.
+            `promises` lists each acceptor's accepted (ballot, value), or (None, None), in order of arrival.
+        nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
+        options: attributes to set on the classes, such as retry=(100, 200).
     """
 
     class Chooser(Asked):

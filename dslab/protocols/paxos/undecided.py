@@ -97,7 +97,11 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
 
 
 def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding:
-    """Tries `answer` with each of the `waits`, and returns a `Finding` for the first failure or the last run."""
+    """Checks that your delays keep Paxos from choosing, and returns a `Finding` for the first failure or last run.
+
+    `answer(wait)` must return a list of actions that delay messages. It is tried with each of the `waits`, which are
+    the times in ms between two ballots of one proposer.
+    """
     for wait in waits:
         found = attempt(answer, wait)
         if found.broken:
@@ -106,7 +110,11 @@ def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding
 
 
 def at_work(answer: Answer | None, wait: float, chance: float = 0) -> Finding | str:
-    """Runs `attempt` with your answer and this `wait`, and returns the result for `show_finding`."""
+    """Runs two proposers under your message delays, and returns the result for `show_finding`.
+
+    `answer(wait)` must return a list of actions that delay messages. If `answer` is None, the result is a reminder to
+    solve the exercise. A proposer waits `wait` ms between ballots, plus a random time of up to `chance` ms.
+    """
     if answer is None:
         return UNANSWERED
     found = attempt(answer, wait, chance=chance)

@@ -13,7 +13,7 @@ from . import protocol as paxos
 
 
 class OwnValueProposer(paxos.Proposer):
-    """Proposes its own value, whatever promises report."""
+    """A faulty proposer that proposes its own value, whatever the promises report."""
 
     def pick(self, promises):
         return self.wish

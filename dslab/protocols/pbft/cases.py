@@ -196,13 +196,13 @@ FALSE_ANSWER = _case(
 
 
 def four_servers() -> System:
-    """Return the system of `TWO_LIARS`. Its lanes draw the last phase, whose messages show each server's quorum."""
+    """Returns a PBFT system with four replicas and two clients, whose lanes hide the first two phases."""
     system = cluster(4, clients=2)
     system.staging = Staging(omitted=("PrePrepare", "Prepare"), hidden_notes=("pre-prepared", "prepared"))
     return system
 
 
 def lies_of(byzantine: list[str]) -> list[dict[str, Any]]:
-    """Return the schedule of `TWO_LIARS` with these servers as the Byzantine ones."""
+    """Returns a schedule with two competing requests, in which the servers listed in `byzantine` lie to n4."""
     lie, _, *requests = TWO_LIARS.schedule
     return [*({**lie, "node": name} for name in byzantine), *requests]

@@ -8,7 +8,7 @@ from .messages import Request
 
 
 class Client(OrdinaryClient):
-    """Asks the primary, then everybody; believes a result once f+1 replicas say the same (section 4.1)."""
+    """A PBFT client, which asks the primary, retries with all replicas, and accepts a result that f+1 report."""
 
     shows = ("number", "command", "contact", "answers", "accepted")
     faults = None

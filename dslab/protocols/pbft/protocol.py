@@ -197,13 +197,13 @@ class Replica(Checkpoints):
 
 @copyable()
 def cluster(nodes=4, *, server=Replica, client=Client, clients=1, latency=LATENCY, disk=DISK, **options):
-    """A PBFT service on a local network.
+    """Returns a system of PBFT replicas and their clients on a local network.
 
     Args:
-        nodes, clients: how many of each; f = (nodes - 1) // 3 unless the option `faults` says otherwise.
+        nodes, clients: the numbers of replicas and clients. By default, f = (nodes - 1) // 3 replicas may be faulty.
         server, client: the classes to run, or variants of them.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the classes, such as faults=1 or checkpoint_every=4.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the classes, such as faults=1, which sets f, or checkpoint_every=4.
     """
     customers = tuple(f"c{i}" for i in range(1, clients + 1))
     system = System(server, nodes, clients=clients, client=client, network=Network(latency=latency), disk=disk,

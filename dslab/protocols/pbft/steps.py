@@ -31,8 +31,9 @@ def counting(answer, nodes=4, **options):
     """Returns a PBFT service whose replicas call your function to compute the quorum size.
 
     Args:
-        answer: called as answer(n, f) with the number of replicas and of faulty ones among them; returns 1 to n.
-        nodes, options: as for pbft.cluster.
+        answer: called as answer(n, f) for n replicas of which f may be faulty, and returns a size from 1 to n.
+        nodes: the number of replicas.
+        options: other arguments of `pbft.cluster`, such as clients=2.
     """
 
     class Counter(pbft.Replica):

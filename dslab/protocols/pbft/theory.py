@@ -23,7 +23,7 @@ class TwoRounds(protocol.Replica):
 
 
 def run_first(trace: Trace) -> str:
-    """Says which request each correct server has run as number 1."""
+    """Returns a sentence that says which request each correct server in `trace` executed at sequence number 1."""
     ran: dict[str, str] = {}
     for world in trace.states():
         if world.changed and (slot := dict(_slots(world, "executed")).get(1)):

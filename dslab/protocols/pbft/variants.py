@@ -16,6 +16,7 @@ class MajorityQuorum(pbft.Replica):
 
     @property
     def quorum(self):
+        """The number of replicas that this variant takes for a quorum, which is a simple majority."""
         return len(self.replicas) // 2 + 1
 
 

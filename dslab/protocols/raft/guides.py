@@ -11,7 +11,7 @@ from .protocol import HEARTBEAT, Server
 
 
 class Narrated(Server):
-    """An ordinary Raft server, whose lab also tells each vote, append, acknowledgement and apply."""
+    """An ordinary Raft server whose lab also describes each vote, append, acknowledgement and applied entry."""
 
     shown_as = (*Server.shown_as, "walkthrough")  # type: ignore[assignment]  # mypy infers a pair for Server
     staging = Staging(labels={"ClientReply": ("{ok?}done: {result}", *ClientReply.label)})

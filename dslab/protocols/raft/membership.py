@@ -65,6 +65,7 @@ class Server(reads.Opening, prevote.Attentive):
         return [e.command for e in self.after(self.last_applied) if isinstance(e.command, Configuration)]
 
     def append(self, m):
+        """Appends the new entries of the message `m`, and switches to the latest configuration in the log."""
         super().append(m)
         self.reconfigure()
 
@@ -108,7 +109,7 @@ class Server(reads.Opening, prevote.Attentive):
             self.join()
 
     def join(self):
-        """Starts the change once the new servers hold what is committed: C_old,new must not wait for them long."""
+        """Proposes the joint configuration once the joining servers have caught up with the committed entries."""
         if self.role != "leader" or self.change is None:
             return
         if all(self.match_index[peer] >= self.commit_index for peer in self.joining):
@@ -191,11 +192,12 @@ class Whole(prevote.Server, Compacting, reads.Server):
 
 @checks_arguments
 def cluster(nodes=5, *, server=Server, members=3, **options):
-    """A cluster that can change its membership.
+    """Returns a Raft cluster that can change its membership by joint consensus.
 
     Args:
-        nodes, options: as for raft.cluster.
-        members: how many of the servers, the first ones, belong to the first configuration; at most all.
+        nodes: the number of servers, including those that may join later.
+        options: other arguments of `raft.cluster`, such as clients=2.
+        members: how many of the servers, counted from n1, form the initial configuration.
         server: the class to run, Server or a variant of it.
     """
     if members > max(nodes, 3):

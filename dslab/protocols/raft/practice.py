@@ -28,13 +28,22 @@ def _named(system: System, maker: str, answer: Any, nodes: int, options: dict[st
 
 
 def ready_may_answer(term: int, applied_term: int, asked: int, confirmed: dict[str, int], size: int) -> bool:
-    """Returns whether a leader may answer, from its own store, a read that waits for the round `asked`."""
+    """Returns whether a leader in `term` may answer, from its own store, the read that started the round `asked`.
+
+    `applied_term` is the term of its last applied entry, `confirmed` maps each follower to the highest round that it
+    has confirmed, and `size` is the number of servers.
+    """
     behind = size - 1 - len([last for last in confirmed.values() if last >= asked])
     return applied_term == term and 2 * behind < size
 
 
 def reading(may_answer: Callable[..., bool], nodes: int = 3, **options: Any) -> System:
-    """A cluster whose leader answers a read as soon as `may_answer`, a function like ready_may_answer, allows it."""
+    """Returns a Raft cluster of `nodes` servers whose leader answers a read as soon as your function allows it.
+
+    `may_answer(term, applied_term, asked, confirmed, size)` must return True or False. It gets the leader's term, the
+    term of its last applied entry, the round that the read started, the highest round that each follower has confirmed,
+    and the number of servers. `options` are passed to `raft.reads.cluster`.
+    """
 
     class Server(reads.Server):
         """A Raft server that asks a given function before it answers a read."""
@@ -53,12 +62,16 @@ def reading(may_answer: Callable[..., bool], nodes: int = 3, **options: Any) -> 
 
 
 def ready_may_decide(agreed: list[str], old: list[str], new: list[str]) -> bool:
-    """Whether these servers can elect a leader or commit an entry while the cluster changes from `old` to `new`."""
+    """Returns whether the servers in `agreed` can elect or commit while the members change from `old` to `new`."""
     return bool(joint_vote(Configuration(new, old), dict.fromkeys(agreed, True)) == "won")
 
 
 def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) -> System:
-    """Returns a cluster that calls `may_decide(agreed, old, new)` to decide its elections and commits."""
+    """Returns a Raft cluster of `nodes` servers that call your function to decide elections and commits.
+
+    `may_decide(agreed, old, new)` gets lists of the servers that agree and of the members before and after a change. It
+    must return whether enough servers agree. `options` are passed to `raft.membership.cluster`.
+    """
 
     class Server(membership.Server):
         """A Raft server that asks a given function whether enough servers agree."""
@@ -84,7 +97,7 @@ class Follower(snapshots.Server):
     """A Raft server that takes snapshots and sends them, but can't receive one yet."""
 
     def follow(self, sender: str, m: snapshots.InstallSnapshot) -> bool:
-        """Refuses a message of an old term, or else follows its sender. Returns whether it follows."""
+        """Returns whether this server now follows `sender`. It refuses the message `m` if its term is stale."""
         self.adopt(m.term)
         if m.term < self.term:
             self.send(sender, raft.Appended(self.term, False, 0))
@@ -184,7 +197,8 @@ def installing(server: type, nodes: int = 3, **options: Any) -> System:
 
     Args:
         server: a class derived from Follower or from raft.snapshots.Server.
-        nodes, options: as for raft.snapshots.cluster.
+        nodes: the number of servers.
+        options: other arguments of `raft.snapshots.cluster`, such as snapshot_after=4.
     """
     system = snapshots.cluster(nodes, server=server, **options)
     system.always = (keeps_entries, continues_snapshot, includes_snapshot, *system.always)
@@ -199,5 +213,8 @@ class Installed(snapshots.Server):
 
 
 def installed(nodes: int = 3, **options: Any) -> System:
-    """Returns the cluster of `installing`, with ready-made servers in place of yours."""
+    """Returns a Raft cluster of `nodes` ready-made servers, with properties that check how they install snapshots.
+
+    `options` are passed to `raft.snapshots.cluster`, such as snapshot_after=4.
+    """
     return installing(Installed, nodes, **options)

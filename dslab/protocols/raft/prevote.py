@@ -108,10 +108,11 @@ def leader_stays(world):
 
 @checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
-    """A cluster whose servers ask for pre-votes.
+    """Returns a Raft cluster whose servers ask for pre-votes before they start an election.
 
     Args:
-        nodes, options: as for raft.cluster.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`, such as clients=2.
         server: the class to run, Server or a variant of it.
     """
     return extended("raft_prevote", nodes, server, Server, options, (*ALWAYS, *SERVICE))

@@ -69,7 +69,7 @@ class Appended:
 
 
 class Server(Node):
-    """A Raft server that follows Figure 2 of the paper."""
+    """A Raft server that follows Figure 2 of Ongaro and Ousterhout's paper."""
 
     term: int
     log: list[Entry]
@@ -82,6 +82,7 @@ class Server(Node):
     at_rest_after = ELECTION_TIMEOUT[1]                  # ms without a change, after which a check may end a run
 
     def on_start(self):
+        """Starts as a follower with an empty state machine, and sets the election timer."""
         self.role, self.leader = "follower", None
         self.votes = {}                                  # voter -> granted, while candidate
         self.commit_index = self.last_applied = 0  # R19
@@ -101,7 +102,7 @@ class Server(Node):
 
     @property
     def last_term(self):
-        """The term of the last entry, unless a subclass keeps a `last_term` of its own."""
+        """The term of the last log entry, or 0 if the log is empty. A subclass may assign its own value."""
         return vars(self)["last_term"] if "last_term" in vars(self) else self.term_at(self.last_index)
 
     @last_term.setter
@@ -279,9 +280,10 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **
     """Returns a Raft cluster on a local network.
 
     Args:
-        nodes, clients: how many of each. One node alone commits before its disk has written; its answers wait for that.
+        nodes, clients: the numbers of servers and clients. A lone server commits an entry before it is on disk, but
+            replies only afterwards.
         server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
         options: attributes of the server class, such as election_timeout=(150, 300).
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,

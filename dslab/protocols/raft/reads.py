@@ -144,10 +144,11 @@ def reads_are_fresh(world):
 
 @checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
-    """A cluster that serves reads without a log entry.
+    """Returns a Raft cluster whose leader answers reads without adding them to the log.
 
     Args:
-        nodes, options: as for raft.cluster.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`, such as clients=2.
         server: the class to run, Server or a variant of it.
     """
     return extended("raft_reads", nodes, server, Server, options, (*ALWAYS, *SERVICE, reads_are_fresh))

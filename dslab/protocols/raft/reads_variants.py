@@ -88,5 +88,5 @@ class Leasing(Attentive, reads.Server):
 
 
 def leasing(nodes=5, **options):
-    """Returns a Raft cluster whose leaders hold leases. It takes the options of `raft.reads.cluster`."""
+    """Returns a Raft cluster of `nodes` servers whose leaders hold leases. `options` go to `raft.reads.cluster`."""
     return reads.cluster(nodes, server=Leasing, **options)

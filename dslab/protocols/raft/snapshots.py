@@ -65,10 +65,12 @@ class Server(raft.Server):
         return self.log[place - 1].term if 0 < place <= len(self.log) else 0
 
     def after(self, index, to=None):
+        """Returns the entries after `index`, up to the index `to` or the end. Indexes count compacted entries too."""
         base = self.snapshot_index
         return self.log[index - base:None if to is None else to - base]
 
     def append(self, m):
+        """Appends the new entries of the message `m`. A conflicting entry is deleted with all that follow it."""
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:
                 self.log[index - self.snapshot_index - 1:] = m.entries[index - m.prev_index - 1:]
@@ -126,10 +128,11 @@ def copied(value):
 
 @checks_arguments
 def cluster(nodes=5, *, server=Server, **options):
-    """A cluster whose servers compact their logs.
+    """Returns a Raft cluster whose servers compact their logs by taking snapshots.
 
     Args:
-        nodes, options: as for raft.cluster; snapshot_after=4 is how many entries make a snapshot.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`. With snapshot_after=4, a snapshot is taken every four entries.
         server: the class to run, Server or a variant of it.
     """
     return extended("raft_snapshots", nodes, server, Server, options, ALWAYS + SERVICE)

@@ -19,10 +19,12 @@ class TrimsAfterwards(snapshots.Server):
         return self.base
 
     def load(self):
+        """Restores the state machine from the snapshot, and assumes that the log begins right after it."""
         self.base, self.base_term = self.snapshot["index"], self.snapshot["term"]
         super().load()
 
     def term_at(self, index):
+        """Returns the term at `index`, which may be the index just before the log begins, or 0 if it is unknown."""
         return self.base_term if index == self.base else super().term_at(index)
 
     def on_snapshot_timeout(self):

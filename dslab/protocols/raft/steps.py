@@ -77,6 +77,7 @@ class Skeleton(Node):
     _beat_is_empty = False
 
     def on_start(self):
+        """Starts as a follower with only the attributes declared `durable` restored, and sets the election timer."""
         from_disk = {name: getattr(self, name) for name in self.durable}
         self.term, self.voted_for, self.log = 0, None, []
         self.forget()
@@ -217,7 +218,7 @@ class Skeleton(Node):
 
 
 class Elected(Skeleton):
-    """The ready-made server after step 1, which can elect a leader."""
+    """A ready-made Raft server that can elect a leader, but does not replicate a log yet."""
 
     at_rest_after = raft.Server.at_rest_after
 
@@ -234,7 +235,7 @@ class Elected(Skeleton):
 
 
 class Replicated(Elected):
-    """The ready-made server after step 2, which can elect a leader and replicate its log."""
+    """A ready-made Raft server that can elect a leader and replicate its log."""
 
     _add_entries: Callable[..., None] = raft.Server.append
 
@@ -262,6 +263,7 @@ class Replicated(Elected):
         self.send(peer, raft.AppendEntries(self.term, prev, self.term_at(prev), entries, self.commit_index))
 
     def append(self, m):
+        """Adds the entries of the message `m` to the log if they fit, and returns whether they did."""
         fits = m.prev_index <= self.last_index and self.term_at(m.prev_index) == m.prev_term
         if fits:
             self._add_entries(m)
@@ -281,7 +283,7 @@ class Replicated(Elected):
 
 
 class Committed(Replicated):
-    """The ready-made server after step 3, which also commits entries but does not survive a restart."""
+    """A ready-made Raft server that elects, replicates and commits, but does not survive a restart."""
 
     committable = raft.Server.committable
 
@@ -294,7 +296,7 @@ class Committed(Replicated):
 
 
 class Restarted(Committed):
-    """The ready-made server after step 4, which also survives restarts and executes each request only once."""
+    """A complete ready-made Raft server, which survives restarts and executes each request only once."""
 
     durable = raft.Server.durable
     sessions = done = deduplication_table("done")        # the methods use `done`, as a Service has its own `sessions`
@@ -334,25 +336,30 @@ _ELECTIONS = (election_safety, nobody_follows_the_past, who_follows_is_no_candid
 
 
 def electing(server, nodes=3, **options):
-    """Returns a cluster of your `server` class, with the properties that step 1 (elections) must satisfy.
+    """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks their elections.
 
-    Args:
-        server: a class derived from Skeleton.
-        nodes, options: as for raft.cluster.
+    `server` must derive from `Skeleton`. `options` may set `clients`, `latency`, `disk` or attributes of the server
+    class, such as `election_timeout`.
     """
     votes = (votes_for_the_up_to_date, withholds_no_vote, notes_what_it_gives, who_votes_waits)
     return _cluster("electing", watched(server), nodes, (*_ELECTIONS, *votes), options)
 
 
 def replicating(server, nodes=3, **options):
-    """Returns a cluster of your `server` class, with the properties that step 2 (replication) must satisfy."""
+    """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks their log replication.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     promises = (election_safety, leader_append_only, log_matching, counted_is_there, committed_is_stored,
                 answered_is_committed, match_index_grows, next_index_in_log, next_index_advances)
     return _cluster("replicating", server, nodes, promises, options)
 
 
 def committing(server, nodes=3, **options):
-    """Returns a cluster of your `server` class, with the properties that step 3 (committing) must satisfy."""
+    """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks how they commit entries.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     promises = (*ALWAYS, answered_is_committed, told_what_it_returned, hears_what_is_committed, applied_once,
                 commits_what_is_safe, only_leaders_reply)
     majority = (committed_is_stored,) if nodes == 4 else ()    # two of four are no quorum, but break no other promise
@@ -360,28 +367,43 @@ def committing(server, nodes=3, **options):
 
 
 def restarting(server, nodes=3, **options):
-    """Returns a cluster of your `server` class, with the properties that step 4 (restarts) must satisfy."""
+    """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks that they survive restarts.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     promises = (*ALWAYS, answered_is_committed, runs_once, stores_follow_the_log, answers_are_results)
     return _cluster("restarting", server, nodes, promises, options)
 
 
 def elected(nodes=3, **options):
-    """Returns the cluster of step 1 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` ready-made servers that can only elect a leader.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     return _cluster("elected", Elected, nodes, _ELECTIONS, options)
 
 
 def replicated(nodes=3, **options):
-    """Returns the cluster of step 2 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` ready-made servers that elect a leader and replicate its log.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     return replicating(Replicated, nodes, **options)
 
 
 def committed(nodes=3, **options):
-    """Returns the cluster of step 3 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` ready-made servers that commit entries, but do not survive a restart.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     return committing(Committed, nodes, **options)
 
 
 def restarted(nodes=3, **options):
-    """Returns the cluster of step 4 with ready-made servers. `nodes` and `options` are as for `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` ready-made servers that survive restarts and execute each request once.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
+    """
     return restarting(Restarted, nodes, **options)
 
 

@@ -65,6 +65,7 @@ class Truncating(raft.Server):
     catalogue = "C12"
 
     def append(self, m):
+        """Truncates the log after `m.prev_index`, even if nothing conflicts, and appends the entries of `m`."""
         self.log = self.log[: m.prev_index] + list(m.entries)
 
 
@@ -290,7 +291,7 @@ def serving(nodes=5, **options):
 
 
 def pipelining(nodes=5, **options):
-    """Returns a Raft cluster whose leaders pipeline their entries. It takes the options of `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` servers whose leaders pipeline entries. `options` go to `raft.cluster`."""
     return raft.cluster(nodes, server=Pipelining, **options)
 
 
@@ -299,11 +300,12 @@ def pipelining(nodes=5, **options):
 
 @small_inputs(small_states.majorities)
 def counting(answer, nodes=5, **options):
-    """A cluster whose servers ask a function how many servers are a majority.
+    """Returns a Raft cluster whose servers call your function to compute the size of a majority.
 
     Args:
         answer: called as answer(n) with the number of servers; returns a number from 1 to n.
-        nodes, options: as for raft.cluster.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`, such as clients=2.
     """
 
     class Counter(raft.Server):
@@ -327,12 +329,13 @@ def counting(answer, nodes=5, **options):
 
 @small_inputs(small_states.votes, through=small_states.on_server)
 def voting(answer, nodes=5, **options):
-    """A cluster whose servers ask a function whether to vote.
+    """Returns a Raft cluster whose servers call your function to decide whether to grant a vote.
 
     Args:
-        answer: called as answer(server, candidate, request); returns True or False, and does itself what must
-            happen before the reply leaves: adopt the term, note the vote, restart the timer.
-        nodes, options: as for raft.cluster.
+        answer: called as answer(server, candidate, request) with the voter, the candidate's name and its `RequestVote`.
+            It returns True to grant the vote, and must itself update the server's term, vote and election timer.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`, such as clients=2.
     """
 
     class Voter(raft.Server):
@@ -366,8 +369,10 @@ def committing(answer, nodes=5, **options):
     """Returns a Raft cluster whose leaders pipeline their entries, and call your function for the commit index.
 
     Args:
-        answer: called as answer(server); returns an index from 0 to server.last_index.
-        nodes, options: as for raft.cluster.
+        answer: called as answer(server) with the leader, and returns its new commit index, which must lie between
+            `server.commit_index` and `server.last_index`.
+        nodes: the number of servers.
+        options: other arguments of `raft.cluster`, such as clients=2.
     """
 
     class Committer(Pipelining):
