@@ -45,6 +45,7 @@ class General(Node):
     acknowledgements = 1
 
     def on_start(self) -> None:
+        """Starts undecided and sets the timer for dawn. The general n1 also sends the plan to n2."""
         self.decision: str | None = None
         if self.id == "n1":
             self.missing = (self.acknowledgements + 1) // 2      # acknowledgements 1, 3, 5, ...
@@ -88,7 +89,10 @@ def cluster(acknowledgements: int = 1, *, server: type[Node] = General) -> Syste
 
 
 def search(acknowledgements: int = 1, *, server: type[Node] = General) -> Finding:
-    """Loses messages, as few as possible, until a general attacks alone. The arguments are those of `cluster`."""
+    """Searches for the fewest lost messages that make a general attack alone, and returns a `Finding`.
+
+    The generals run the class `server`, and exchange `acknowledgements` acknowledgements after the plan.
+    """
     system = cluster(acknowledgements, server=server)
 
     def run(schedule: list[Action]) -> Trace:

@@ -34,5 +34,8 @@ def timeout(gaps: Sequence[float], threshold: float) -> float:
 
 
 def detector(choose: Callable[[list[int], float], float] = timeout, *, threshold: int = 3) -> Rule:
-    """The detector for `show_detector`, with a slider from 1 to 12; `choose(gaps, threshold)` gives its timeout."""
+    """Returns the phi accrual detector for `show_detector`, with a slider from 1 to 12 that starts at `threshold`.
+
+    `choose(gaps, threshold)` gets the recent gaps between heartbeats in ms, and must return the timeout in ms.
+    """
     return Rule(choose, Dial("Threshold", 1, 12, 1, threshold), memory=WINDOW)

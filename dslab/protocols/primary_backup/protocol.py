@@ -234,12 +234,12 @@ class Server(Node):
 
 @copyable(last="clients")
 def cluster(nodes=3, *, server=Server, service=ViewService, clients=1, latency=LATENCY, disk=DISK, **options):
-    """Servers n1, n2, ... and a view service v.
+    """Returns a primary-backup system with the servers n1, n2 and so on, and a view service named v.
 
     Args:
-        nodes, clients: how many servers and clients.
-        server, service: the classes to run.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the numbers of servers and clients.
+        server, service: the classes that the servers and the view service run.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
         options: attributes of the classes, such as ping=50 or dead=4.
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}

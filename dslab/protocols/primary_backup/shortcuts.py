@@ -17,7 +17,7 @@ Schedule = list[dict[str, Any]]
 
 
 class PromotesAnyone(protocol.ViewService):
-    """Makes an idle server the primary when both the primary and the backup are silent."""
+    """A faulty view service that makes an idle server the primary when both primary and backup are silent."""
 
     catalogue = "T5"
 
@@ -31,7 +31,7 @@ class PromotesAnyone(protocol.ViewService):
 
 
 class CopiesOnlyData(protocol.Server):
-    """Gives a new backup the data, but not the table of the requests that have already run."""
+    """A faulty server that gives a new backup the data, but not the table of requests that have already run."""
 
     catalogue = "T7"
 
@@ -57,7 +57,7 @@ def two_writers(cut_links: Iterable[tuple[str, str]] = ()) -> Schedule:
     """Returns a schedule in which c1 writes x=1, c2 reads it and writes x=2, n2 and n1 crash in turn, and c2 reads x.
 
     Args:
-        cut_links: (sender, receiver) of each link that loses all messages from 590 ms on.
+        cut_links: the links that lose all messages from 590 ms on, each given as a pair (sender, receiver).
     """
     return [*(at(590, "link", source=source, target=target, loss=1) for source, target in cut_links),
             _request(600, "c1", "x=1", "n1"), _request(700, "c2", "x", "n1"), _request(800, "c2", "x=2", "n1"),

@@ -67,7 +67,11 @@ SITUATIONS = (
 
 
 def service_with(rule: Rule) -> type[protocol.ViewService]:
-    """A view service that asks `rule(primary, backup, confirmed, running)` for the roles in all views but the first."""
+    """Returns a view service class that calls your `rule` to choose the roles in every view after the first.
+
+    `rule(primary, backup, confirmed, running)` gets the current roles, whether the primary has confirmed the state
+    transfer, and the servers that are not silent. It must return the next (primary, backup).
+    """
 
     class OwnService(protocol.ViewService):
         """Announces a new view whenever the rule changes a role."""
@@ -85,7 +89,10 @@ def service_with(rule: Rule) -> type[protocol.ViewService]:
 
 
 def last_read(service: type[protocol.ViewService], primary_at: float) -> str:
-    """What c2 gets in `shortcuts.two_crashes(primary_at)`: "1", "None" or "no reply"."""
+    """Crashes the backup at 800 ms and the primary at `primary_at` ms, and returns what a later read of x gets.
+
+    `service` is the class of the view service. x=1 is written first, and the result is "1", "None" or "no reply".
+    """
     system = protocol.cluster(3, service=service, clients=2, latency=10, disk=0)
     read = simulate(system, seed=1, schedule=shortcuts.two_crashes(primary_at), until=2_200).history[-1]
     return "no reply" if read["completed_us"] is None else str(read["result"])

@@ -24,6 +24,7 @@ class Server(quorum.Replica):
 
     @property
     def R(self):  # type: ignore[override]  # noqa: N802
+        """The size of a read quorum, which is a majority of the N replicas."""
         return self.N // 2 + 1
 
     W = R
@@ -49,7 +50,11 @@ class Server(quorum.Replica):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a store in which each key is an atomic register (ABD). It takes the arguments of `quorum.cluster`."""
+    """Returns a store in which each key is an atomic register, using the ABD algorithm.
+
+    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
+    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    """
     return quorum.assembled("abd", {"server": Server, "client": quorum.Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ATOMIC, eventually=EVENTUALLY,
                             **options)

@@ -104,7 +104,7 @@ class Coordinator(Node):
         self._started_empty = not getattr(self, "versions", None)
 
     def servers(self):
-        """Returns the names of all servers in order, including this one."""
+        """Returns the names of all servers, including this one, in the order n1, n2 and so on."""
         return sorted([self.id, *self.peers], key=lambda name: (len(name), name))
 
     def home(self, key):
@@ -228,7 +228,7 @@ class Coordinator(Node):
     # ---- then a write, and a read that repairs, has it stored
 
     def put(self, name, version=None):
-        """Sends the value of the operation `name` to its replicas, with `version` or else the one that it has."""
+        """Sends the value of the operation `name` to its replicas. A given `version` replaces the operation's own."""
         operation = self.operation(name)
         if version is not None:
             operation["version"] = version
@@ -281,6 +281,7 @@ class Customer(Client):
     )
 
     def on_start(self):
+        """Starts the client with no record of an earlier reply or a failed command."""
         super().on_start()
         self.told = None                                 # [number, key, "read" or "write", version] of the last answer
         self.unknown = []                                # commands that failed

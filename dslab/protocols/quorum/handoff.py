@@ -155,14 +155,18 @@ MUTANTS = (Sloppy,)
 @checks_arguments
 def cluster(nodes=4, *, server=Handing, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a store with hinted handoff, which needs more than N servers. It takes `quorum.cluster`'s arguments."""
+    """Returns a quorum store with hinted handoff. It needs more than N servers, so that some can be stand-ins.
+
+    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
+    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    """
     return quorum.assembled("quorum_handoff", {"server": Handing, "client": quorum.Customer}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk, always=ALWAYS,
                             eventually=EVENTUALLY, **options)
 
 
 def stage(server=Handing):
-    """Returns a store with three clients and four servers, one of them a stand-in. It checks only for stale reads."""
+    """Returns a store of four `server` nodes and three clients for hinted handoff, checked only for stale reads."""
     code = f"quorum.handoff.stage({'' if server is Handing else server.__name__})"
     system = cluster(server=server, clients=3, latency=10, disk=0).replace(code=code)
     system.always = (reads_are_fresh,)

@@ -17,9 +17,9 @@ PLAIN_LANES = Staging(
 
 
 def with_plain_lanes(store: System, order: tuple[str, ...] | None = None) -> System:
-    """Returns the store, whose labs now leave out versions, queries, and the answers that change nothing.
+    """Simplifies the lanes of the system `store` by hiding versions, queries and redundant answers, and returns it.
 
-    `order` lists the nodes in the order of their lanes, from the left.
+    `order` lists the nodes in the order of their lanes, from left to right.
     """
     store.staging = PLAIN_LANES._replace(order=order)
     return store

@@ -30,6 +30,7 @@ class Replica(Coordinator):
     tries: int | None = 3
 
     def on_start(self):
+        """Starts with no reads or writes in progress. The stored versions survive a restart."""
         self.forget()
 
     def keep(self, key, version, value):
@@ -56,7 +57,7 @@ class Replica(Coordinator):
         return len(acks) >= self.W
 
     def found(self, name):
-        """Answers the client, then repairs whoever answered with something older (Dynamo, section 5)."""
+        """Replies to the client of the read `name`, then repairs stale replicas (Dynamo, section 5)."""
         self.finish(name)  # R10
         for replica in self.reads[name]["answers"]:
             self.late(name, replica)
@@ -73,14 +74,14 @@ class Replica(Coordinator):
 
 @checks_arguments
 def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=LATENCY, disk=DISK, **options):
-    """Replicas of a key-value store; clients write "x=1" and read "x".
+    """Returns a key-value store with read and write quorums, in which clients write with "x=1" and read with "x".
 
     Args:
-        nodes, clients: how many of each; at least N nodes. N, the replicas of each key, stays 3 unless it is given.
-        server, client: the classes to run, Replica and Customer or variants of them.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the server class, such as N=3, R=2, W=2, or tries=3, after which an operation fails
-            (None: never).
+        nodes, clients: the numbers of servers and clients. There must be at least N servers.
+        server, client: the classes that the servers and clients run.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the server class, such as the replicas per key (N=3), the quorum sizes (R=2, W=2),
+            or the attempts after which an operation fails (tries=3, or None for no limit).
     """
     return assembled("quorum", {"server": Replica, "client": Customer}, nodes, server=server, client=client,
                      clients=clients, latency=latency, disk=disk, **options)

@@ -33,6 +33,7 @@ class Traveller(quorum.Customer):
     shows = (*quorum.Customer.shows, "seen")
 
     def on_start(self):
+        """Starts the client with an empty session, in which it has not yet seen a version of any key."""
         super().on_start()
         self.seen = {}
 
@@ -109,7 +110,11 @@ def no_client_goes_back(world):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=Traveller, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a store in which each replica answers on its own. It takes the arguments of `quorum.cluster`."""
+    """Returns a store in which each replica answers on its own, and clients remember the versions they have seen.
+
+    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
+    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    """
     return quorum.assembled("quorum_sessions", {"server": Server, "client": Traveller}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk,
                             always=(no_client_goes_back, one_value_per_version), eventually=EVENTUALLY, **options)

@@ -27,8 +27,9 @@ _UNSET: Any = None               # an attribute until on_start or a disk sets it
 class Skeleton(quorum.Coordinator):
     """The base class for your quorum store. It exchanges the messages, and you write the methods that decide.
 
-    The record of an operation, `self.operation(name)`, has "answers" {replica: [version, value]}, "acks" [replicas that
-    have stored its version], "version" and "value", "key", "asked" [replicas], "repairs" [].
+    `self.operation(name)` returns an operation's record, a dict with its "key", "version" and "value". "answers" maps
+    each replica to the [version, value] that it reported. "asked", "acks" and "repairs" list the replicas that were
+    asked, that have stored the version, and that are being repaired.
     """
 
     versions = requests = counter = reads = writes = latest = _UNSET
@@ -51,6 +52,7 @@ class Skeleton(quorum.Coordinator):
         super().on_client_request(sender, m)
 
     def held(self, key):
+        """Returns this server's `[version, value]` for `key`, and raises TypeError if it is stored in another form."""
         found = super().held(key)
         if not isinstance(found, (list, tuple)) or len(found) != 2 or not _is_version(found[0]):
             raise TypeError(f"{type(self).__name__} stores {found!r} under {key!r}; self.versions[key] must be "
@@ -77,6 +79,7 @@ class Skeleton(quorum.Coordinator):
             self.counter = int(self.counter)             # numpy's numbers can be neither stored nor sent
 
     def put(self, name, version=None):
+        """Sends the value of the operation `name` to its replicas, under `version` if a valid one is given."""
         if version is not None:
             _must_be_a_version(self, version)
             version = [int(version[0]), version[1]]
@@ -120,19 +123,19 @@ def _is_version(version):
 
 
 class Written(Skeleton):
-    """The ready-made server after step 1, which can write."""
+    """A ready-made quorum server that can write, but can't read yet."""
 
     new_version, keep, is_stored = quorum.Replica.new_version, quorum.Replica.keep, quorum.Replica.is_stored
 
 
 class Read(Written):
-    """The ready-made server after step 2, which can write and read but does not write back."""
+    """A ready-made quorum server that can write and read, but whose reads do not write back."""
 
     newest = quorum.Replica.newest
 
 
 class Repaired(Read):
-    """The ready-made server after step 3, whose reads write back before they return."""
+    """A ready-made quorum server whose reads write back before they return."""
 
     found = abd.Server.found
 
@@ -154,48 +157,67 @@ class Restarted(Repaired):
 
 
 def writing(server, nodes=3, **options):
-    """Returns a store of your `server` class for step 1, in which only writes are checked.
+    """Returns a quorum store of `nodes` servers that run your class `server`, and checks only its writes.
 
-    Args:
-        server: a class derived from Skeleton.
-        nodes: 2 to 7, with the quorums of QUORUMS.
-        options: as for quorum.cluster.
+    `server` must derive from `Skeleton`. There can be 2 to 7 servers, and R and W are chosen to suit their number.
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
     return _cluster("writing", server, nodes, STORED, options)
 
 
 def reading(server, nodes=3, **options):
-    """Returns a store of your `server` class for step 2, in which reads must be fresh."""
+    """Returns a quorum store of `nodes` servers that run your class `server`, and checks that reads are fresh.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return _cluster("reading", server, nodes, ALWAYS, options)
 
 
 def repairing(server, nodes=3, **options):
-    """Returns a store of your `server` class for step 3, in which each key must be an atomic register."""
+    """Returns a quorum store of `nodes` servers that run your class `server`, and checks that each key is atomic.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return _cluster("repairing", server, nodes, ATOMIC, options)
 
 
 def restarting(server, nodes=3, **options):
-    """Returns a store of your `server` class for step 4, which must remain atomic when servers restart."""
+    """Returns a quorum store of `nodes` servers of your class `server`, which must stay atomic across restarts.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return _cluster("restarting", server, nodes, ATOMIC, options)
 
 
 def written(nodes=3, **options):
-    """Returns the store of step 1 with ready-made servers. `nodes` and `options` are as for `writing`."""
+    """Returns a quorum store of `nodes` ready-made servers that can write, but can't read yet.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return writing(Written, nodes, **options)
 
 
 def read(nodes=3, **options):
-    """Returns the store of step 2 with ready-made servers. `nodes` and `options` are as for `writing`."""
+    """Returns a quorum store of `nodes` ready-made servers that can write and read, but do not write back.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return reading(Read, nodes, **options)
 
 
 def repaired(nodes=3, **options):
-    """Returns the store of step 3 with ready-made servers. `nodes` and `options` are as for `writing`."""
+    """Returns a quorum store of `nodes` ready-made servers whose reads write back before they return.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return repairing(Repaired, nodes, **options)
 
 
 def restarted(nodes=3, **options):
-    """Returns the store of step 4 with ready-made servers. `nodes` and `options` are as for `writing`."""
+    """Returns a quorum store of `nodes` ready-made servers that keep each key atomic even if they restart.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
+    """
     return restarting(Restarted, nodes, **options)
 
 

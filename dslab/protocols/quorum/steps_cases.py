@@ -549,8 +549,8 @@ def storms(seeds, restarts=False):
     """Returns cases with random requests and faults, on three, four or five servers.
 
     Args:
-        seeds: one storm for each.
-        restarts: whether servers crash and restart in them.
+        seeds: the random seeds, each of which produces one case.
+        restarts: whether the faults include crashes and restarts of servers.
     """
     faults = weather.RESTARTS if restarts else weather.NO_RESTARTS
     return tuple(weather.storm(seed, (3, 5, 4)[seed % 3], faults=faults) for seed in seeds)

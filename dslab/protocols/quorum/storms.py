@@ -23,11 +23,11 @@ def storm(seed, nodes=3, clients=4, faults=RESTARTS, latency=(10, 10), outside=(
     """Returns a case with random requests and faults, after which the network recovers.
 
     Args:
-        seed: any integer.
-        nodes, clients: how many.
-        faults: kinds of faults, each as often as it is named; see EVERYTHING.
-        latency: of the links when all is well, ms.
-        outside: names of nodes that are neither; they do not crash, but "deaf" may cut them off.
+        seed: the integer that determines the random choices.
+        nodes, clients: the numbers of servers and clients.
+        faults: the kinds of fault to draw from, such as "loss" or "crash". Repeating a kind makes it more likely.
+        latency: the range (lowest, highest) of a healthy link's delay, in ms.
+        outside: the names of any other nodes. They never crash, but the fault "deaf" may cut them off.
     """
     weather = _Storm(Random(f"storm/{seed}"), nodes, clients, outside)
     weather.rage(faults)

@@ -65,6 +65,7 @@ class WallClock(abd.Server):
     catalogue = "F11"
 
     def new_version(self, answers):
+        """Returns a version taken from this server's clock, or None if `answers` has fewer than R replies."""
         if len(answers) >= self.R:
             return [round(self.now * 1000) + 1, self.id]
 

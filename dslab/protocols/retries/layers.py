@@ -57,7 +57,10 @@ class Database(Node):
 
 
 def one_click(tries: int = 3, only_top: bool = False) -> Trace:
-    """Returns the trace of one click when each service makes `tries` attempts, or only the first does (`only_top`)."""
+    """Returns the trace of one click that passes through a chain of three services to a database.
+
+    Each service makes up to `tries` attempts. With `only_top`, only the first service retries.
+    """
     classes: dict[str, type[Node]] = dict(zip(CHAIN, (User, Service, Service, Service, Database)))
     system = System(classes, network=Network(latency=LATENCY), options={"tries": tries, "only_top": only_top},
                     name="layers")

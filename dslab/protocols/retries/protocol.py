@@ -173,11 +173,11 @@ def service(*, users: float = USERS, crowd: int = 0, waits: tuple[Waits, ...] = 
     """Returns a system with the server s1 and its clients. The seed alone decides when each user arrives.
 
     Args:
-        users: new users a second, on average.
-        crowd: more users, who all come at the start.
-        waits: the users take these in turn. By default, each makes three tries without waiting.
-        budget: whether all clients together make only one retry for ten new users; they can save up ten retries.
-        slow: from when to when the disk is slow, ms.
+        users: the average number of new users per second.
+        crowd: the number of additional users who all arrive at the start.
+        waits: tuples of the ms to wait before each retry, dealt to users in turn. The default is two immediate retries.
+        budget: whether the clients share a budget of one retry per ten new users, of which they can save up ten.
+        slow: the start and end, in ms, of the period in which the disk is slow.
         shedding: whether the server refuses requests while its queue is full.
     """
     options = {"users": users, "crowd": crowd, "waits": waits, "budget": budget, "slow": slow, "shedding": shedding}

@@ -111,13 +111,14 @@ class Server(Node):
 
 @copyable(last="clients")
 def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=0, **options):
-    """A ring of servers, n1 to nN, that elect the one with the highest number.
+    """Returns a ring of servers that elect the one with the highest number as their leader.
 
     Args:
-        nodes, clients: how many of each; at least one node.
+        nodes, clients: the numbers of servers, at least one, and of clients.
         server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the server class, such as numbers=(2, 3, 1), or starters=("n1",): the default is all.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the server class. numbers=(2, 3, 1) gives the servers their numbers, and
+            starters=("n1",) says which of them start an election. By default, all do.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,
                   always=ALWAYS, eventually=EVENTUALLY, name="ring")

@@ -24,7 +24,7 @@ RINGS: dict[int, dict] = {       # by the number of servers: their numbers, in r
 
 
 def right(nodes, **options):
-    """Returns the ring of `passing`, with the paper's rule in place of yours. It takes `ring.cluster`'s options."""
+    """Returns a ring of `nodes` servers, 3 to 7, that use the correct election rule. `options` go to `ring.cluster`."""
     return ring.cluster(nodes, **RINGS[nodes], **options)
 
 
@@ -41,10 +41,10 @@ def passing(answer, nodes, **options):
     """Returns a ring whose servers call your function to decide which number to pass on.
 
     Args:
-        answer: called as answer(own, received, marked) when another server's number arrives; returns the number that
-            goes on to the successor, or None for nothing.
-        nodes: 3 to 7.
-        options: as for ring.cluster.
+        answer: called as answer(own, received, marked) with the server's number, the number that has arrived, and
+            whether the server is marked. It returns the number to send to the successor, or None to send nothing.
+        nodes: the number of servers, from 3 to 7.
+        options: other arguments of `ring.cluster`, such as latency=10.
     """
 
     class Passer(ring.Server):

@@ -105,7 +105,7 @@ class Stub(Node):
     """The base class for your stub. You write the handlers for `Call` and `Reply`."""
 
     def finish(self, status: object, result: object = None) -> None:
-        """Ends the call: the caller gets this status code and this result."""
+        """Ends the current call by sending the status code `status` and the `result` to the caller."""
         self.send(CALLER, Return(status, result))
 
 
@@ -146,7 +146,7 @@ class ReadyStub(Stub):
 
 
 class SavesFirst(Node):
-    """Takes three steps for a new request: it saves the id as started, prints, and saves the id as done."""
+    """A server that handles a new request in three steps: it saves the id as started, prints, and saves it as done."""
 
     durable = {"table": {}}
     shows = ("table",)
@@ -229,10 +229,12 @@ def at_most_once(world: World) -> Violation | None:
 
 @copyable()
 def cluster(clients: int = 1, *, stub: type[Node] = ReadyStub, server: type[Node] = SavesFirst) -> System:
-    """A caller with its stub, and a server with its printer. Commands are "print A" and "print A within 400".
+    """Returns a print service that consists of a caller, its stub, a server and a printer.
+
+    The caller takes commands such as "print A", or "print A within 400" for a deadline of 400 ms.
 
     Args:
-        clients: 1, or 0 for no caller.
+        clients: 1 to include the caller, or 0 to leave it out.
         stub, server: the classes to run.
     """
     return System({STUB: stub, SERVER: server, PRINTER: Printer}, clients=min(clients, 1), client=Caller,

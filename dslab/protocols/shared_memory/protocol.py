@@ -36,7 +36,7 @@ def add_with_lock(memory):
 
 
 def two_threads(function: Function) -> System:
-    """t1 and t2 each run `function(memory)`. The cell x starts as 0 and should end as 2."""
+    """Returns a system whose threads t1 and t2 each run `function(memory)`, and should together raise x from 0 to 2."""
     return _written(Threads({"x": 0}, t1=function, t2=function, ends={"x": 2}, lines=True), "two_threads", function)
 
 
@@ -58,7 +58,10 @@ def only_reads_and_writes(world: World) -> str | None:
 
 
 def lock_users(enter: Function, leave: Function, rounds: Sequence[int] = (1, 1)) -> System:
-    """Returns threads t0 and t1 that run `enter`, a critical section and `leave` as often as `rounds` says."""
+    """Returns a system of two threads, t0 and t1, that protect a critical section with your lock.
+
+    Thread `me` acquires the lock with `enter(memory, me)` and releases it with `leave(memory, me)`, `rounds[me]` times.
+    """
     if not isinstance(rounds, Sequence) or len(rounds) != 2:
         raise NodeError(f"rounds needs one number for t0 and one for t1, such as (2, 1), not {rounds!r}")
     threads: dict[str, Any] = {f"t{me}": [(enter, me), critical, (leave, me)] * count
@@ -105,12 +108,13 @@ def two_eat_together(world: World) -> bool:
 
 
 def table(philosopher: Function, seats: int = 3, hungry: Sequence[int] = ()) -> System:
-    """Returns threads p0, p1, ... that each run `philosopher(memory, me, left, right)` with the numbers of two forks.
+    """Returns a system of dining philosophers, with one thread (p0, p1 and so on) per occupied seat.
 
     Args:
-        philosopher: eats by `memory["fed", me] = True`.
+        philosopher: called as philosopher(memory, me, left, right) with the numbers of its seat and its two forks. It
+            eats by setting `memory["fed", me] = True`.
         seats: how many seats and forks there are.
-        hungry: the seats that are taken; all if not given.
+        hungry: the numbers of the occupied seats. By default, all are occupied.
     """
     if not isinstance(seats, int) or seats < 2:
         raise NodeError(f"a table needs at least 2 seats, not {seats!r}")

@@ -40,7 +40,10 @@ TABLE_ALONE = {
 
 
 def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, int]] = ((1, 1), (2, 1))) -> Trials:
-    """Yields the trials of a lock: each thread alone, and then both, acquiring it as often as `rounds` says."""
+    """Yields the trials of the lock made of `enter` and `leave`, each as (description, system, hints).
+
+    Each thread first runs alone. Then both run, with each pair in `rounds` saying how often t0 and t1 take the lock.
+    """
     for pair in [(1, 0), (0, 1), (2, 0), (0, 2), *rounds]:
         wishes = [f"t{me} wants the lock {'once' if count == 1 else 'twice' if count == 2 else f'{count} times'}"
                   if count else f"t{me} does not want the lock" for me, count in enumerate(pair)]
@@ -48,7 +51,10 @@ def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, in
 
 
 def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials:
-    """Yields the trials for each table size in `seats`: each philosopher alone, and then all of them together."""
+    """Yields the trials of your `philosopher` function, each as (description, system, hints).
+
+    For each table size in `seats`, every philosopher first eats alone, and then all of them eat together.
+    """
     for size in seats:
         for me in range(size):
             yield f"p{me} is alone at a table with {size} seats.", table(philosopher, size, [me]), TABLE_ALONE

@@ -27,7 +27,7 @@ def run(system: System, actions: list[dict[str, Any]], cut: Cut | None) -> Trace
 
 
 def two_stores() -> Callable[[Cut | None], Compared]:
-    """Raft beside a quorum store with R = W = 1."""
+    """Returns the comparison, for `show_cut`, of Raft with a quorum store in which R = W = 1."""
     return lambda cut: Compared([
         _store("Raft", "is never stale", run(stores.never_old(), [ELECT, *stores.REQUESTS], cut)),
         _store("The quorum store", "always answers", run(stores.always_answers(), stores.REQUESTS, cut)),
@@ -35,7 +35,10 @@ def two_stores() -> Callable[[Cut | None], Compared]:
 
 
 def two_shops(decide: protocol.Decide) -> Callable[[Cut | None], Compared]:
-    """Returns the comparison, for `show_cut`, of a shop that uses your `decide` with one that always asks."""
+    """Returns the comparison, for `show_cut`, of your shop with one that always asks a majority.
+
+    Your shop calls `decide(client, action, seat, owners, waited)`, which must return a reply, "ask" or "refuse".
+    """
     return lambda cut: Compared([
         _shop("Your shop", "", run(protocol.cluster(decide=decide), [ELECT, *SHOPPING], cut)),
         _shop("The simple shop", "always asks", run(protocol.cluster(), [ELECT, *SHOPPING], cut)),

@@ -167,12 +167,13 @@ def server_with(decide: Decide) -> type[Server]:
 
 @copyable()
 def cluster(nodes: int = 3, *, decide: Decide = always_ask, clients: int = 3) -> System:
-    """A shop with the seats A1 to A4.
+    """Returns a replicated shop that sells the seats A1 to A4.
 
     Args:
-        nodes, clients: how many of each.
-        decide: called as decide(client, action, seat, owners, waited); returns the reply, "ask" or "refuse". If no
-            majority answers an "ask" within half a second, it is called again, and `waited` is True.
+        nodes, clients: the numbers of servers and clients.
+        decide: called as decide(client, action, seat, owners, waited), where `owners` is the server's own copy of who
+            owns each seat. It returns a reply, "refuse", or "ask" to consult a majority. If none answers within half a
+            second, it is called again with `waited` set to True.
     """
     return System(server_with(decide), nodes, clients=clients, client=Buyer, network=Network(latency=LATENCY),
                   always=(sold_once,), name="shop")

@@ -54,8 +54,8 @@ class Commit:
 class Shard(Timed, multi_paxos.Server):
     """One replica of a shard. A subclass chooses commit timestamps, and says when a transaction may finish.
 
-    In `ledger`, a transaction is "locked", "decided" and "applied" at its coordinator, and "prepared" and "applied" at
-    the other group. It holds the locks of its keys until it is applied.
+    `ledger` records each transaction's progress: "locked", "decided" and "applied" in the coordinating group, or
+    "prepared" and "applied" in the other group. A transaction keeps its keys locked until it is applied.
     """
 
     shows = ("role", "has", "highest", "versions", "ledger", "proposal", "announced",  # type: ignore[assignment]
@@ -72,7 +72,7 @@ class Shard(Timed, multi_paxos.Server):
         raise NotImplementedError
 
     def finish(self, name: str) -> None:
-        """Lets the group apply the writes, release the locks, and tell the client and the other group."""
+        """Lets the transaction `name` apply its writes, release its locks, and tell the client and the other group."""
         if not isinstance(name, str) or name not in self.ledger:
             raise ValueError(f"finish needs the name of a transaction, not {name!r}")
         if name not in self.waited:
@@ -80,6 +80,7 @@ class Shard(Timed, multi_paxos.Server):
             self.set_timer("log", after=0)
 
     def on_start(self) -> None:
+        """Resets the versions and the ledger, which are rebuilt from the log, and starts Multi-Paxos."""
         self.highest: float = 0                                   # these three follow from the log
         self.versions = {key: [[0, value]] for key, value in FIRST.items() if group_of(key) == self.group}
         self.ledger: dict[str, dict[str, Any]] = {}
@@ -273,14 +274,14 @@ def _number(timestamp: object) -> float:
 @checks_arguments
 def database(server: type[Node] = Server, *, replicas: int = 1, clients: int = 2, epsilon: float = EPSILON,
              **options: Any) -> System:
-    """The groups "eu" with the key "album", and "us" with the key "photo".
+    """Returns a Spanner-like database in which the group "eu" stores the key "album" and "us" stores "photo".
 
     Args:
         server: the class that all replicas run.
-        replicas: how many each group has. They are called eu1, eu2 and so on.
-        clients: how many there are. "album=private photo=party" writes two keys, and "album photo" reads them.
+        replicas: the number of replicas in each group. They are called eu1, eu2 and so on.
+        clients: the number of clients. "album=private photo=party" writes both keys, and "album photo" reads them.
         epsilon: the bound in ms that TrueTime claims for the error of every clock.
-        options: `further_votes`; see Shard.
+        options: attributes to set on the class, such as `further_votes`, the prepare timestamps of unsimulated groups.
     """
     given = keywords({"server": server, "replicas": replicas, "clients": clients, "epsilon": epsilon, **options},
                      {"server": Server, "replicas": 1, "clients": 2, "epsilon": EPSILON})

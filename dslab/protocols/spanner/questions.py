@@ -9,13 +9,16 @@ from dslab.sim.staging import Staging
 
 
 def party(boss_reads_at: float = 500) -> list[Action]:
-    """Returns a schedule in which Ada (c1) hides her album and then posts a photo, and her boss (c2) reads both."""
+    """Returns a schedule in which Ada (c1) hides her album and then posts a photo.
+
+    Her boss (c2) reads both keys at `boss_reads_at` ms.
+    """
     return [at(20, "request", command="album=private"), at(20, "request", command="photo=party"),
             at(boss_reads_at, "request", command="album photo", client="c2")]
 
 
 def with_timestamps(database: System) -> System:
-    """Returns the database, whose lanes now show each new version with its timestamp."""
+    """Makes the lanes of the system `database` show each new version with its timestamp, and returns the system."""
     database.staging = Staging(
         order=("c1", "eu1", "c2", "us1"),
         tints={"Write": "{writes.-1}", "Value": "{value}"},

@@ -46,7 +46,7 @@ class PingRequest:
 
 
 class DirectServer(Node):
-    """Suspects a server that has not answered its ping by the end of the period. It asks no helpers."""
+    """A server that pings without helpers, and suspects a peer whose ack has not arrived by the end of the period."""
 
     shows = ("suspects", "waits_for")
     shown_as = ("pings",)
@@ -59,6 +59,7 @@ class DirectServer(Node):
     helpers = 2
 
     def on_start(self) -> None:
+        """Starts with no suspects and begins pinging, unless `watches` names only other servers as pingers."""
         self.suspects: list[str] = []
         self.waits_for: str | None = None
         self.turns: list[str] = []
@@ -90,7 +91,7 @@ class DirectServer(Node):
         """The ack is late. This server just goes on waiting."""
 
     def choose_helpers(self) -> list[str]:
-        """Some servers at random, other than this one and the one that it waits for."""
+        """Returns up to `self.helpers` peers, chosen at random, other than the one whose ack is awaited."""
         others = [peer for peer in self.peers if peer != self.waits_for]
         return self._draw(others, min(self.helpers, len(others)))
 
@@ -111,6 +112,7 @@ class Server(DirectServer):
     """Asks helpers when an ack is late, and helps other servers."""
 
     def on_start(self) -> None:
+        """Starts like a `DirectServer`, with no acks yet to forward to other servers."""
         super().on_start()
         self.owed: list[tuple[str, str]] = []       # (who has asked, about whom)
 
@@ -175,14 +177,14 @@ def accurate(world: World) -> Violation | None:
 @copyable()
 def cluster(nodes: int = 4, *, server: type[Node] = Server, watches: dict[str, str] | None = None, helpers: int = 2,
             in_turns: bool = False, loss: float = 0) -> System:
-    """Servers that ping each other.
+    """Returns a system of servers that detect failures by pinging each other, as in SWIM.
 
     Args:
-        nodes: number of servers.
+        nodes: the number of servers.
         server: the class to run.
         watches: with {"n1": "n2"}, only n1 pings, and always n2. Without it, each server chooses at random.
-        helpers: how many servers are asked when an ack is late.
-        in_turns: a server pings each other one before it pings any of them again.
+        helpers: how many other servers are asked to ping the target when its ack is late.
+        in_turns: whether a server pings all the others before it pings any of them again.
         loss: the chance that a message is lost, from 0 to 1.
     """
     pairs = tuple((watches or {}).items())

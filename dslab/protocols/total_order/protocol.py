@@ -110,6 +110,10 @@ def same_order(world: World) -> Violation | None:
 
 @copyable()
 def cluster(nodes: int = 3, *, server: type[Node] = Server, clients: int = 0, **options: Any) -> System:
-    """Two or more servers on FIFO links of 10 ms. `options` are attributes of the class, such as `plan`."""
+    """Returns a system of `nodes` servers of the class `server` that broadcast in total order over FIFO links.
+
+    It needs at least two servers, and has `clients` clients. `options` set attributes of the class, such as
+    plan=(("n1", 10, "+50"),), which makes n1 broadcast "+50" after 10 ms.
+    """
     return System(server, nodes, clients=clients, network=Network(latency=10, fifo=True), options=options,
                   always=[same_order], name="total_order")

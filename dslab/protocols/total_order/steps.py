@@ -54,7 +54,11 @@ SITUATIONS = [
 
 
 def delivering(deliverable: Callable[[list[Entry], dict[str, int]], list[Entry]]) -> System:
-    """Returns a system of three servers that deliver the updates which `deliverable(queue, heard)` returns."""
+    """Returns a system of three servers that call your function to decide which updates to deliver.
+
+    `deliverable(queue, heard)` gets the waiting [timestamp, sender, text] updates and the highest timestamp received
+    from each other server. It must return a list of the updates to deliver now, in order.
+    """
     class YourServer(Server):
         def enqueue(self, entry: Entry) -> None:
             self.queue.append(entry)

@@ -104,7 +104,7 @@ class Coordinator(Node):
 
 
 class Participant(Node):
-    """An account that can vote and ask. A subclass handles the messages, the timer "wait" and a restart."""
+    """The base class for an account in two-phase commit. You handle the messages, the "wait" timer and restarts."""
 
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
@@ -116,12 +116,12 @@ class Participant(Node):
     state: str
 
     def vote(self, yes: bool) -> None:
-        """Sends the vote to the coordinator, and starts the timer."""
+        """Sends the coordinator a yes vote if `yes` is true and a no vote otherwise, and starts the "wait" timer."""
         self.send(COORDINATOR, Vote(bool(yes)))
         self.set_timer("wait", after=WAIT)
 
     def ask(self) -> None:
-        """Asks the coordinator for its decision, and starts the timer."""
+        """Asks the coordinator for its decision, and starts the "wait" timer."""
         self.send(COORDINATOR, Ask())
         self.set_timer("wait", after=WAIT)
 
@@ -132,10 +132,11 @@ class Patient(Participant):
     durable = {**Participant.durable, "held": 0}
 
     def on_start(self) -> None:
+        """Calls `inquire`, so that a transfer which a crash interrupted can continue."""
         self.inquire()
 
     def on_wait_timeout(self) -> None:
-        """Runs when the decision has not arrived in time."""
+        """Calls `inquire` when the coordinator's decision has not arrived in time."""
         self.inquire()
 
     def inquire(self) -> None:
@@ -167,11 +168,11 @@ def all_or_nothing(world: World) -> Violation | None:
 
 @checks_arguments
 def bank(account: type[Node] = Patient, *, amount: int = AMOUNT) -> System:
-    """The coordinator n1, which moves money from the account on n2 to the account on n3.
+    """Returns a system in which the coordinator n1 moves money from the account on n2 to the account on n3.
 
     Args:
         account: the class that both accounts run.
-        amount: how much is moved. Each account has 100 at first.
+        amount: how many euros are moved. Each account initially holds 100.
     """
     given = keywords({"account": account, "amount": amount}, {"account": Patient, "amount": AMOUNT})
     code, imports = code_and_imports(__name__, f"bank({given.removeprefix(', ')})")

@@ -6,7 +6,7 @@ from .protocol import Patient
 
 
 class Impatient(Patient):
-    """Aborts alone if the decision does not come in time, even after it has voted yes."""
+    """A faulty account that aborts on its own if the decision is late, even after it has voted yes."""
 
     catalogue = "T17"
     # Lanes name only what changes, and here the unchanged balance is the point.

@@ -32,6 +32,7 @@ class Peer(chat.Peer):
     staging = Staging(labels={"Line": "“{text}” [{stamp}]"})
 
     def on_start(self) -> None:
+        """Sets this peer's vector clock to all zeros, and then starts the chat."""
         self.me = chat.PEERS.index(self.id)
         self.clock = [0] * len(chat.PEERS)
         super().on_start()
@@ -80,11 +81,13 @@ def stamps_tell_order(before: Comparison) -> Callable[[World], Violation | None]
 @checks_arguments
 def cluster(peer: type[Peer] = Peer, *, before: Comparison = earlier, script: tuple[chat.Cue, ...] = IN_TURN,
             latency: float | tuple[float, float] = chat.LATENCY) -> System:
-    """A chat with vector clocks.
+    """Returns a chat between Ada, Ben and Cem in which every message is stamped with a vector clock.
 
     Args:
-        before: how the property compares two stamps.
-        peer, script, latency: as for chat.cluster.
+        before: called as before(a, b) with two events' clocks, and returns whether the first happened before the
+            second.
+        peer, script: the class that the three peers run, and the messages that they write.
+        latency: the one-way delay in ms, as a number or a range (lowest, highest).
     """
     system = chat.cluster(peer, script=script, latency=latency)
     system.name, system.always = "vector clocks", (stamps_tell_order(before),)

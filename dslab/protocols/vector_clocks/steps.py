@@ -21,7 +21,11 @@ GraphOf = Callable[[Trace], Any]
 
 
 def own_chat(tick: Callable[[Vector, int, Vector], Vector], before: Comparison) -> System:
-    """A chat whose peers call tick(clock, me, stamp) at each event, and whose property compares with `before`."""
+    """Returns a chat whose peers use your vector clock, with a property that checks the order which it reports.
+
+    `tick(clock, me, stamp)` must return a peer's new clock, given its old one, its index and the incoming stamp (zeros
+    when it writes). `before(a, b)` must return whether the event with clock `a` happened before that with clock `b`.
+    """
 
     class Ticking(Peer):
         def ticked(self, stamp: Vector) -> Vector:
@@ -100,7 +104,10 @@ def _events(trace: Trace, graph: Any) -> dict[int, _Event]:
 
 
 def ticks(graph_of: GraphOf, *seeds: int) -> list[tuple[Any, ...]]:
-    """Returns the calls that test `tick(clock, me, stamp)`, for the events of some chats."""
+    """Returns test cases for `judge_calls` that check `tick(clock, me, stamp)` on the events of chats.
+
+    `graph_of(trace)` must return a happened-before graph. The chats are random, one per seed, or else fixed.
+    """
 
     def ambiguous(situation: tuple[Any, ...]) -> bool:
         *_, expected, questions = situation
@@ -141,7 +148,10 @@ def _wrong_ticks(event: _Event, clock: Vector, me: int) -> list[tuple[Any, str]]
 
 
 def pairs(graph_of: GraphOf, *seeds: int) -> Iterator[tuple[Any, ...]]:
-    """Returns the calls that test `before(a, b)`, for the pairs of events in some chats."""
+    """Returns test cases for `judge_calls` that check `before(a, b)` on pairs of events in chats.
+
+    `graph_of(trace)` must return a happened-before graph. The chats are random, one per seed, or else fixed.
+    """
     return _distinct(_pairs(graph_of, seeds))
 
 

@@ -18,25 +18,37 @@ def _scene(title: str, system: System, schedule: list[Action], until: float = 1_
 
 
 def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which c1, connected to the server `at`, holds the lock until you interfere."""
+    """Returns `Lab` arguments in which c1, connected to the server `at`, holds the lock until you interfere.
+
+    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    """
     system = cluster(**{"lines": None, **settings})
     return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
 
 
 def crashed_holder(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which the lock holder c1 crashes and its session expires."""
+    """Returns `Lab` arguments in which the lock holder c1 crashes and its session expires.
+
+    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    """
     system = cluster(**{"lock": "simple", "lines": None, **settings})
     return _scene("The holder crashes", system, cases.CRASHED_HOLDER.schedule, cases.CRASHED_HOLDER.until)
 
 
 def herd(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which five clients share a lock, and are woken ten times, or four with lock="line"."""
+    """Returns `Lab` arguments in which five clients compete for one lock, and those who wait watch its node.
+
+    `settings` are passed to `zookeeper.cluster`. With lock="line", the clients wait in a queue instead.
+    """
     system = cluster(**{"lock": "herd", "clients": 5, "lines": 4, **settings})
     return _scene("Many clients and one lock", system, cases.queue(len(system.clients)), until=1_400)
 
 
 def cut_off_follower(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which c1 and a follower are cut off, and the lock ends up with two holders."""
+    """Returns `Lab` arguments in which c1 and a follower are cut off from the other servers.
+
+    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    """
     return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
 
 
