@@ -42,11 +42,11 @@ class Listing(protocol.PushPull):
 
 
 class Erasing(Listing, death_certificates.Erasing):
-    """Takes a deleted entry out of its store."""
+    """A faulty site that deletes an entry by simply removing it from its store."""
 
 
 class Forgetful(Listing, death_certificates.Forgetful):
-    """Drops a tombstone `keep` ms after the delete."""
+    """A site that discards a tombstone `keep` ms after the entry was deleted."""
 
 
 class Telling(rumours.Push):
@@ -65,12 +65,18 @@ def _named(system: System, call: str) -> System:
 
 
 def two_trees() -> System:
-    """Two sites with twelve keys and trees of 16 leaves, for ONE_KEY."""
+    """Returns a system of two sites that store twelve keys in Merkle trees with 16 leaves.
+
+    The sites do not start an exchange during a short run, unless the schedule fires the timer "cycle".
+    """
     return _named(protocol.cluster(2, server=Counting, cycle=NEVER, latency=10, disk=0), "two_trees()")
 
 
 def groceries(server: type[Listing] = Listing, **options: Any) -> System:
-    """Three sites that hold tea and milk, and compare whole stores about five times a second."""
+    """Returns a system of three sites that store tea and milk, and compare their stores about five times a second.
+
+    The sites run the class `server`, and `options` set its attributes, such as `keep=1_000`.
+    """
     system = protocol.cluster(3, server=server, contents=GROCERIES, cycle=(150, 250), **options)
     name = f"cases.{server.__name__}" if server.__module__ == __name__ else server.__name__
     return _named(system, f"groceries({name}{keywords(options)})")

@@ -21,7 +21,10 @@ APART, HEALED, UNTIL = 1, 300, 700
 
 
 class Store:
-    """The base class for your store. You write delete(store, key, version), merge(store, other) and `read`."""
+    """The base class for your store.
+
+    You write delete(store, key, version), merge(store, other) and read(store, key).
+    """
 
 
 @message
@@ -121,7 +124,10 @@ def newest_counts(world: Any) -> Any:
 
 
 def ready(nodes: int = 3, clients: int = 1, server: type[Replica] = Replica) -> System:
-    """Returns a system of up to nine replicas that hold tea and milk, and handle deletes correctly."""
+    """Returns a system of `nodes` replicas (at most nine) that store tea and milk, with `clients` clients.
+
+    The replicas run the class `server`. The default class handles deletes correctly.
+    """
     return System(server, nodes, clients=clients, client=LocalClient, network=Network(latency=10),
                   always=(newest_counts,), name="deletes", code=f"delete_steps.ready({nodes}, {clients})",
                   imports="from dslab.protocols.anti_entropy import delete_steps")

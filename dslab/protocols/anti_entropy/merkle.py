@@ -24,12 +24,7 @@ def digest(*parts):
 
 
 def leaf_of(key, depth):
-    """Returns the leaf to which `key` belongs, which is named by the first `depth` bits of the key's hash.
-
-    Args:
-        key: text.
-        depth: bits, 0 or more.
-    """
+    """Returns the name of the leaf that holds `key`, which is the first `depth` bits of its hash, such as "0110"."""
     return f"{int.from_bytes(hashlib.sha1(key.encode()).digest()[:8], 'big'):064b}"[:depth]
 
 
@@ -118,8 +113,8 @@ def hashes_compared(leaves, depth):
     """Returns how many hashes two sites compare when they descend from the root to the leaves that differ.
 
     Args:
-        leaves: those that differ.
-        depth: levels below the root.
+        leaves: the names of the leaves that differ, such as "0110".
+        depth: the number of levels below the root.
     """
     return 1 + 2 * len({leaf[:level] for leaf in leaves for level in range(depth)})
 

@@ -22,10 +22,11 @@ def differing(answer, nodes=2, **options):
     """Returns a system of sites that call your function to decide which nodes of a Merkle tree to compare next.
 
     Args:
-        answer: called as answer(mine, theirs, depth): `mine` is {node: hash} of the site's whole tree, `theirs` that of
-            the nodes asked for last, at the other site; nodes are text such as "" (the root) and "01", and those of
-            `depth` bits are leaves. Returns two lists: the nodes to ask for next, and the leaves that differ.
-        nodes, options: as for anti_entropy.cluster.
+        answer: called as answer(mine, theirs, depth). `mine` maps every node of this site's tree to its hash, and
+            `theirs` holds the other site's hashes for the nodes requested last. A node is a string of bits, such as
+            "01"; the root is "", and a leaf has `depth` bits. It must return two lists: the nodes to request next, and
+            the leaves that differ.
+        nodes, options: the number of sites, and further options for `anti_entropy.cluster`.
     """
 
     class Asking(Site):

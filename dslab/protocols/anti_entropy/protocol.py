@@ -101,6 +101,7 @@ class Site(Node):
         self.set_timer("cycle", between=self.cycle)
 
     def send(self, to, m):
+        """Sends the message `m` to the node `to`, and counts it in `sent_messages` and `sent_bytes`."""
         self.sent_messages += 1
         self.sent_bytes += len(json.dumps(plain(m)))
         super().send(to, m)

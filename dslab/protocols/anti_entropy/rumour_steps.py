@@ -34,7 +34,10 @@ class Answer:
 
 
 class Peer(Node):
-    """The base class for your peer. You write `each_round`, `on_news` and `on_answer`. Initially, only n1 knows."""
+    """The base class for your rumour-spreading peer. You write `each_round`, `on_news` and `on_answer`.
+
+    The attribute `knows` says whether the peer has heard the update. Initially, only n1 has.
+    """
 
     shows = ("knows", "useless", "news")
     shown_as = ("anti_entropy",)
@@ -59,7 +62,7 @@ class Peer(Node):
 
 
 def peers(server: type[Node], nodes: int = 10, k: int = 2) -> System:
-    """Returns a system of `nodes` peers that run `server`, your subclass of `Peer`, with its attribute `k` set."""
+    """Returns a system of `nodes` peers that run `server`, your subclass of `Peer`. Each can read `k` as `self.k`."""
     return System(server, nodes, network=Network(latency=10), options={"k": k}, name="rumour",
                   imports="from dslab.protocols.anti_entropy import rumour_steps",
                   code=f"rumour_steps.peers({server.__name__}, {nodes}, k={k})")

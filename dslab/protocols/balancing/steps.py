@@ -69,13 +69,14 @@ class OldReports(NamedTuple):
 def old_reports(seed: int = 1, slow: int = 3) -> list[OldReports]:
     """Returns two trials with outdated load reports: one with equal servers, and one with a slow server.
 
-    The bounds of the trials are fixed, so choose a seed that brings no more work than seed 1.
+    `slow` is the number of the slow server, and `seed` chooses the requests. The time limits for passing are fixed, so
+    choose a seed that produces no more work than seed 1.
     """
     return [OldReports(0, seed), OldReports(slow, seed)]
 
 
 def full_servers(seed: int = 0) -> list[tuple[Any, ...]]:
-    """Calls of a policy with bounded loads: some that are easy to read, and then random ones."""
+    """Returns the test cases for a bounded-load policy: a few simple ones, then random ones drawn with `seed`."""
     calls: list[tuple[tuple[int, ...], list[str], float]]
     calls = [((1, 3, 2), ["s3", "s1", "s2"], 1.5), ((2, 9, 0), ["s2", "s1", "s3"], 1.5),
              ((0, 0, 0), ["s2", "s3", "s1"], 1.5), ((1, 4, 2), ["s2", "s3", "s1"], 1.5),

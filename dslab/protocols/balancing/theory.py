@@ -39,7 +39,10 @@ def measured_time(policy: Policy, load: float, *, servers: int = 100, requests: 
 
 
 def beside_the_formula(policy: Policy) -> str:
-    """Returns a table that compares `policy`'s mean time on 100 servers with the formula for 1, 2 and 3 choices."""
+    """Returns a text table of the mean response time with your `policy` on 100 servers, at 50% and 90% load.
+
+    Beside it, the table shows the times that theory predicts for one, two and three random choices.
+    """
     lines = ["busy   1 choice   2 choices   3 choices   your policy"]
     for load in (0.5, 0.9):
         try:

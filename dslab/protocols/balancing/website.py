@@ -119,7 +119,7 @@ class CheckingBalancer(InTurn):
 
 
 def cluster() -> System:
-    """The users, the balancer b1 and the servers s1, s2 and s3."""
+    """Returns a simulated website in which users send requests through the load balancer b1 to s1, s2 and s3."""
     servers = server_names(3)
     classes: dict[str, type[Node]] = {USERS: Visitors, BALANCER: CheckingBalancer, **dict.fromkeys(servers, WebServer)}
     return System(

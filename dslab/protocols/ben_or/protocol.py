@@ -178,13 +178,14 @@ EVENTUALLY = (all_decide,)
 
 @copyable(last="clients")
 def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=0, **options):
-    """Servers that agree on 0 or 1.
+    """Returns a system of servers that agree on 0 or 1 with Ben-Or's randomised consensus algorithm.
 
     Args:
-        nodes, clients: how many of each; at least one node.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the server class, such as inputs=(0, 1, 1), or last=2: rounds, for a search.
+        nodes, clients: the number of servers (at least one) and the number of clients.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
+        options: attributes of the server class, such as inputs=(0, 1, 1), or last=2 to limit a search to two rounds.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,
                   always=ALWAYS, eventually=EVENTUALLY, name="ben-or")

@@ -164,12 +164,14 @@ def excuse(error: DslabError) -> str:
 
 
 def search(server: type[Node], setting: str, **options: Any) -> Finding | str:
-    """Looks for a run in which a broadcast goes wrong; returns only a sentence if the class cannot run.
+    """Searches for a run in which a broadcast goes wrong, and returns a `Finding` with that run or a correct one.
+
+    If the class cannot run, it returns a sentence that explains why.
 
     Args:
-        server: Server, or a class that inherits from it.
-        setting: what may happen, such as "lossy"; see `settings.SETTINGS`.
-        options: as for `cluster`.
+        server: the class that the servers run, which is `Server` or a subclass of it.
+        setting: the name of the system model, such as "lossy", "crash" or "asynchronous".
+        options: further options for `broadcast.cluster`, such as announcer="n3".
     """
     means = named(setting).means
     try:

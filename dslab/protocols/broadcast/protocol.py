@@ -26,7 +26,7 @@ class News:
 
 
 class Server(Node):
-    """Delivers a message by storing its text in `news`. The server called `announcer` broadcasts it."""
+    """A broadcast server, which delivers a message by storing its text in `news`. By default, n1 is the sender."""
 
     shows: tuple[str, ...] = ("news",)
     shown_as = ("broadcast",)
@@ -37,6 +37,7 @@ class Server(Node):
     announcer, announcement, announce_at = "n1", NEWS, 10
 
     def on_start(self) -> None:
+        """Clears `news`. If this server is the sender, it also sets the timer that starts the broadcast."""
         self.news = None
         if self.id == self.announcer:
             self.set_timer("announce", after=self.announce_at)
@@ -89,12 +90,12 @@ def rightly_sure(world: Any) -> Violation | None:
 @copyable()
 def cluster(nodes: int = 5, *, server: type[Node] = Server, latency: float | tuple[float, float] = LATENCY,
             **options: Any) -> System:
-    """Servers of which one broadcasts a message.
+    """Returns a system of servers, one of which broadcasts a message to the others.
 
     Args:
-        nodes: how many.
-        server: the class to run.
-        latency: ms; a number or a pair (lowest, highest).
+        nodes: the number of servers.
+        server: the class that the servers run.
+        latency: the one-way delay in ms, or a range (lowest, highest).
         options: attributes of the class, such as announcer="n3".
     """
     always = [same_news, rightly_sure] if "sure" in (getattr(server, "shows", None) or ()) else [same_news]

@@ -20,7 +20,11 @@ QUESTIONS = {
 
 
 def crashes(server: Any, seed: int = 1, **options: Any) -> Finding:
-    """Crashes the sender, and servers that relay the message, between two sends. Options are as for `cluster`."""
+    """Tests the class `server` in runs where the sender and relaying servers crash between two sends.
+
+    Returns a `Finding` that says whether all correct servers, or none, delivered the message in every run. `seed` seeds
+    the runs, and `options` are passed to `broadcast.cluster`.
+    """
     system = system_of(server, **options)
     outcome = examine(system, "crash", seed)
     if outcome.flaw:

@@ -33,6 +33,7 @@ class Peer(chat.Peer):
     members: tuple[str, ...] = chat.PEERS      # in the order of a clock's entries
 
     def on_start(self) -> None:
+        """Sets the vector clock to zeros, and starts with an empty chat window and no messages held back."""
         self.clock = [0] * len(self.members)
         self.held: list[chat.Line] = []
         super().on_start()
@@ -41,6 +42,7 @@ class Peer(chat.Peer):
         return [count + (peer == self.id) for peer, count in zip(self.members, self.clock)]  # R6
 
     def show(self, line: chat.Line) -> None:
+        """Delivers the message `line` to the chat window, and increments its author's entry in the vector clock."""
         self.clock[self.members.index(line.author)] += 1
         super().show(line)
 
@@ -112,7 +114,10 @@ def no_needless_waiting(world: World) -> Violation | None:
 @checks_arguments
 def cluster(peer: type[Peer] = Peer, *, script: tuple[chat.Cue, ...] = WHERE,
             latency: float | tuple[float, float] = chat.LATENCY) -> System:
-    """A chat with causal delivery; the arguments are those of chat.cluster."""
+    """Returns a chat in which Ada, Ben and Cem run the class `peer`, which by default delivers in causal order.
+
+    `script` lists what they write and when. `latency` is the one-way delay in ms, or a range (lowest, highest).
+    """
     system = chat.cluster(peer, script=script, latency=latency)
     system.name, system.always = "causal delivery", (causal_order, no_needless_waiting)
     given = keywords({"peer": peer, **system.options, "latency": latency},

@@ -16,7 +16,12 @@ from .protocol import Peer, cluster, missing
 
 
 def own_chat(may_show: Callable[[list[int], int, list[int]], bool]) -> System:
-    """A chat whose peers call may_show(clock, author, stamp) for each message that is not yet in the window."""
+    """Returns a chat whose peers call your function to decide whether a message may be delivered.
+
+    Args:
+        may_show: called as may_show(clock, author, stamp) with the peer's vector clock, the author's index in it, and
+            the message's vector timestamp. It must return True to deliver the message, or False to hold it back.
+    """
 
     class Asking(Peer):
         def ready(self, stamp: list[int], author: int) -> bool:
@@ -26,10 +31,10 @@ def own_chat(may_show: Callable[[list[int], int, list[int]], bool]) -> System:
 
 
 def arrivals(*seeds: int) -> list[tuple[Any, ...]]:
-    """Returns the calls that test your rule: one for each message that could arrive next in some chats.
+    """Returns the test cases for your delivery rule, one for each message that could arrive next in a sample chat.
 
     Args:
-        seeds: a random chat for each; without them, chats that are easy to read, and then all small clocks.
+        seeds: each seed produces one random chat. Without seeds, the cases come from simple chats and small clocks.
     """
     runs: list[Any] = [(cluster(script=chat.cases.random_script(seed, 10), latency=(5, 300)), seed, ())
                        for seed in seeds]

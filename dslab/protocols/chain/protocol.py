@@ -44,10 +44,10 @@ class Acknowledge:
 
 
 class Server(Member):
-    """A server of the chain.
+    """A server in chain replication, which passes each update on towards the tail.
 
-    Its updates are `hist`, in order, each [client, number, command]; `acknowledged` of them are known to be at the
-    tail, the others are the paper's Sent. What it stores follows from them.
+    `hist` lists its updates in order, each as [client, number, command], and determines the contents of its store. The
+    first `acknowledged` updates are known to have reached the tail.
     """
 
     durable = {"hist": [], "since": 1}
@@ -157,12 +157,13 @@ class Server(Member):
 
 @copyable(last="clients")
 def cluster(nodes=3, *, server=Server, master=Master, clients=1, latency=LATENCY, disk=DISK, **options):
-    """Servers n1, n2, ... and a master m.
+    """Returns a chain replication system with the servers n1, n2, ... and a master m that repairs the chain.
 
     Args:
-        nodes, clients: how many servers and clients.
-        server, master: the classes to run.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers and the number of clients.
+        server, master: the classes that the servers and the master run.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the classes, such as ping=50 or dead=4.
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}

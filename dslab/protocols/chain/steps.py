@@ -24,7 +24,7 @@ class BareServer(protocol.Server):
         """Runs after each new chain and each heartbeat. `servers` is the chain, from the head to the tail."""
 
     def pass_on(self, server: str, index: int) -> None:
-        """Sends the write `self.hist[index]` to a server."""
+        """Sends the write `self.hist[index]` to the server whose name is `server`."""
         self.send(server, protocol.Update(self.number, self._place(index), self.hist[index]))
 
     def confirm(self, index: int) -> None:
@@ -48,7 +48,10 @@ class BareServer(protocol.Server):
 
 
 def server_with(repair: Callable[[BareServer, list[str]], object]) -> type[BareServer]:
-    """A server that calls `repair(me, servers)` with itself and its chain."""
+    """Returns a chain server class that calls your function `repair` to deal with writes that are stuck.
+
+    It calls repair(me, servers) with the server itself and the names in its chain, and ignores the result.
+    """
 
     class RepairingServer(BareServer):
         """Leaves its open writes to the student's function."""

@@ -12,7 +12,10 @@ from .protocol import Bank
 
 
 def busy_day(seed: int, nodes: int = 3, payments: int = 12) -> dict[str, Any]:
-    """Arguments of `cluster`: random payments on uneven links, while one or two banks start the snapshot."""
+    """Returns keyword arguments for `cluster` in which one or two banks start a snapshot amid random payments.
+
+    `nodes` and `payments` are the numbers of banks and payments, and `seed` determines the random choices.
+    """
     random = Random(f"banks/{seed}")
     banks = [f"n{number}" for number in range(1, nodes + 1)]
     return {
@@ -25,5 +28,8 @@ def busy_day(seed: int, nodes: int = 3, payments: int = 12) -> dict[str, Any]:
 
 @copyable()
 def paying(nodes: int = 3, *, server: type[Bank] = Bank, **options: Any) -> System:
-    """Returns a system of banks that make the payments in the option `payments`, without taking a snapshot."""
+    """Returns a system of `nodes` banks that run the class `server` and pay each other without taking a snapshot.
+
+    The option `payments` lists the payments, each as (time in ms, payer, receiver, amount).
+    """
     return System(server, nodes, network=Network(latency=100, fifo=True), options={"starts": (), **options})

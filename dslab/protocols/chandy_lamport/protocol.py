@@ -33,13 +33,13 @@ class Marker:
 
 
 class Bank(Node):
-    """Pays and is paid. A subclass takes the snapshot with `on_marker` and `on_transfer`.
+    """A bank that sends and receives money. A subclass takes the snapshot in `on_marker` and `on_transfer`.
 
     Attributes:
-        payments: (ms, payer, receiver, amount) for each. A bank that has less pays what it has.
-        starts: (ms, bank) for each bank that starts the snapshot, unless a marker has reached it by then.
-        recorded: its balance in the snapshot; None until then.
-        channels: for each other bank, the money that the snapshot counts as on its way from there.
+        payments: the planned payments, each as (ms, payer, receiver, amount). A bank never pays more than it has.
+        starts: the banks that start the snapshot unless a marker reaches them first, each as (ms, bank).
+        recorded: this bank's balance in the snapshot, or None until it has been recorded.
+        channels: for each other bank, the money that the snapshot counts as in transit from that bank.
         waiting: the banks whose marker has not arrived.
     """
 
@@ -50,6 +50,7 @@ class Bank(Node):
     starts: tuple[tuple[float, str], ...] = ((100, "n1"),)
 
     def on_start(self) -> None:
+        """Sets the opening balance, clears the snapshot, and sets the timers for this bank's payments and snapshot."""
         self.balance = OPENING_BALANCE
         self.recorded: int | None = None
         self.channels = dict.fromkeys(self.peers, 0)
@@ -126,11 +127,12 @@ def cluster(nodes: int = 3, *, server: type[Bank] = Server, latency: float | tup
     """Returns a system of banks n1, n2, ..., each of which starts with a balance of 100.
 
     Args:
-        nodes: how many.
-        server: the class that they run.
-        latency: ms one way: a number or a pair (lowest, highest).
-        fifo: whether each link keeps its messages in order.
-        options: `payments` and `starts`; see Bank.
+        nodes: the number of servers.
+        server: the class that the servers run.
+        latency: the one-way delay in ms, or a range (lowest, highest).
+        fifo: whether each link delivers its messages in the order in which they were sent.
+        options: `payments` lists tuples (ms, payer, receiver, amount), and `starts` lists a pair (ms, bank) for each
+            bank that starts the snapshot.
     """
     system = System(server, nodes, network=Network(latency=latency, fifo=fifo), options=options, always=[money_adds_up],
                     eventually=[snapshot_complete], name="banks")

@@ -6,19 +6,19 @@ from dslab.sim import DslabError, MessageRecord, Trace
 
 
 def writes(trace: Trace, text: str) -> int:
-    """The event in which somebody writes this text.
+    """Returns the index of the event in `trace` in which a peer writes the message `text`.
 
     Raises:
-        DslabError: nobody does.
+        DslabError: no peer writes this message.
     """
     return min(m.sent_event for m in _carrying(trace, text) if m.sent_event is not None)
 
 
 def receives(trace: Trace, peer: str, text: str) -> int:
-    """The event in which this text first arrives at this peer.
+    """Returns the index of the event in `trace` in which the message `text` first arrives at `peer`.
 
     Raises:
-        DslabError: it never does.
+        DslabError: the peer never receives this message.
     """
     messages = _carrying(trace, text)
     if peer not in trace.servers:

@@ -53,7 +53,7 @@ class Line:
 
 @assumes(CRASH_STOP)
 class Peer(Node):
-    """Shows the lines in the order in which they arrive."""
+    """A chat peer that shows messages in the order in which they arrive."""
 
     shown_as: ClassVar[tuple[str, ...]] = ("chat",)
     shows: tuple[str, ...] = ("window",)
@@ -63,6 +63,7 @@ class Peer(Node):
     script: tuple[Cue, ...] = LUNCH
 
     def on_start(self) -> None:
+        """Empties the chat window, and starts typing this peer's first message unless it must wait for a question."""
         self.window: list[Line] = []
         self.unwritten = [cue for cue in self.script if cue[0] == self.id]
         self.typing = False
@@ -86,7 +87,7 @@ class Peer(Node):
         self.show(line)
 
     def show(self, line: Line) -> None:
-        """Puts a line into the window, where the user reads it."""
+        """Adds the message `line` to the chat window, unless the window already shows the same text."""
         if all(line.text != other.text for other in self.window):
             self.window = self.ordered([*self.window, line])
             self.start_typing()
@@ -111,7 +112,7 @@ class ByStamp(Peer):
 
 
 class ByTime(ByStamp):
-    """Stamps a line with the wall-clock time of its own computer."""
+    """A chat peer that stamps each message with its own wall-clock time, and sorts its window by these timestamps."""
 
     catalogue = "F11"
 
@@ -146,7 +147,7 @@ class ByNumber(ByStamp):
 
 
 class ByServer(ByStamp):
-    """Sends its lines to the server only, and shows them when they come back with a position."""
+    """A chat peer that sends its messages to a central server, and shows all messages in the server's order."""
 
     def write(self, line: Line) -> None:
         self.send(SERVER, line)
@@ -182,12 +183,12 @@ def answers_follow_questions(world: World) -> Violation | None:
 @checks_arguments
 def cluster(peer: type[Peer] = Peer, *, script: tuple[Cue, ...] = HELLO,
             latency: float | tuple[float, float] = LATENCY) -> System:
-    """A chat of Ada, Ben and Cem.
+    """Returns a system in which the three peers Ada, Ben and Cem chat with each other.
 
     Args:
-        peer: the class that they run; with `ByServer` the chat also has a server, whose links keep the order.
-        script: what they write.
-        latency: ms one way: a number or a pair (lowest, highest).
+        peer: the class that the peers run. `ByServer` adds a central server, which they reach over FIFO links.
+        script: the messages that they write, each as a `Cue`, such as Cue("Ada", "Lunch?", 100).
+        latency: the one-way delay in ms, or a range (lowest, highest).
     """
     classes: dict[str, type[Node]] = dict.fromkeys(PEERS, peer)
     star = None

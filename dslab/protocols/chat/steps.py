@@ -13,7 +13,7 @@ from .protocol import ByNumber, cluster
 
 
 def numbered(writing: Callable[[int], int], receiving: Callable[[int, int], int]) -> System:
-    """A chat whose peers ask two functions for the timestamp of each event.
+    """Returns a chat whose peers call your two functions to compute the timestamp of each event.
 
     Args:
         writing: called with a peer's clock when it writes; returns the new clock, which the message carries.

@@ -22,7 +22,10 @@ FIVE = (4, 17, 28, 40, 57)
 
 
 class Unchecked(chord.Server):
-    """A server without a check of its predecessor. It repairs no fingers, so that a run shows only the ring."""
+    """A Chord server that does not yet check whether its predecessor is alive; you add that check in a subclass.
+
+    It does not repair its fingers, so a run shows only the maintenance of the ring.
+    """
 
     def start_repairs(self) -> None:
         self.again("stabilize")

@@ -113,10 +113,10 @@ def no_key_is_lost(world: World) -> str | None:
 
 
 def ring(*, merges: bool = True) -> System:
-    """Makes a ring of seven servers and three spare ones, which keeps two replicas of each key.
+    """Returns a Chord ring of seven servers that keeps two replicas of each key. Three more servers can join later.
 
     Args:
-        merges: whether servers look for lost neighbours. If not, two rings stay apart, as in the paper.
+        merges: whether servers look for lost neighbours. If not, a ring that splits stays split, as in the Chord paper.
     """
     system = chord.cluster(len(POSITIONS), absent=SPARE, bits=BITS, positions=POSITIONS, server=Server, merges=merges)
     arguments = keywords({"merges": merges}, {"merges": True}).removeprefix(", ")

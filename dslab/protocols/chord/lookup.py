@@ -154,7 +154,7 @@ class Router(Ring):
         self.finish(number, "found")
 
     def finish(self, number, state):
-        """Ends the lookup with this `number`, and records `state` as its outcome."""
+        """Ends the lookup with this `number`, and records `state` ("found" or "failed") as its outcome."""
         search = self.searches[number]
         search["asking"], search["state"] = [], state
         self.show(number)

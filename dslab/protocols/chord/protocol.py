@@ -51,17 +51,18 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
     """Returns a Chord ring of servers n1, n2, and so on.
 
     Args:
-        nodes, clients: how many of each, those included that are absent.
-        absent: names of servers that join later; of the others, the first makes the ring.
-        joined: whether the others begin with the tables of a finished ring; otherwise all but one join at the start.
-        bits: the circle has 2**bits identifiers, 1 to 160; None for as many as it takes that no two servers meet.
-        positions: identifiers of n1, n2, ... in this order, all different; None for the hashes of the names.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers, including absent ones, and the number of clients.
+        absent: the names of the servers that join later. The first of the other servers creates the ring.
+        joined: whether the servers start with correct tables. If False, all but one join when the run starts.
+        bits: the length of an identifier, from 1 to 160. The default is 16, or 32 for a large ring.
+        positions: distinct identifiers for n1, n2, and so on. By default, they are the hashes of the names.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the server class, such as list_length=3, copies=3, or period=None for no repairs at all.
 
     Raises:
-        NodeError: two servers have one position, or there are more or fewer positions than servers.
+        NodeError: two servers share a position, or the number of positions differs from the number of servers.
     """
     width = bits or (16 if nodes <= JUDGED else 32)
     inside = {"joined": joined, **place_servers(nodes, width, positions, absent)}

@@ -48,8 +48,8 @@ class Ring(FailureDetector):
         """Returns `(True, owner)` if this server knows the owner of `key`, and otherwise `(False, a closer server)`.
 
         Args:
-            key: an identifier.
-            avoid: names of those that do not answer.
+            key: the position on the ring that is being looked up.
+            avoid: the names of servers to skip because they have not answered.
         """
         if self.predecessor is not None and owned(key, self.position_of(self.predecessor), self.position, self.bits):
             return True, self.id  # R2

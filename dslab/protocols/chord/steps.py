@@ -31,7 +31,7 @@ BITS = 6                         # a circle of 64 identifiers, so that one can c
 
 
 def routed(nodes, **options):
-    """Returns a complete ring that routes lookups as in the paper. It takes the options of `chord.cluster`."""
+    """Returns a complete Chord ring of `nodes` servers with ready-made routing. It takes `chord.cluster`'s options."""
     system = _placed(nodes, **options)
     return system.replace(code=f"chord.steps.routed({nodes}{keywords(options)})")
 
@@ -40,10 +40,10 @@ def routing(answer, nodes, **options):
     """Returns a complete ring whose servers call your function to choose the next hop of a lookup.
 
     Args:
-        answer: called as answer(server, key); returns the name of the last server before the key among those in
-            server.fingers and server.successors, or server.id if there is none.
-        nodes: one of POSITIONS.
-        options: as for chord.cluster.
+        answer: called as answer(server, key). It must return the name of the closest server before the position `key`
+            among `server.fingers` and `server.successors`, or `server.id` if there is none.
+        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16.
+        options: further options for `chord.cluster`.
     """
 
     class Asker(chord.Server):
@@ -173,7 +173,7 @@ OTHER_RINGS = (
 
 
 class Skeleton(chord.Server):
-    """The base class for your Chord server. It can join and look up keys, and you write `reconcile` and `notify`."""
+    """The base class for your Chord server. Joins and lookups are provided, and you write `reconcile` and `notify`."""
 
     named_in_task = ("successors", "predecessor", "Notify", "GetPredecessor")
     shows = (*chord.Server.shows, "informed", "answerer")
@@ -189,6 +189,7 @@ class Skeleton(chord.Server):
         super().on_predecessor_is(sender, m)
 
     def consider(self, name):
+        """Asks the server `name` for its predecessor. Raises TypeError if `name` is this server itself."""
         if name == self.id:
             raise TypeError(f"{self.id} is told to ask itself. Ask only a server between this one and its successor. "
                             "You can test this with precedes_successor")
@@ -245,12 +246,13 @@ def successors_have_answered(world):
 
 
 def stabilizing(answer, nodes, **options):
-    """Returns a ring whose servers stabilize it with your class.
+    """Returns a Chord ring whose servers run your stabilization code.
 
     Args:
-        answer: a class derived from Skeleton, with `reconcile` and `notify`.
-        nodes: one of POSITIONS; ABSENT tells who is not there at first.
-        options: as for chord.cluster.
+        answer: your subclass of `Skeleton`, which defines `reconcile` and `notify`.
+        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. In a ring of 4 to 8, some have not yet
+            joined.
+        options: further options for `chord.cluster`.
     """
     given = {"positions": POSITIONS[nodes], "bits": BITS, "list_length": 3, "absent": ABSENT.get(nodes, ()), **options}
     system = chord.cluster(nodes, server=answer, **given)
@@ -260,7 +262,7 @@ def stabilizing(answer, nodes, **options):
 
 
 def stabilized(nodes, **options):
-    """Returns the ring of `stabilizing`, with ready-made servers in place of yours."""
+    """Returns a Chord ring of `nodes` servers with ready-made stabilization. It takes `chord.cluster`'s options."""
     system = stabilizing(Stabilized, nodes, **options)
     return system.replace(code=f"chord.steps.stabilized({nodes}{keywords(options)})")
 

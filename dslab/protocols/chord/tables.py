@@ -32,6 +32,7 @@ class Tables(Node):
     # ---- starting
 
     def on_start(self):
+        """Resets the routing tables, creates or joins the ring, and starts the periodic repairs."""
         self.reset()
         if self.was_member:
             self.join(self.next_contact())

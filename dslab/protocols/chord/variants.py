@@ -11,10 +11,10 @@ from . import protocol as chord
 
 
 class DeadPredecessor(chord.Server):
-    """A faulty server that never forgets a crashed predecessor, as in the paper's Figure 7.
+    """A faulty Chord server that never forgets a crashed predecessor, as in the 2001 paper.
 
-    A server that lies before the dead one never replaces it, so the last living one before the gap is told again and
-    again that its successor is the dead one: the ring does not mend. `check_predecessor` of 2003 repairs this.
+    It keeps naming the crashed server to the live server before it, so the ring is never repaired. The 2003 paper adds
+    `check_predecessor` to fix this.
     """
 
     catalogue = "S14"
@@ -24,22 +24,23 @@ class DeadPredecessor(chord.Server):
 
 
 class AdoptsUnseen(chord.Server):
-    """A faulty server that adopts the server named by its successor without contacting it, as in the paper's Figure 7.
+    """A faulty Chord server that adopts a new successor without contacting it first, as in the 2001 paper.
 
-    The named server may be dead, and takes the place of a living one in the list. Asking it first repairs this.
+    If that server has crashed, it displaces a live server from the successor list.
     """
 
     catalogue = "S14"
 
     def consider(self, name):
+        """Puts the server `name` at the front of the successor list without checking that it is alive."""
         self.adopt_list([name, *self.successors])
 
 
 class JoinsWithOne(chord.Server):
-    """A faulty server that joins with only one successor in its list, as in the paper's Figure 7.
+    """A faulty Chord server that joins with only one successor in its list, as in the 2001 paper.
 
-    If that one fails before the first round of repairs, nothing is left to go on with. To take over the whole list
-    of the successor repairs this.
+    If that successor crashes before the first round of stabilization, the server loses contact with the ring. Copying
+    the successor's whole list fixes this.
     """
 
     catalogue = "S14"
@@ -50,7 +51,10 @@ class JoinsWithOne(chord.Server):
 
 
 class Chord2001(DeadPredecessor, AdoptsUnseen, JoinsWithOne):
-    """A server that follows the 2001 paper, and so has all three faults of its base classes."""
+    """A Chord server that follows the 2001 paper, with the faults of all three variants that it inherits from.
+
+    It keeps a crashed predecessor, adopts successors without contacting them, and joins with only one successor.
+    """
 
 
 # ---- mutants

@@ -12,11 +12,11 @@ ABSENT = {4: (), 6: ("n6",), 8: ()}
 
 
 def stage(nodes, *, server=consistent_hashing.Server, **options):
-    """Returns the system for which the cases of this module were written.
+    """Returns a consistent-hashing cluster on which the cases in this module can run.
 
     Args:
-        nodes: 4 (two on each of two hosts), 6 (n6 joins later) or 8.
-        server, options: as for consistent_hashing.cluster.
+        nodes: the number of servers, which must be 4 (two on each of two hosts), 6 (n6 joins later) or 8.
+        server, options: the class that the servers run, and further options for `consistent_hashing.cluster`.
     """
     return consistent_hashing.cluster(nodes, hosts=HOSTS[nodes], absent=ABSENT[nodes], server=server, **options)
 

@@ -235,9 +235,10 @@ def owning(answer, nodes=5, *, clients=1):
     """Returns a hash table without replication that calls your function to find each key's owner.
 
     Args:
-        answer: called as answer(points, position); points is a sorted list of (position, node); returns a node.
-        nodes: 3 to 8.
-        clients: how many.
+        answer: called as answer(points, position) with the ring's sorted (position, node) pairs and the key's position.
+            It must return the name of the node that owns the key.
+        nodes: the number of servers, from 3 to 8.
+        clients: the number of clients.
     """
 
     class Placer(Server):
@@ -263,9 +264,11 @@ def copying(answer, nodes=6, *, clients=1):
     """Returns a replicated hash table that calls your function to place the replicas on different hosts.
 
     Args:
-        answer: called as answer(points, hosts, position, copies); hosts is {node: host}; returns a list of nodes.
-        nodes: 3 to 8; see COPIES and HOSTS.
-        clients: how many.
+        answer: called as answer(points, hosts, position, copies) with the ring's sorted (position, node) pairs, a dict
+            of each node's host, the key's position and the number of replicas. It must return a list of node names.
+        nodes: the number of servers, from 3 to 8. A key has two replicas with 5 servers, four with 7, and otherwise
+            three.
+        clients: the number of clients.
     """
 
     class Placer(Server):
@@ -280,12 +283,12 @@ def copying(answer, nodes=6, *, clients=1):
 
 
 def owned_by_ring(nodes=5, *, clients=1):
-    """Returns the hash table of `owning`, with the ready-made placement in place of yours."""
+    """Returns a hash table with `nodes` servers and `clients` clients that stores each key only on its owner."""
     return _system(Server, nodes, clients, (owned,), f"owned_by_ring({nodes}, clients={clients})")
 
 
 def copied(nodes=6, *, clients=1):
-    """Returns the hash table of `copying`, with the ready-made placement in place of yours."""
+    """Returns a hash table with `nodes` servers and `clients` clients that places replicas on different hosts."""
     return _system(Spread, nodes, clients, SPREAD, f"copied({nodes}, clients={clients})")
 
 

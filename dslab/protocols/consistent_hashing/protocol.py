@@ -61,7 +61,7 @@ class Server(Keeper):
     # ---- what moves when the members change
 
     def change(self, epoch, members, before):
-        """Takes over a new membership, and gives the keys that it has to their new keepers."""
+        """Switches from the servers in `before` to `members` in this `epoch`, and sends keys to their new replicas."""
         self.epoch, self.members, self.before = epoch, members, before
         now, old = self.ring(members), self.ring(before or members)
         self.new_ring, self.old_ring = now, old

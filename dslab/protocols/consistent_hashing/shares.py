@@ -73,8 +73,9 @@ def measure(answer: Callable[..., Any], limit: int) -> str:
     """Returns a report of how your function spreads the keys, first with one point per server and then with sixteen.
 
     Args:
-        answer: called as answer(points, positions, limit); returns the server of each key.
-        limit: the most keys that a server may have.
+        answer: called as answer(points, positions, limit) with the ring's (position, server) pairs and the positions of
+            the keys. It must return a list with the server of each key.
+        limit: the maximum number of keys per server.
     """
     if limit * len(SERVERS) < KEYS:
         return f"With this limit, the servers do not have room for {KEYS} keys. Choose {KEYS // len(SERVERS)} or more."

@@ -17,7 +17,10 @@ GOSSIP = (10_000, 20_000)        # ms; long after what the schedules do
 
 
 def stage(nodes=2, *, gossip=GOSSIP, clients=2, **options):
-    """Returns the system for which these cases were written. It takes the options of `crdt.cluster`."""
+    """Returns a system of `nodes` replicas and `clients` clients on which the cases in this module can run.
+
+    `gossip` is the range of ms between two gossip rounds, and `options` are passed to `crdt.cluster`.
+    """
     return crdt.cluster(nodes, latency=10, disk=0, gossip=gossip, clients=clients, **options)
 
 

@@ -112,6 +112,10 @@ class Replica(crdt.Requested):
         self.waiting = []                                # updates that came before what they need
 
     def update(self, do, argument, tag):
+        """Applies the operation `do`, such as "add", with its `argument`, and broadcasts it to the other replicas.
+
+        `tag` identifies the operation uniquely. Returns False if the data type refuses it, and otherwise True.
+        """
         effect = self.payload.prepare(self.state, do, argument, tag)
         if effect is None:
             return False

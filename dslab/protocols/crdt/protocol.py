@@ -115,6 +115,10 @@ class Replica(Requested):
     """A state-based replica (report 7506, section 2.2.1)."""
 
     def update(self, do, argument, tag):
+        """Applies the operation `do`, such as "add", with its `argument` to this replica's state.
+
+        `tag` identifies the operation uniquely. Returns False if the data type refuses it, and otherwise True.
+        """
         state = getattr(self.payload, do)(self.state, argument, tag)
         if state is None:
             return False
@@ -197,14 +201,15 @@ REPLICAS = {cls.payload.kind: cls for cls in (
 
 @checks_arguments
 def cluster(nodes=3, *, crdt="or-set", server=None, clients=1, latency=LATENCY, disk=DISK, **options):
-    """Replicas of one data type on a local network.
+    """Returns a system of replicas of one conflict-free replicated data type (CRDT).
 
     Args:
-        nodes, clients: how many.
-        crdt: the type, a key of REPLICAS; not needed where `server` is given.
-        server: the class to run, or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
-        options: attributes of the class, such as gossip=(80, 120), ms.
+        nodes, clients: the number of servers and the number of clients.
+        crdt: the name of the data type, such as "g-counter" or "or-set". It is ignored if you pass `server`.
+        server: a replica class to run instead of the ready-made one.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
+        options: attributes of the replica class, such as gossip=(80, 120) to gossip every 80 to 120 ms.
     """
     if not server and crdt not in REPLICAS:
         raise ScheduleError(f"crdt must be one of {', '.join(REPLICAS)}, not {crdt!r}")

@@ -60,7 +60,7 @@ class Tags(OpSequence):
 
 
 class ByTag(operations.Replica):
-    """An editor whose edits name a letter by its tag."""
+    """A replica of a shared text whose edits refer to each letter by a unique tag that never changes."""
 
     payload: Positions | Tags = Tags()
     first_text = "cat"
@@ -71,6 +71,10 @@ class ByTag(operations.Replica):
         super().on_start()
 
     def update(self, do: str, argument: Any, tag: list[Any]) -> bool:
+        """Applies the edit `do` ("insert" or "delete") with its `argument`, and returns whether it succeeded.
+
+        `tag` identifies a delete, whereas an insert gives each of its letters a new tag.
+        """
         if do != "insert":
             return bool(super().update(do, argument, tag))
         position, letters = argument
@@ -89,12 +93,13 @@ class ByPosition(ByTag):
 
 @checks_arguments
 def editors(server: type[ByTag] = ByTag, text: str = "cat", **options: Any) -> System:
-    """Two replicas with the same text, and a client for each.
+    """Returns a system of two replicas of a shared text, with one client each.
 
     Args:
-        server: ByTag or ByPosition.
-        text: what both hold at the start.
-        options: as for crdt.cases.stage. With gossip=(200, 200), they ask for missing edits every 200 ms.
+        server: the class that the replicas run, such as `ByTag` or `ByPosition`.
+        text: the initial text of both replicas.
+        options: further options for `crdt.cluster`. With gossip=(200, 200), replicas request missing edits every 200
+            ms.
     """
     system: System = cases.stage(2, server=server, first_text=text, **options)
     system.imports = "from dslab.protocols.crdt import shared_text"
@@ -110,13 +115,19 @@ def _typed(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
 
 
 def at_once(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
-    """A schedule with edits at n1 and at n2. The link is so slow that none arrives before all are typed."""
+    """Returns a schedule in which n1 makes the edits in `first` while n2 concurrently makes those in `second`.
+
+    An edit is a command such as "insert 1 h" or "delete 0". No edit arrives until all have been typed.
+    """
     latency = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     slow = [at(0, "link", source=one, target=other, latency=latency) for one, other in (("n1", "n2"), ("n2", "n1"))]
     return [*slow, *_typed(first, second)]
 
 
 def offline(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
-    """A schedule with edits at n1 and at n2 during a network partition, which heals when all are typed."""
+    """Returns a schedule in which n1 makes the edits in `first`, and n2 those in `second`, during a partition.
+
+    An edit is a command such as "insert 1 h" or "delete 0". The partition heals once all have been typed.
+    """
     healed = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     return [at(1, "partition", groups=[["n1"], ["n2"]]), *_typed(first, second), at(healed, "heal")]

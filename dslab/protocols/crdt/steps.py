@@ -24,9 +24,10 @@ class Counter:
 
 
 class Set:
-    """The base class for your set. You write add(state, element, tag), remove(state, element), `merge` and `value`.
+    """The base class for your replicated set.
 
-    No two adds have the same tag; it is text, such as "n2.7".
+    You write add(state, element, tag), remove(state, element), merge(state, other) and value(state). Each add gets a
+    unique tag, which is a string such as "n2.7".
     """
 
     def initial(self):
@@ -110,11 +111,9 @@ def _state(name, method, state):
 
 
 def counting(answer, nodes=3, **options):
-    """Returns a system of replicas of your counter.
+    """Returns a system of `nodes` replicas that run `answer`, your subclass of `Counter`.
 
-    Args:
-        answer: a class derived from Counter.
-        nodes, options: as for crdt.cluster.
+    It takes the options of `crdt.cluster`.
     """
 
     class Counting(crdt.Replica):
@@ -128,11 +127,9 @@ def counting(answer, nodes=3, **options):
 
 
 def sets(answer, nodes=3, **options):
-    """Returns a system of replicas of your set.
+    """Returns a system of `nodes` replicas that run `answer`, your subclass of `Set`.
 
-    Args:
-        answer: a class derived from Set.
-        nodes, options: as for crdt.cluster.
+    It takes the options of `crdt.cluster`.
     """
 
     class Holding(crdt.Replica):

@@ -219,12 +219,12 @@ SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMO
 def storms(seeds, payload: type[Payload] = GCounter, nodes=3):
     """Returns random cases in which messages are lost, duplicated or delayed, links fail and replicas restart.
 
-    All faults end after STORM_MS, and every replica is read when QUIET_MS have passed after that.
+    All faults end after 1.5 seconds, and every replica is read 1.5 seconds later.
 
     Args:
-        seeds: one run each; equal seeds give equal runs.
-        payload: the type whose examples the clients ask for, such as ORSet.
-        nodes: how many replicas.
+        seeds: each seed produces one case, and the same seed always produces the same case.
+        payload: the data type whose operations the clients request, such as `ORSet`.
+        nodes: the number of replicas.
     """
     return tuple(_storm(seed, payload, nodes) for seed in seeds)
 

@@ -63,7 +63,13 @@ def _shop(answer: Callable[..., Any]) -> type[protocol.Replica]:
 
 
 def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
-    """Returns a report on `orders` placed at n1 and n2, which share five bicycles and are cut off from each other."""
+    """Returns a report on orders placed at n1 and n2, which share five bicycles and are cut off from each other.
+
+    Args:
+        answer: called as answer(replica, delivered, sold, given). It must return how many bicycles `replica` may still
+            sell.
+        orders: the replica that receives each order, such as ["n1", "n2", "n1"].
+    """
     if not set(orders) <= {"n1", "n2"}:
         return 'Each order must go to "n1" or to "n2".'
     schedule = [at(10 + 30 * step, "request", command=command, to=to) for step, (to, command) in enumerate(_BEFORE)]

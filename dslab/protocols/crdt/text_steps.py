@@ -83,7 +83,10 @@ def random_situation(seed: int) -> tuple[Any, ...]:
 
 
 def editors(answer: Callable[[list[Row]], Any], text: str = "cat") -> System:
-    """Returns a system of two editors that show the text as your function `answer` reads it."""
+    """Returns a system of two editors that start with `text`, and call your function to display their state.
+
+    `answer` gets one row (tag, tag of the letter it follows, letter, hidden) per letter, and must return the text.
+    """
 
     class Read(shared_text.Tags):
         """A text that the answer reads."""

@@ -280,7 +280,7 @@ class RunsAgain(crdt_operations.Replica):
 
 
 class RunsAtOnce(crdt_operations.Replica):
-    """A faulty replica that applies an update at once, instead of after the other replicas' updates that it needs."""
+    """A faulty replica that applies an update on arrival, instead of waiting for the updates that it depends on."""
 
     catalogue = "S20"
 
