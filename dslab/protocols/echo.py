@@ -46,9 +46,9 @@ def cluster(nodes=1, *, server=Server, clients=1):
     """Returns a system of echo servers and their clients.
 
     Args:
-        nodes: number of servers, 1 or more.
-        server: the class to run.
-        clients: number of clients.
+        nodes: the number of servers, which must be at least 1.
+        server: the class that the servers run.
+        clients: the number of clients.
     """
     return System(server, nodes, clients=clients, always=(echoes,), name="echo")
 
@@ -57,8 +57,8 @@ def echoing(answer, nodes=1, *, clients=1):
     """Returns a system of echo servers that call your function to compute each reply.
 
     Args:
-        answer: called as answer(command).
-        nodes, clients: as for cluster.
+        answer: called as answer(command) with a client's command. It must return the result to send back.
+        nodes, clients: the number of servers and the number of clients.
     """
 
     class Echo(Server):

@@ -180,7 +180,10 @@ class Appender(Client):
 
 @checks_arguments
 def one_chunk(clients: int = 1) -> System:
-    """A master, three chunk servers with replicas of one chunk, and clients whose commands are records."""
+    """Returns a GFS system with a master and three chunk servers, which hold the replicas of a single chunk.
+
+    There are `clients` clients, and each command that they get is a record to append to the chunk.
+    """
     code, imports = code_and_imports(__name__, f"one_chunk({clients})")
     return System({MASTER: Master, **dict.fromkeys((PRIMARY, *SECONDARIES), ChunkServer)}, clients=clients,
                   client=Appender, network=Network(LATENCY), name="gfs", code=code, imports=imports)

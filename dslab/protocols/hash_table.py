@@ -116,10 +116,11 @@ def cluster(nodes=1, *, server=Server, clients=1, latency=LATENCY, disk=0, **opt
     """Returns a system in which one server keeps a hash table.
 
     Args:
-        nodes: 1; more are tables that know nothing of each other.
-        clients: how many.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes: the number of servers. If there are several, each keeps its own independent table.
+        clients: the number of clients.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the server class.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,

@@ -58,6 +58,7 @@ class Replica(quorum.Coordinator):
     staging = Staging(labels={"Held": ("has {value.*.1}", "has nothing")}, tints={"Held": "{#value=1?}{value.0.1}"})
 
     def on_start(self):
+        """Discards the requests and operations that were in progress. The stored values are kept."""
         self.requests = {}
         self.forget()
 
@@ -147,6 +148,7 @@ class Customer(Client):
     )
 
     def on_start(self):
+        """Starts the client with no remembered reply and no write in progress."""
         super().on_start()
         self.told = None                                 # [number, key, item added or None, items] of the last answer
         self.putting = None                              # the put that belongs to the open operation
@@ -185,7 +187,11 @@ class Customer(Client):
 @checks_arguments
 def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a store that keeps conflicting values for clients to reconcile. It takes `quorum.cluster`'s options."""
+    """Returns a Dynamo-style store that keeps conflicting values as siblings, which its clients reconcile.
+
+    `nodes` replicas run the class `server`, and `clients` clients run the class `client`. `latency` and `disk` are the
+    ms that a message and a durable write take, and `options` are those of `quorum.cluster`.
+    """
     return quorum.assembled("dynamo", {"server": Replica, "client": Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ALWAYS, eventually=EVENTUALLY,
                             **options)

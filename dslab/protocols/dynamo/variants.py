@@ -69,12 +69,12 @@ MUTANTS = (LastWriterWins, ComparesTuples, ComparesSums, CountsByServer, TakesOn
 
 @small_inputs(small_writes)
 def merging(answer, nodes=3, **options):
-    """A store whose replicas ask a function what to keep.
+    """Returns a Dynamo-style store whose replicas call your function to decide which siblings to keep.
 
     Args:
-        answer: called as answer(siblings, vector, value), siblings a list of [vector, value] and a vector a dict;
-            returns the list that is left when that value comes too.
-        nodes, options: as for dynamo.cluster.
+        answer: called as answer(siblings, vector, value) with the stored [vector, value] pairs and a new value with its
+            version vector, which is a dict. It must return the list of pairs to keep.
+        nodes, options: the number of replicas, and further options for `dynamo.cluster`.
     """
 
     class Merger(dynamo.Replica):
@@ -98,5 +98,5 @@ def merging(answer, nodes=3, **options):
 
 
 def merged(nodes=3, **options):
-    """Returns the store of `merging`, with the ready-made rule in place of yours."""
+    """Returns a Dynamo-style store of `nodes` ready-made replicas. It takes the options of `dynamo.cluster`."""
     return dynamo.cluster(nodes, **options)

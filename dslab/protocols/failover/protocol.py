@@ -166,7 +166,8 @@ def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> Syste
     """Returns a system with the primary n1, the backup n2 and two clients, whose commands are the names of orders.
 
     Args:
-        timeout: the ms of silence after which n2 takes over, or a function that computes them from the latest gaps.
+        timeout: how many ms n2 waits for a heartbeat before it takes over. It may also be a function that gets the list
+            of recent gaps between heartbeats and returns the timeout, all in ms.
     """
     backup, option = (LearningBackup, "choose") if callable(timeout) else (Backup, "timeout")
     given = keywords({"timeout": timeout}, {"timeout": TIMEOUT})

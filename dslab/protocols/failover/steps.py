@@ -51,7 +51,7 @@ RHYTHMS = {
 
 
 def primaries(seed: int | None = None) -> list[Recording]:
-    """The heartbeats of the four primaries. With a seed, each of them runs at another speed."""
+    """Returns heartbeat recordings of four primaries that behave differently. A `seed` varies their speeds."""
     random = Random(f"failover/{seed}")
     speeds = {name: 1 if seed is None else random.uniform(*((0.3, 0.6) if name == "slow" else (1.5, 2.5)))
               for name in RHYTHMS}

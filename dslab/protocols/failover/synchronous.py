@@ -73,7 +73,7 @@ class AcknowledgingBackup(Backup):
 
 
 def cluster() -> System:
-    """The shop of `failover.cluster`, with a primary n1 that waits for its backup n2."""
+    """Returns a shop with two clients, whose primary n1 confirms an order only after the backup n2 acknowledges it."""
     code, imports = code_and_imports(__name__, "cluster()")
     return System(
         {"n1": WaitingPrimary, "n2": AcknowledgingBackup},

@@ -29,13 +29,17 @@ class Echo:
 
 
 class Server(Node):
-    """Passes the first wave on to its other neighbours. The root starts the wave and is its own parent."""
+    """A server that forwards the first wave it receives to its other neighbours, and makes the sender its parent.
+
+    The server named by `root` starts the wave and is its own parent.
+    """
 
     shown_as = ("tree",)
     root = "n0"
     parent: str | None
 
     def on_start(self) -> None:
+        """Clears `parent`. The root instead becomes its own parent and sends the first wave."""
         self.parent = None
         if self.id == self.root:
             self.parent = self.id
@@ -82,10 +86,10 @@ def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | Non
     """Returns a system of servers that flood a graph. If your class handles `Echo`, its root must set `done`.
 
     Args:
-        graph: a networkx graph or a dict, as for `System(topology=...)`.
-        server: the class to run.
-        root: the server that starts the wave; the first one if not given.
-        latency: ms that a message takes.
+        graph: the network, as a networkx graph or a dict that maps each server to its neighbours.
+        server: the class that the servers run.
+        root: the server that starts the wave. By default, it is the first server in the graph.
+        latency: the time in ms that a message takes.
     """
     topology = read_graph(graph)
     root = next(iter(topology)) if root is None else root

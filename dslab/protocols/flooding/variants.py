@@ -6,7 +6,7 @@ from .protocol import Server, Wave
 
 
 class PassesEveryWave(Server):
-    """Passes on every wave, not only the first. In a network with a cycle, the waves never stop."""
+    """A faulty server that forwards every wave, instead of only the first one that it receives."""
 
     def on_wave(self, sender: str, m: Wave) -> None:
         """Passes the wave on to every neighbour except `sender`, even if it is not the first."""

@@ -105,7 +105,11 @@ def _findings(answer: Answer, nodes: int) -> Iterator[Finding]:
 
 
 def search(answer: Answer, nodes: int = 4) -> Finding:
-    """Searches for a lie by one general that makes `answer` violate a property, and returns a `Finding`."""
+    """Searches for a lie by one of `nodes` generals that makes your function violate a property. Returns a `Finding`.
+
+    Each lieutenant calls answer(order, reports) with the commander's order and a dict of the other lieutenants'
+    reports, where None stands for a missing message. It must return the lieutenant's decision.
+    """
     for runs, found in enumerate(_findings(answer, nodes), start=1):
         if found.broken:
             return found._replace(text=with_question(found.text, "Which values has each correct lieutenant counted?"),
@@ -117,8 +121,11 @@ def search(answer: Answer, nodes: int = 4) -> Finding:
 def try_every_lie(answer: Answer | None, sizes: tuple[int, ...] | list[int] = (3, 4)) -> str:
     """Returns a report of how many runs with one faulty general go wrong, for each number of generals in `sizes`.
 
+    Each lieutenant calls answer(order, reports) with the commander's order and a dict of the other lieutenants'
+    reports, and decides on what it returns. If `answer` is None, the report asks you to answer the exercise first.
+
     Raises:
-        DslabError: a number is not from 3 to 6, or the answer raises.
+        DslabError: a size is not between 3 and 6, or your function raises an exception.
     """
     if not all(nodes in range(3, 7) for nodes in sizes):
         raise DslabError("the number of generals must be from 3 to 6")

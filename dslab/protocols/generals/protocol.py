@@ -156,7 +156,7 @@ EVENTUALLY = (all_decide,)
 
 
 def messages_of(n, m):
-    """How many messages OM(m) takes among n generals: (n-1) + (n-1)(n-2) + ... with m+1 terms."""
+    """Returns how many messages the oral-messages algorithm OM(m) sends among `n` generals to tolerate `m` traitors."""
     total, term = 0, 1
     for k in range(1, m + 2):
         term *= n - k
@@ -169,11 +169,11 @@ def cluster(nodes=4, *, server=General, clients=0, latency=LATENCY, **options):
     """Returns a system of Byzantine generals, in which n1 is the commander.
 
     Args:
-        nodes: how many generals.
-        server: the class to run, General or a variant of it.
+        nodes: the number of generals, including the commander.
+        server: the class that the generals run, which is `General` or a variant of it.
         clients: leave this at 0, because the generals have no clients.
-        latency: ms one way, less than ROUND: a number or a pair (lowest, highest).
-        options: attributes of the class: m=1 (the faulty generals to tolerate), order="attack".
+        latency: the one-way delay in ms, or a range (lowest, highest). It must be shorter than a round of 20 ms.
+        options: attributes of the class, such as order="attack", or m=1 to tolerate one faulty general.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), options=options, always=ALWAYS,
                   eventually=EVENTUALLY, name="generals")

@@ -79,12 +79,13 @@ class Server(Node):
 
 @copyable(last="clients", starters=("n1",))
 def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=0, **options):
-    """Servers that elect the highest number.
+    """Returns a system of servers that elect the one with the highest id as their leader.
 
     Args:
-        nodes, clients: how many of each; at least one node.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers (at least one) and the number of clients.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the server class, such as timeout=40, or starters=("n1",), which is the default.
     """
     options = {"starters": ("n1",), **options}

@@ -64,11 +64,13 @@ def _state(noted: str) -> str:
 
 
 def led_by(answer: Callable[..., Any], nodes: int = 16, **options: Any) -> System:
-    """Servers whose lookups ask a function whom to ask next.
+    """Returns a Kademlia network whose servers call your function to choose whom to query next in a lookup.
 
     Args:
-        answer: called as answer(key, servers, k), where servers is {position: state}; returns a list of positions.
-        nodes, options: as for kademlia.cluster.
+        answer: called as answer(key, servers, k), where `servers` maps each known position to "new", "waiting",
+            "answered" or "silent". The lookup seeks the `k` servers closest to `key`. The function must return a list
+            of the positions to query now, all of which must be "new".
+        nodes, options: the number of servers, and further options for `kademlia.cluster`.
     """
 
     class Asker(kademlia.Server):

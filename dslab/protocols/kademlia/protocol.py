@@ -41,7 +41,10 @@ class Server(Tasks):
     # ---- buckets (section 2.2): "length of the shared prefix" -> names, longest unseen first
 
     def seen(self, name):
-        """Records a message from `name` by moving it to the end of its bucket, or pings the oldest in a full one."""
+        """Updates the k-buckets after a message from the server `name`, which moves to the end of its bucket.
+
+        If `name` is new and its bucket is full, this server pings the bucket's least recently seen contact instead.
+        """
         if name == self.id:
             return
         length = str(prefix(self.position, self.position_of(name), self.bits))
@@ -162,17 +165,18 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
     """Returns a Kademlia network of servers n1, n2, and so on.
 
     Args:
-        nodes, clients: how many of each, those included that are absent.
-        absent: names of servers that join later.
-        joined: whether the others begin with filled buckets; otherwise they join through the first at the start.
-        bits: identifiers are below 2**bits, 1 to 160; None for as many as it takes that no two servers meet.
-        positions: identifiers of n1, n2, ... in this order, all different; None for the hashes of the names.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers, including absent ones, and the number of clients.
+        absent: the names of the servers that join later.
+        joined: whether the servers start with filled buckets. If False, they join through the first server.
+        bits: the length of an identifier, from 1 to 160. The default is 16, or 32 for a large network.
+        positions: distinct identifiers for n1, n2, and so on. By default, they are the hashes of the names.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the server class, such as k=20, alpha=1 or refresh=None for no repairs at all.
 
     Raises:
-        NodeError: two servers have one position, or there are more or fewer positions than servers.
+        NodeError: two servers share a position, or the number of positions differs from the number of servers.
     """
     width = bits or (16 if nodes <= JUDGED else 32)
     complaint = f"{nodes} servers need {nodes} different positions from 0 to 2**{width} - 1: use more bits"

@@ -52,7 +52,7 @@ class Startup(Node):
             self.set_timer("refresh", between=(self.refresh / 2, 3 * self.refresh / 2))
 
     def position_of(self, name):
-        """The identifier of a server."""
+        """Returns the identifier of the server `name`, which is its assigned position or else the hash of its name."""
         return self.positions[name] if self.positions else identifier(name, self.bits)
 
     def fill_buckets(self):

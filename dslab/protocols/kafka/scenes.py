@@ -14,7 +14,7 @@ from .protocol import cluster
 def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
     """Returns `Lab` arguments in which six orders go to three partitions while the consumer is paused.
 
-    With `pairs`, a customer places two orders in a row.
+    With `pairs`, a customer places two orders in a row. `settings` are passed to `kafka.cluster`.
     """
     return {
         "system": cluster(**{"partitions": 3, "consumers": 1, **settings}),
@@ -26,7 +26,10 @@ def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
 
 
 def group(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which two slow consumers work through a backlog of orders."""
+    """Returns `Lab` arguments in which two slow consumers work through a backlog of orders.
+
+    `settings` are passed to `kafka.cluster`.
+    """
     return {
         "system": cluster(**{"partitions": 2, "consumers": 2, "gap": 800, **settings}).expecting(shipped_once),
         "schedule": BACKLOG,
@@ -37,7 +40,10 @@ def group(**settings: Any) -> dict[str, Any]:
 
 
 def leader(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which orders keep arriving at one partition, whose leader is b1."""
+    """Returns `Lab` arguments in which orders keep arriving at one partition, whose leader is b1.
+
+    `settings` are passed to `kafka.cluster`.
+    """
     return {
         "system": cluster(**settings),
         "schedule": STEADY_ORDERS,
@@ -48,6 +54,9 @@ def leader(**settings: Any) -> dict[str, Any]:
 
 
 def cut_off_leader(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which the leader b1 is cut off from its followers, but not from an acks=1 producer."""
+    """Returns `Lab` arguments in which the leader b1 is cut off from its followers, but not from an acks=1 producer.
+
+    `settings` are passed to `kafka.cluster`.
+    """
     cut = at(800, "partition", groups=[["b1"]])
     return leader(**{"acks": 1, **settings}) | {"schedule": [*STEADY_ORDERS, cut]}

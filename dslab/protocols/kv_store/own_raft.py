@@ -19,10 +19,10 @@ DEFINITIONS = (ast.Import, ast.ImportFrom, ast.FunctionDef, ast.ClassDef)
 
 
 def read(notebook: str | Path) -> type[Skeleton]:
-    """Returns the class `Restarting` from your saved `notebook`, or else the ready-made Raft, and prints which.
+    """Loads and returns your Raft class `Restarting` from the saved notebook at the path `notebook`.
 
-    It runs the notebook's set-up cells and answers. Of cells that the student has added, it runs only imports,
-    functions and classes.
+    It runs the set-up cells and your answers, but only the imports and definitions in cells that you have added. If
+    loading fails, it prints the reason and returns the ready-made Raft instead.
     """
     try:
         found = _restarting(Path(notebook))

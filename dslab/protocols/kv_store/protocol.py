@@ -39,7 +39,10 @@ class Command(NamedTuple):
 
 
 def parse(command: str) -> Command:
-    """Takes "x", "x=a", "x+=a" or "x:a>b" apart. Any other text asks for the key of that name."""
+    """Parses the text `command` and returns it as a `Command`.
+
+    "x=a" is a put, "x+=a" is an append, and "x:a>b" is a compare-and-set. Any other text is a get of that key.
+    """
     if found := re.fullmatch(r"([^=:+]+):([^>]*)>(.*)", command):
         return Command("cas", found[1], found[3], found[2] or None)
     if found := re.fullmatch(r"([^=:+]+)(\+?)=(.*)", command):
@@ -48,13 +51,14 @@ def parse(command: str) -> Command:
 
 
 class Service(Skeleton):
-    """The base class for a service. It starts with empty `store` and `sessions`, unless `durable` lists them."""
+    """The base class for a key-value service on Raft. `store` and `sessions` start empty unless they are durable."""
 
     shows = (*raft.Server.shows, "sessions", "replies")
     private = (*Skeleton.private, "replies")  # type: ignore[assignment]
     sessions = replies = deduplication_table("replies")
 
     def on_start(self) -> None:
+        """Starts Raft, and empties `store` and `sessions` unless they are listed in `durable`."""
         from_disk = {name: getattr(self, name) for name in self.durable}
         super().on_start()
         self.store: dict[str, Any] = {}
@@ -81,6 +85,7 @@ class ReadyService(Service):
         return self.sessions[entry.client][1]
 
     def execute(self, entry: raft.Entry) -> Any:
+        """Applies `entry` to the store. Returns the value for a get, True or False for a cas, and otherwise "ok"."""
         do, key, value, expected = parse(str(entry.command))
         old = self.store.get(key)
         if do == "get":
@@ -100,9 +105,9 @@ def one_group(nodes: int = 3, *, server: type[Service] = Server, clients: int = 
     """Returns a key-value service whose servers n1, n2, ... replicate one log.
 
     Args:
-        nodes, clients: how many of each.
-        server: a class that inherits from a service and from a Raft.
-        latency: ms one way: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers and the number of clients.
+        server: the class that the servers run, which inherits from both a service class and a Raft class.
+        latency: the one-way delay in ms, or a range (lowest, highest).
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=DISK, always=ALWAYS,
                   name="key-value service")

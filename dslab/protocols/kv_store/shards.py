@@ -38,7 +38,7 @@ class Parcel:
 
 
 def shard_of(command: Any) -> str | None:
-    """The shard of a key, or of the key in a command; None for the two steps of a move."""
+    """Returns the shard of `command`, which is the first letter of its key, or None if the command moves a shard."""
     if isinstance(command, Parcel) or str(command).startswith(("give ", "take ")):
         return None
     return parse(str(command)).key[:1]
@@ -64,6 +64,7 @@ class ShardService(ReadyService):
         return " ".join(sorted(self.shards))
 
     def execute(self, entry: Entry) -> Any:
+        """Executes the command in `entry`, which may also hand over or take in a shard, and returns its result."""
         if isinstance(entry.command, Parcel):
             self.take(entry.command)
             return "ok"
@@ -82,7 +83,7 @@ class ShardServer(ShardService, Restarted):
     """Serves the shards that its group has at this place in the log."""
 
     def run(self, entry: Entry) -> Any:
-        """Runs a committed `entry` and returns its result, or `WRONG_GROUP` if this group lacks its shard."""
+        """Runs a committed `entry` and returns its result, or "wrong group" if this group does not serve its shard."""
         return super().run(entry) if shard_of(entry.command) in (None, *self.shards) else WRONG_GROUP
 
     def give(self, shard: str) -> Parcel:
@@ -162,7 +163,10 @@ def _other(group: str) -> str:
 @copyable()
 def two_groups(nodes: int = 3, *, server: type[ShardService] = ShardServer, clients: int = 3,
                latency: Any = LATENCY) -> System:
-    """Returns a service with the groups a1, a2, ... and b1, b2, ..., each with `nodes` servers and its own log."""
+    """Returns a sharded service with two Raft groups, a1, a2, ... and b1, b2, ..., of `nodes` servers each.
+
+    The servers run the class `server`, there are `clients` clients, and `latency` is the one-way delay in ms.
+    """
     groups = [[f"{group}{i}" for i in range(1, nodes + 1)] for group in "ab"]
     return System(server, topology={name: members for members in groups for name in members}, clients=clients,
                   client=ShardClient, network=Network(latency=latency), disk=DISK, name="two groups")

@@ -12,7 +12,7 @@ from .shards import WRONG_GROUP, Parcel, ShardServer, shard_of
 
 
 class ReadsAlone(Server):
-    """The leader answers a get from its own store, without the log."""
+    """A server that, as leader, answers a get from its own store instead of putting it through the log."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
         """Handles the request `m`. The leader answers a read from its own store, without using the log."""
@@ -31,7 +31,7 @@ class MovesOnlyKeys(ShardServer):
 
 
 class ChecksOnArrival(ShardServer):
-    """The leader looks at its shards when a request arrives, and not when the request is committed."""
+    """A server that, as leader, checks a request's shard when the request arrives instead of when it is committed."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
         """Handles the request `m`, which the leader refuses at once if its group lacks the shard."""

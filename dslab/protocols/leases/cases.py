@@ -36,12 +36,20 @@ def with_drift(rates: Mapping[str, float], second_write: float) -> list[Action]:
 
 def paused(storage: type[Node] = protocol.Storage, *, pause: float = PAUSE, announce: bool = False,
            lease: float = protocol.LEASE) -> Trace:
-    """Returns the trace of a run in which c1 pauses for `pause` ms. With `announce`, new tokens are announced."""
+    """Returns the trace of a run in which c1 checks its lease, and then pauses for `pause` ms before it writes.
+
+    `storage` is the class that the storage server runs, and `lease` is the length of a lease in ms. With `announce`,
+    the lock service tells the storage about each new fencing token.
+    """
     return _run(storage, with_pause(pause), announce, lease)
 
 
 def drifting(storage: type[Node] = protocol.Storage, *, rate: float = 0.7, announce: bool = False) -> Trace:
-    """Returns the trace of a run in which c1's clock runs at `rate`, and c1 writes "c" just before it must stop."""
+    """Returns the trace of a run in which c1's clock runs at `rate` times the true speed.
+
+    c1 writes "c" just before it must stop using its lease. `storage` is the class that the storage server runs. With
+    `announce`, the lock service tells the storage about each new fencing token.
+    """
     schedule = with_drift({"c1": rate}, 2 * protocol.LATENCY + round(LAST_WRITE / rate))
     return _run(storage, schedule, announce, protocol.LEASE)
 

@@ -60,6 +60,6 @@ CASES = OTHER_CLIENT, IDENTITY, WANDERS
 
 
 def slow_follower(delay: float) -> list[dict[str, Any]]:
-    """Return the schedule of `OTHER_CLIENT`, in which a message from n1 to n3 now takes `delay` ms."""
+    """Returns a schedule in which c1 writes at n1, c2 reads at n3, and messages from n1 to n3 take `delay` ms."""
     link, *requests = OTHER_CLIENT.schedule
     return [{**link, "at": 150, "latency": delay}, *requests]

@@ -68,6 +68,7 @@ class Server(Node):
     durable = {"log": []}        # [command, client, number, result] in order; a follower's is a beginning of n1's
 
     def on_start(self):
+        """Rebuilds this replica's values from its log. A follower also starts pulling new writes from the leader."""
         self.applied, self.values = 0, {}
         self.waiting = {}        # client -> number of the write that it waits for here
         self.apply()
@@ -146,9 +147,9 @@ def cluster(nodes=3, *, server=Server, client=Client, clients=2, latency=LATENCY
     """Returns replicas that agree on the order of writes. Commands are "x=1", "x" and the compare-and-set "x:1>2".
 
     Args:
-        nodes, clients: how many of each.
-        server, client: the classes to run.
-        latency: ms one way, a number or a pair (lowest, highest).
+        nodes, clients: the number of servers and the number of clients.
+        server, client: the classes that the servers and the clients run.
+        latency: the one-way delay in ms, or a range (lowest, highest).
         options: attributes of the server class.
     """
     return System(server, nodes, clients=clients, client=client, network=Network(latency=latency), options=options,

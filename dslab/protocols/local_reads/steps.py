@@ -65,11 +65,11 @@ SITUATIONS = (
 
 
 def recorded(writes_at: Mapping[str, Sequence[str]], reads_at: Mapping[str, Sequence[str]], seed: int) -> History:
-    """The history of a run with 16 random operations on x, in which the link from n1 to n3 is slow.
+    """Returns the history of a run with 16 random operations on x, in which the link from n1 to n3 is slow.
 
     Args:
-        writes_at, reads_at: for c1 and c2, the replicas among which the client picks one for each operation.
-        seed: any integer.
+        writes_at, reads_at: dicts that map c1 and c2 to the replicas at which that client may write, or read.
+        seed: determines the random choice of operations and replicas.
     """
     random, schedule, now = Random(f"sessions/{seed}"), list(cases.FAR), 10
     for number in range(1, 17):

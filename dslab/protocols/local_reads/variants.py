@@ -19,7 +19,7 @@ class EverythingInOrder(Server):
 class AnswersCasItself(Server):
     """A faulty server that answers some compare-and-set operations itself, instead of ordering them like writes.
 
-    A compare-and-set that would leave the value as it is changes nothing, so this server asks its own replica.
+    If the expected value equals the new one, it treats the operation as a read and answers from its own replica.
     """
 
     catalogue = "S2"

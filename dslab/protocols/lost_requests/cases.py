@@ -22,7 +22,10 @@ def counter(trace: Trace) -> object:
 
 
 def compare() -> str:
-    """A table of the three runs: what a client that asks once has seen after a second, and the counter."""
+    """Returns a text table that compares three runs: the request is lost, the reply is lost, or the server is slow.
+
+    It shows what a client that never retries has seen after one second, and the counter after one and three seconds.
+    """
     system = protocol.cluster(client=protocol.PatientClient)
     lines = [f"{'':15}client after 1 s   counter after 1 s   counter after 3 s"]
     for name, schedule in SILENCES.items():

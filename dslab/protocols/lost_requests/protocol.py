@@ -48,7 +48,7 @@ def amount(command: object) -> int | None:
 
 
 class Server(Node):
-    """Keeps a counter and runs every request that arrives."""
+    """A server that keeps a counter on disk and executes every request that arrives."""
 
     durable = {"counter": START}
     counter: int
@@ -70,12 +70,13 @@ class Server(Node):
 
 
 class PatientClient(Client):
-    """Sends each request once and waits for the reply, however long that takes."""
+    """A client that sends each request once and waits for the reply, however long that takes."""
 
     durable = {"number": 0}      # otherwise a new request after a restart would look like a retry
     shown_as = ("client", "counter_client")
 
     def on_start(self) -> None:
+        """Starts the client but keeps its request number, so that a new request does not look like a retry."""
         saved = self.number
         super().on_start()
         self.number = saved  # R1
@@ -113,12 +114,12 @@ def not_too_high(world: World) -> Violation | None:
 @copyable()
 def cluster(nodes: int = 1, *, server: type[Node] = Server, client: type[Client] = RetryingClient,
             clients: int = 1) -> System:
-    """A server with a counter at 10, and clients that send commands such as "add 5".
+    """Returns a system with a server whose counter starts at 10, and clients that send commands such as "add 5".
 
     Args:
-        nodes: number of servers; each has its own counter, and a client asks n1 unless a request names another.
-        server, client: the classes to run.
-        clients: number of clients.
+        nodes: the number of servers. Each has its own counter, and a client asks n1 unless a request names another.
+        server, client: the classes that the servers and the clients run.
+        clients: the number of clients.
     """
     return System(server, nodes, clients=clients, client=client, network=Network(latency=LATENCY),
                   always=(not_too_high,), name="counter")

@@ -39,6 +39,7 @@ class Scheduler(Node):
                "{complete?}all tasks complete", "no job")
 
     def on_start(self) -> None:
+        """Starts the coordinator with no job, and with no waiting, running or completed tasks."""
         self.waiting: list[str] = []
         self.running: list[str] = []                     # the oldest first
         self.complete: list[str] = []
@@ -190,13 +191,13 @@ def right_counts(world: World) -> Violation | None:
 @checks_arguments
 def word_count(coordinator: type[Node] = Scheduler, *, worker: type[Worker] = Worker, store: type[Store] = Store,
                workers: int = 3, lines: Sequence[str] = job.TEXT[:3], reduces: int = 2) -> System:
-    """A job that counts words, with one map task for each line. The client c1 starts it by itself.
+    """Returns a MapReduce system that counts words, with one map task per line. The client c1 starts the job.
 
     Args:
-        coordinator, worker, store: the classes to run.
-        workers: how many; they are called w1, w2 and so on.
-        lines: the input.
-        reduces: how many reduce tasks and output files there are.
+        coordinator, worker, store: the classes that the coordinator, the workers and the file store run.
+        workers: the number of workers, which are called w1, w2 and so on.
+        lines: the lines of text whose words are counted.
+        reduces: the number of reduce tasks, each of which writes one output file.
     """
     if isinstance(lines, str) or not lines or min(workers, reduces) < 1:
         raise ScheduleError("a job requires a non-empty list of lines, at least one worker and at least one reduce "

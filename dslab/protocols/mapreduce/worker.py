@@ -29,6 +29,7 @@ class Worker(Node):
     executions: int
 
     def on_start(self) -> None:
+        """Starts with no tasks and no map output, and sets the timer for telling the coordinator that it is idle."""
         self.queue: list[Run] = []                       # the first one is running
         self.outputs: dict[str, list[job.Pair]] = {}
         self._clear()

@@ -125,7 +125,13 @@ def taking_over(answer: Answer, nodes: int = 3, *, clients: int = 1) -> System:
 
 
 def at_work(answer: Answer | None) -> Finding | str:
-    """Runs `TWO_GAPS` with your function, and returns what the servers execute, for `show_finding`."""
+    """Runs your function in a new leader whose log has two gaps, and returns a `Finding` of what the servers execute.
+
+    Args:
+        answer: called as answer(reports, first) with one {slot: (ballot, command)} dict per promise and the first slot
+            that the leader has not executed. It must return the proposals as {slot: command}. If `answer` is None, the
+            result is a sentence that asks you to answer the exercise first.
+    """
     if answer is None:
         return UNANSWERED
     case = TWO_GAPS

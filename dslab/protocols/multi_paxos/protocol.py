@@ -282,12 +282,13 @@ class Server(Node):
 
 @copyable(last="clients")
 def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **options):
-    """A Multi-Paxos cluster on a local network.
+    """Returns a system of servers that replicate a log of commands with Multi-Paxos.
 
     Args:
-        nodes, clients: how many of each; at least one node.
-        server: the class to run, Server or a variant of it.
-        latency, disk: ms one way and ms per durable write: a number or a pair (lowest, highest).
+        nodes, clients: the number of servers (at least one) and the number of clients.
+        server: the class that the servers run, which is `Server` or a variant of it.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
         options: attributes of the server class, such as election_timeout=(150, 300).
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,

@@ -109,7 +109,13 @@ class Server(Node):
 
 @copyable()
 def cluster(nodes: int = 3, *, server: type[Server] = Server, latency: Any = 10, **options: Any) -> System:
-    """Servers that compete for locks. The options are attributes of `Server`: starts, orders, turns and work."""
+    """Returns a system of `nodes` servers that run the class `server` and compete for locks.
+
+    Args:
+        latency: the one-way delay in ms, or a range (lowest, highest).
+        options: `starts` lists when each server first asks (in ms), and `orders` lists its locks, such as ("AB", "BA").
+            `turns` is how often each server enters the critical section, and `work` is how many ms it stays there.
+    """
     orders = options.get("orders", server.orders)
     if isinstance(orders, str) or not orders or not all(isinstance(order, str) and order.isalpha() for order in orders):
         raise NodeError("`orders` must list each server's locks as letters, such as (\"AB\", \"BA\"), not "

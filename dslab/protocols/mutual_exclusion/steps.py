@@ -43,7 +43,12 @@ DEFER = [
 
 
 def deferring(answer: Callable[[str, Stamp, Stamp], bool]) -> System:
-    """Three servers that each want the lock twice, and ask a student's function whether to defer a reply."""
+    """Returns a system of three servers that each want the lock twice, and call your function on every request.
+
+    Args:
+        answer: called as answer(state, mine, theirs), where `state` is "released", "wanted" or "held" and each request
+            is a pair (timestamp, server). It must return True to defer the reply, or False to reply at once.
+    """
 
     class Deferring(Server):
         def should_defer(self, state: str, mine: Stamp, theirs: Stamp) -> bool:

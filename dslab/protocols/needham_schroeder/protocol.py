@@ -35,7 +35,7 @@ class Confirm:
 
 
 class Party(Handshake):
-    """Accepts a partner who returns the nonce that was encrypted for that partner."""
+    """A party in the Needham-Schroeder public-key protocol, which accepts a partner who returns its encrypted nonce."""
 
     def on_call(self, partner: str) -> None:
         self.partner = partner

@@ -118,6 +118,7 @@ class IntervalClient(Node):
         return self.clock_at_start + super().now
 
     def on_start(self) -> None:
+        """Clears the displayed interval, and sets the timer that refreshes it."""
         self.display: list[int] | None = None
         self.set_timer("display", after=DISPLAY)
 
@@ -149,12 +150,16 @@ def pair(client: type[Node], call: str, always: Any = (), **options: Any) -> Sys
 
 @checks_arguments
 def estimating(queries: int = 1) -> System:
-    """Returns a system in which an `Estimator` sends `queries` queries to a time server."""
+    """Returns a system in which a client sends `queries` queries to a time server to estimate its clock offset."""
     return pair(Estimator, f"estimating({queries})", queries=queries)
 
 
 def bounding(client: type[Node], **options: Any) -> System:
-    """Returns a system with your `client` and a time server. You may set `drift`, `clock_at_start` and `work_ms`."""
+    """Returns a system with a time server and a client that runs your class `client`.
+
+    The option `drift` bounds the error of the client's clock rate (0.05 means 5%), `clock_at_start` is that clock's
+    first reading, and `work_ms` is the longest time that a query waits at the server.
+    """
     if not 0 <= options.get("drift", DRIFT) < 1:
         raise ScheduleError("drift must be at least 0 and less than 1; 0.05 allows a clock to be 5% fast or slow")
     system = pair(client, f"bounding({client.__name__}{keywords(options)})", (holds_true_time,), **options)

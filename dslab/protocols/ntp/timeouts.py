@@ -47,5 +47,5 @@ def waits_one_second(world: World) -> Violation | None:
 
 
 def waiting() -> System:
-    """Returns a system with a `Waiter` and a time server."""
+    """Returns a system with a time server and a client that measures a one-second timeout on its wall clock."""
     return pair(Waiter, "timeouts.waiting()", (waits_one_second,))
