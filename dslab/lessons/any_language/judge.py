@@ -28,17 +28,19 @@ Finding = tuple[str, str, float]                           # what has happened, 
 
 
 def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: int = 20) -> str:
-    """Tries a program in some runs, up to the first that goes wrong.
+    """Checks a student's program by running each trial until one fails.
 
-    Without virtual time it leaves out the long runs, and never says "right". Without POSIX it tries nothing.
+    If this machine lacks virtual time, long trials are skipped and the verdict is only provisional. On Windows outside
+    WSL, the program is not checked.
 
     Args:
         name: the exercise's id.
-        program: what `%%program` or `folder` has made.
+        program: the program built by `%%program` or `folder`.
+        trials: the `Trial` objects that describe the runs to try.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: a run goes wrong; or the answer is not there, while grading.
+        CheckFailed: a run goes wrong. During grading, a missing answer fails too.
     """
     if os.name != "posix" and not is_grading():
         return folded(f"{name}: not checked, because {NEEDS_WSL}.")

@@ -26,6 +26,6 @@ def starter(language: str, name: str = "echo") -> None:
 
     Args:
         language: "python", "go", "javascript", "java" or "rust".
-        name: of the program, such as "gossip".
+        name: the name of the new program, such as "gossip".
     """
     print(starter_cell(language, name), end="")

@@ -14,11 +14,11 @@ from dslab.widgets.predict import Prediction
 
 
 def show_policies(scene: Any, *policies: Callable[..., Any], predict: Prediction | None = None) -> Chart:
-    """Runs one or two policies on the same requests, and shows their queues and times.
+    """Returns a chart that compares the queues and response times of load-balancing policies on the same requests.
 
     Args:
         scene: one of `dslab.balancing.scenes`, such as `OLD_REPORTS`.
-        policies: the functions for the panels A and B.
+        policies: one or two functions that choose a server for each request, such as `least_loaded`.
         predict: a question that must be answered first.
     """
     if not hasattr(scene, "sliders") or len(policies) not in (1, 2) or not all(map(callable, policies)):

@@ -37,19 +37,19 @@ _unread: dict[tuple[str, bool, bool, Case], Failure | None] = {}
 
 
 def judge_balancer(name: str, configuration: str, fault: str, server: str, *, minutes: int = 20) -> None:
-    """Checks an HAProxy configuration with real servers and clients, and prints that it is right or not answered yet.
+    """Checks an HAProxy configuration with real servers and clients while one server is faulty, and shows the verdict.
 
-    If the stand-in does not know a line, it prints "not checked here".
+    Without HAProxy, a stand-in is used. If that does not know a line, the verdict is "not checked here".
 
     Args:
         name: the exercise's id.
-        configuration: the student's text.
+        configuration: the text of the student's configuration.
         fault: "crash", "pause", "drain" or "slow".
-        server: the one that has the fault.
+        server: the faulty server: "s1", "s2" or "s3".
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: the balancer refuses the text or does not cope; or there is no answer, while grading.
+        CheckFailed: the balancer rejects the text or mishandles the fault. During grading, a missing answer fails too.
         MachineError: the machine is too busy to tell.
         DslabError: there is no such fault or server.
     """

@@ -40,17 +40,17 @@ class _BadCallError(Exception):
 
 def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial], *, right: str = "",
                  minutes: int = 10) -> str:
-    """Checks that a system does well with a function in each trial.
+    """Checks that a simulated system performs well enough when it uses the student's function as its policy.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
-        trials: tried in this order, up to the first that fails.
-        right: what a student reads about a right answer.
+        trials: the `Trial` objects that describe the runs and their goals. They are tried in order until one fails.
+        right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
         CheckFailed: a run is not good enough, or a call gives no result that the system can use.

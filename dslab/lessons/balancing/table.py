@@ -46,13 +46,13 @@ def measure_rules(rules: Sequence[str] = THREE_RULES, *, rate: float = 90, slow_
 
 def compare_rules(rules: Sequence[str] = THREE_RULES, *, rate: float = 90, slow_ms: float = 50,
                   seconds: float = 4) -> None:
-    """Runs a balancer and three servers for each rule, side by side, and shows how long the same clients waited.
+    """Runs a balancer and three servers for each balancing rule, and shows a table of the clients' waiting times.
 
     Args:
-        rules: what follows `balance` in a configuration. After a comma come options for every server.
-        rate: clients a second.
-        slow_ms: what s3 needs for a request. The others need 10 ms.
-        seconds: how long clients come. Emptying the queues takes some more.
+        rules: the values of HAProxy's `balance` setting to compare. Options for all servers may follow a comma.
+        rate: the number of new clients per second.
+        slow_ms: how long server s3 takes per request, in ms. The other two take 10 ms.
+        seconds: how long new clients keep arriving. The run continues until the queues are empty.
     """
     say_which_balancer()
     rows = measure_rules(rules, rate=rate, slow_ms=slow_ms, seconds=seconds)

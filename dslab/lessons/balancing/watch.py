@@ -21,17 +21,17 @@ from .served import answers, moments
 
 def try_out(configuration: str, *, crash: str = "", pause: str = "", drain: str = "", slow: str = "",
             seconds: float = 4, predict: Prediction | None = None) -> None:
-    """Sends 90 clients a second through a load balancer to three servers, and shows them live in a chart.
+    """Sends 90 clients a second through a load balancer to the servers s1, s2 and s3, and shows a live chart.
 
-    A client that has no good reply after two seconds asks again, once.
+    A client retries once if it has not received a successful reply within two seconds.
 
     Args:
-        configuration: for HAProxy. Where that is not installed, a stand-in reads it.
+        configuration: the text of an HAProxy configuration. If HAProxy is not installed, a stand-in reads it.
         crash: the server that is killed after one second.
-        pause: the server that does nothing any more after one second.
-        drain: the server that asks for no more requests after one second, on its page /health.
+        pause: the server that freezes after one second.
+        drain: the server whose /health page starts asking the balancer to stop sending requests after one second.
         slow: the server that needs five times as long as the others.
-        seconds: how long clients come.
+        seconds: how long new clients keep arriving.
         predict: a question to answer before the run is shown.
     """
     named = {"crash": crash, "pause": pause, "drain": drain, "slow": slow}

@@ -16,11 +16,11 @@ NOBODY = "nobody"
 
 def show_cut(pair: Callable[[Cut | None], Compared], *, cut_off: str = NOBODY,
              predict: Prediction | None = None) -> Chart:
-    """Shows what the clients of two stores get, with the same requests and the same partition.
+    """Returns a chart that compares the replies of two stores to the same requests during the same partition.
 
     Args:
-        pair: `shop.comparison.two_stores()` or `shop.comparison.two_shops(decide)`.
-        cut_off: the server that is cut off at first: "n1", "n2", "n3" or "nobody".
+        pair: the stores to compare, from `shop.comparison.two_stores()` or `shop.comparison.two_shops(decide)`.
+        cut_off: the server that is cut off initially: "n1", "n2", "n3" or "nobody".
         predict: a question that must be answered before the run can be played.
     """
     if not callable(pair):

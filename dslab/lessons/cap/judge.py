@@ -28,20 +28,20 @@ class Decisions(Exercise, Protocol):
 
 def judge_decisions(name: str, answer: Any, exercise: Decisions, *, seeds: Iterable[int] = (),
                     minutes: int = 10) -> str:
-    """Checks a function by what the clients get from servers that use it.
+    """Checks a function by running servers that use it, and judging the replies that their clients receive.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
-        exercise: its calls, its cases and its judge.
-        seeds: one more run, a random one, for each.
+        exercise: an object that supplies the direct calls to try, the cases to run and the judge of each run.
+        seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a call or a run goes wrong; or the function is not there, while grading.
+        CheckFailed: a call or a run goes wrong. During grading, a missing answer fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function: keep the cell's original `def` line.")

@@ -22,7 +22,7 @@ LARGEST = 2**53  # a lab can't show a larger number exactly
 
 def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[[int, int], int],
                   chats: Iterable[Trace], *, minutes: int = 10) -> str:
-    """Gives timestamps to the events of some chats with a student's two functions.
+    """Checks that a student's two clock rules produce timestamps that respect the happened-before relation.
 
     Args:
         name: the exercise's id.
@@ -32,10 +32,11 @@ def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or a function raises or does not return; or is not there, while grading.
+        CheckFailed: a result is wrong, or a function raises or does not return. During grading, a missing answer fails
+            too.
     """
     with held_back() as printed:
         try:

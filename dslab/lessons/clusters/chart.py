@@ -63,7 +63,7 @@ class LiveChart(LiveLab):
         self._show(self._view.play(data, keeps_up=bool(self.verbs)), live)
 
     def wait(self, words: str) -> None:
-        """Shows the picture before a run, with these words."""
+        """Shows the chart without a run, with `words` as its caption."""
         self._show(self._view.replay(self._view.recording(note=words)), is_growing=False, is_new=True)
 
     def save(self, path: str | Path) -> None:
@@ -72,7 +72,7 @@ class LiveChart(LiveLab):
 
 
 def show_recording(recording: str | Path | Trace) -> LiveChart:
-    """Plays a run of a ZooKeeper or Kafka lab again: the file that `lab.save` has written, or `lab.trace`.
+    """Returns a chart that replays a ZooKeeper or Kafka lab from `lab.trace` or from a file written by `lab.save`.
 
     Raises:
         TraceError: there is no such file, or it holds something else.

@@ -68,7 +68,7 @@ class ClusterLab(Generic[R]):
         return (self._running or self._ended or self.stage).trace()
 
     def save(self, path: str | Path) -> None:
-        """Writes what has happened to a file, which `show_recording` opens."""
+        """Writes the run so far to the file `path`, which `show_recording` opens."""
         save_trace(self.trace, path)
 
 

@@ -25,14 +25,14 @@ _TWINS = {  # by the package of the model; imported late, because each needs its
 
 
 def repeat_for_real(lab: Lab) -> None:
-    """Repeat the branch that a lab shows on real ZooKeeper or Kafka servers, and show both outcomes and the real run.
+    """Repeats a lab's current branch on real ZooKeeper or Kafka servers, and shows both outcomes and the real run.
 
     The actions keep their order and hit the servers with the same roles, which are shown under the model's names. If
     an action can't be carried over, or the real program is missing, it says so and starts nothing. It does nothing
     while a notebook is built or graded.
 
     Raises:
-        DslabError: `lab` is not a Lab of one of the two models.
+        DslabError: `lab` is not a Lab of the simulated ZooKeeper or Kafka.
     """
     in_notebook = notebook_shell() is not None
     if is_grading() or (in_notebook and request_of_person() is None):

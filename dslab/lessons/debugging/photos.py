@@ -103,13 +103,13 @@ def replies_follow_work(world: World) -> str | None:
 
 
 def cluster(dispatcher: type[Node] = Dispatcher, nodes: int = 2, clients: int = 2) -> System:
-    """Returns the dispatcher, the worker and their clients."""
+    """Returns a system with a `dispatcher` of the given class, a worker and `clients` clients. `nodes` is ignored."""
     return System({"dispatcher": dispatcher, "worker": Worker}, clients=clients, name="Photos",
                   always=[one_photo, replies_follow_work])
 
 
 def upload(ms: float, client: str, photo: str) -> dict[str, Any]:
-    """Returns the action in which a client sends a photo."""
+    """Returns the schedule action in which `client` sends `photo` to the dispatcher at time `ms`."""
     return at(ms, "request", client=client, command=photo, to="dispatcher")
 
 

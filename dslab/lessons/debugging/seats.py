@@ -102,17 +102,17 @@ def _blocks(earlier: dict[str, Any], request: dict[str, Any]) -> bool:
 
 
 def cluster(office: type[Node] = Office, nodes: int = 2, clients: int = 4) -> System:
-    """Returns the office, the bank and their clients."""
+    """Returns a system with an `office` of the given class, a bank and `clients` clients. `nodes` is ignored."""
     return System({"office": office, "bank": Bank}, clients=clients, name="Seats", always=[one_ticket, right_replies])
 
 
 def book(ms: float, client: str, seat: str) -> dict[str, Any]:
-    """Returns the action in which a client asks for a seat."""
+    """Returns the schedule action in which `client` asks the office for `seat` at time `ms`."""
     return at(ms, "request", client=client, command=seat, to="office")
 
 
 def slow_bank(ms: float, latency: float) -> dict[str, Any]:
-    """Returns the action that delays the bank's next message to the office."""
+    """Returns the schedule action that makes the bank's next message to the office after `ms` take `latency` ms."""
     return at(ms, "delay_next", source="bank", target="office", latency=latency)
 
 

@@ -21,16 +21,16 @@ POINTS = 18       # of a curve, at most
 
 def show_detector(heartbeats: Recording | Sequence[Recording], rule: Rule | Callable[[list[int]], float] = FIXED, *,
                   predict: Prediction | None = None) -> Chart:
-    """Shows when n2 suspects n1, and how often it is wrong.
+    """Returns a chart of when n2's failure detector suspects n1, and how often it is wrong.
 
     Args:
-        heartbeats: a recording, or several with different names to choose from.
-        rule: a `Rule`, or a function from the gaps so far to a timeout in ms. A rule with a dial gets a slider, and
-            a curve of its settings on the whole recording.
+        heartbeats: a recording of n1's heartbeats, or several with different names to choose from.
+        rule: a `Rule`, or a function that takes the gaps between heartbeats so far and returns a timeout in ms. An
+            adjustable rule gets a slider, and a curve that compares its settings.
         predict: a question that must be answered first.
 
     Raises:
-        DslabError: an input is not what it must be.
+        DslabError: an argument is invalid.
     """
     recordings, checked = _by_name(heartbeats), _checked(rule)
     first = next(iter(recordings))

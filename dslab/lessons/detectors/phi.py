@@ -60,19 +60,19 @@ def _random(seed: int) -> Situation:
 
 
 def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> str:
-    """Checks answer(gaps, threshold), the ms of silence after which phi reaches the threshold.
+    """Checks a function that computes after how many ms of silence a phi accrual detector reaches its threshold.
 
     Args:
         name: the exercise's id.
-        answer: the student's function.
-        seeds: one more call, a random one, for each.
+        answer: the student's `answer(gaps, threshold)`, where `gaps` lists the ms between past heartbeats.
+        seeds: the seeds of further, random calls.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises; or it is not there, while grading.
+        CheckFailed: a result is wrong, or the function raises. During grading, a missing answer fails too.
     """
     situations = [
         _situation("The gaps alternate between 80 ms and 120 ms, and the threshold is 2.", [80, 120] * 5, 2),

@@ -26,20 +26,21 @@ QUESTIONS = (
 
 def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: ModuleType, *,
                    seeds: Iterable[int | None] = (None,), minutes: int = 15) -> str:
-    """Asks a student's function for a timeout after each heartbeat of some recordings.
+    """Checks the timeout that a student's failure detector chooses after each heartbeat of several recordings.
 
     Args:
         name: the exercise's id.
-        answer: called with the gaps so far, oldest first; returns ms.
-        steps: makes the recordings and judges each timeout, as `failover.steps` does.
-        seeds: for other recordings than those that the statement describes.
+        answer: a function that takes the gaps between heartbeats so far, oldest first, and returns a timeout in ms.
+        steps: a module that creates the recordings and judges each timeout, such as `failover.steps`.
+        seeds: the seeds of the recordings. None stands for those that the exercise describes.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a timeout is wrong, or the function raises or does not return; or is not there, while grading.
+        CheckFailed: a timeout is wrong, or the function raises or does not return. During grading, a missing answer
+            fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function. Define it with `def`, as in the original cell.")

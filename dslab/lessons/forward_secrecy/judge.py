@@ -19,17 +19,17 @@ from .settings import SettingsError, Survey, survey
 @pointing
 def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: bool = False,
                        offers: Sequence[str] = (), minutes: int = 10) -> None:
-    """Checks the shop's settings with real handshakes, and prints that they are right or not answered yet.
+    """Checks the shop's TLS settings with real handshakes, and shows the verdict.
 
     Args:
         name: the exercise's id.
         configure: the student's function. It runs in the shop's process and changes an `ssl.SSLContext`.
-        one_by_one: each cipher suite without forward secrecy is offered by a client of its own.
-        offers: more clients, each with a list of cipher suites as for `set_ciphers`. None may get a weak one.
+        one_by_one: True tests each cipher suite that lacks forward secrecy with a separate client.
+        offers: one `set_ciphers` string for each further client. The shop must not agree on a weak suite with any.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: the wrong customers get in, or the shop does not start; or there is no answer, while grading.
+        CheckFailed: the wrong customers get in, or the shop does not start. During grading, a missing answer fails too.
     """
     try:
         found = survey(configure, one_by_one, offers)

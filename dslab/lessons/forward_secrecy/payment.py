@@ -24,7 +24,10 @@ _DEEDS = {"charged": "charges 10", "remembered": "knows order 7"}
 
 
 def show_payment(*, drops: bool = True, predict: Prediction | None = None) -> Chart:
-    """Shows a real payment in a chart, in which you can replay its bytes or drop its reply."""
+    """Returns a chart of a card payment over a real TLS connection, whose bytes you can replay as an attacker.
+
+    With `drops`, the shop's reply is initially dropped. `predict` is a question to answer before the run is shown.
+    """
     return Chart(_conversation, partial(draw_sequence, low=bool(predict)), [
         Choice("copies", "Replay", THE_PAYMENT, COPIES), Switch("drops", "Drop the reply", drops),
         Switch("remembers", "Check orders")], predict=predict)

@@ -50,7 +50,10 @@ class Survey(NamedTuple):
 
 
 def try_out(configure: Callable[..., Any]) -> None:
-    """Starts the shop with these settings. Prints who gets in, and what the stolen key opens afterwards."""
+    """Starts the shop with the TLS settings that `configure(context)` applies to its `ssl.SSLContext`.
+
+    It prints which customers can connect, and which recorded payments the shop's stolen key decrypts.
+    """
     try:
         found = survey(configure)
     except (NotImplementedError, SettingsError) as error:

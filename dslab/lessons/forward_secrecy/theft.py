@@ -57,7 +57,7 @@ class Recording:
 
 
 def record_payment(connection: str) -> Recording:
-    """Lets Ann pay over "TLS 1.2 with RSA", "TLS 1.2 with ECDHE" or "TLS 1.3", and records it."""
+    """Returns a recording of Ann's payment over `connection`: "TLS 1.2 with RSA", "TLS 1.2 with ECDHE" or "TLS 1.3"."""
     context = customer(connection)
     with connected(own_shop()) as line:
         if not pay(line, context):
@@ -66,12 +66,16 @@ def record_payment(connection: str) -> Recording:
 
 
 def steal_key() -> Identity:
-    """The private key of the course's shop, which was made for this run."""
+    """Returns the shop's private key and certificate, as a thief would obtain them. They exist only for this lesson."""
     return certificates()[1]
 
 
 def pay_and_steal(server: ssl.SSLContext, connection: str) -> str:
-    """Gives these settings the shop's certificate, lets Ann pay there, and says what the stolen key then opens."""
+    """Records a payment, and returns a sentence that says whether the shop accepted it and its stolen key decrypts it.
+
+    `server` holds the shop's TLS settings, and the shop's certificate is loaded into it. `connection` is what the
+    customer offers: "TLS 1.2 with RSA", "TLS 1.2 with ECDHE" or "TLS 1.3".
+    """
     context = customer(connection)
     certificates()[1].load_into(server)
     with connected(Shop(server)) as line:
@@ -83,7 +87,7 @@ def pay_and_steal(server: ssl.SSLContext, connection: str) -> str:
 
 
 def show_recording() -> Chart:
-    """A chart of a recorded payment, and of what the shop's key opens a day later."""
+    """Returns a chart of a recorded TLS payment, and of what an attacker can decrypt after stealing the shop's key."""
     return Chart(_conversation, draw_sequence,
                  [Choice("connection", "Connection", RSA, CUSTOMERS), Switch("stolen", "Steal the key")])
 

@@ -27,7 +27,10 @@ def answer_as_the_shop(*, key_is_stolen: bool) -> str:
 
 
 def steal_the_files(*, secrets_are_logged: bool) -> str:
-    """Returns what an attacker reads after recording Ann's payment and stealing her browser's log folder."""
+    """Returns what an attacker reads after recording Ann's payment and stealing her browser's log folder.
+
+    If `secrets_are_logged` is True, the browser writes the connection's TLS secrets to that folder.
+    """
     browser = customer(ECDHE)
     with TemporaryDirectory(prefix="dslab-") as folder:
         if secrets_are_logged:

@@ -21,7 +21,11 @@ from dslab.widgets.predict import Prediction
 
 def show_attack(party: type[Node], *, callers: Sequence[str] = ("Alice",), answerers: Sequence[str] = ("Bob",),
                 may_call: Sequence[str] = NAMES, predict: Prediction | None = None) -> Chart:
-    """Shows a shortest attack on a handshake, or an honest run if there is none. See `find_attack` for the bounds."""
+    """Returns a chart of a shortest attack on the `Handshake` subclass `party`, or of an honest run if there is none.
+
+    `callers` start one handshake each with a partner from `may_call`, and `answerers` answer one each. `predict` is a
+    question to answer before the run is shown.
+    """
     def run() -> Conversation:
         with held_back():
             return conversation_of(find_attack(party, callers=callers, answerers=answerers, may_call=may_call))

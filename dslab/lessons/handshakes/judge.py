@@ -20,14 +20,14 @@ def judge_handshake(name: str, answer: Any, *, names: Sequence[str] = NAMES, cal
     Args:
         name, minutes: the exercise's id and its expected time.
         answer: a class that inherits from `Handshake`.
-        names: two honest parties and the attacker. One small search also gives them each other's roles.
-        callers, answerers: the bounds of the largest search, as in `find_attack`.
+        names: the names of two honest parties and the attacker. One small search also swaps their roles.
+        callers, answerers: the parties that start a handshake, and those that answer one, in the largest search.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the answer raises; or it is not there, while grading.
+        CheckFailed: a run goes wrong, or the answer raises. During grading, a missing answer fails too.
     """
     try:
         with held_back():

@@ -132,13 +132,13 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
 
     Args:
         name: the exercise's id.
-        answer: called as answer(operation, remaining); True if the operation may come next; remaining, a list, holds
-            it too; both as `plain` makes them.
-        seeds: of the histories.
+        answer: `answer(operation, remaining)` returns whether `operation`, one of the list `remaining`, may come next.
+            Each operation is a dict with "client", "do", "value", "invoked" and "completed".
+        seeds: the seeds of the random histories to test.
         minutes: expected time for the exercise.
 
     Returns:
-        One line that says what was tried; or that the exercise is not answered yet.
+        A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
         CheckFailed: a history gets a wrong verdict.
@@ -154,9 +154,9 @@ def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes
 
     Args:
         name: the exercise's id.
-        answer: called as answer(operation, before, after) once the operation, placed next, has led to no order; True
-            if no other operation need be tried in its place.
-        seeds, minutes: as for judge_order.
+        answer: `answer(operation, before, after)` is called when placing `operation` next has led to a dead end, with
+            the register's states before and after it. It returns True if no alternative needs to be tried.
+        seeds, minutes: the seeds of the random histories to test, and the expected time for the exercise.
     """
     def wrong(history: list[Operation]) -> bool:
         return (search(history, possible_next, answer).order is not None) != _is_right(history)

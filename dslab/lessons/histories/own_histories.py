@@ -17,7 +17,7 @@ _LINE = re.compile(r"(\w+) (write|read)s (\w+) ?= ?(\d+|None)(?: from (\d+) to (
 
 
 def history_from(text: str) -> list[Operation]:
-    """Reads one operation from each line, such as "c1 writes x=1 from 0 to 5" or "c2 reads x=None from 3 to 4".
+    """Returns the operations in `text`, one per line, such as "c1 writes x=1 from 0 to 5" or "c2 reads x=None".
 
     A write that has no reply ends with "to ?". A line without times begins when all earlier replies have arrived.
 
@@ -50,7 +50,7 @@ def _operation(line: str, free: int) -> Operation:
 
 
 def print_guarantees(history: Sequence[Operation]) -> None:
-    """Prints which of GUARANTEES allow a history."""
+    """Prints whether each of six consistency models, from linearizability to monotonic reads, allows `history`."""
     for name in GUARANTEES:
         verdict = check_history(history, "register", name).verdict
         print(f"{name.replace('pram', 'PRAM'):18}{_ALLOWS.get(verdict, 'is undecided')}")
@@ -58,11 +58,13 @@ def print_guarantees(history: Sequence[Operation]) -> None:
 
 def print_search(history: Sequence[Operation], rule: Rule = possible_next,
                  shortcut: Shortcut = lambda *_: False) -> None:
-    """Prints what a checker with these two rules says about a history of one key, and whether that is correct.
+    """Searches for a linearization of `history` with your rules, and prints the result and whether it is correct.
 
     Args:
-        history: the operations.
-        rule, shortcut: as for `own_checker.search`.
+        history: a list of operations on one key.
+        rule: `rule(operation, remaining)` returns whether `operation` may come next.
+        shortcut: `shortcut(operation, before, after)` gets the register's states before and after an operation, and
+            returns True if no other operation needs to be tried in its place.
 
     Raises:
         DslabError: the history has several keys.

@@ -22,16 +22,16 @@ def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]]
 
     Args:
         name: the exercise's id.
-        answers: {label: answer}, each as judge_answer takes it; None where there is none yet.
-        series: {label: (seed, difficulty)} of the puzzles.
-        proofs: whether a bare True or False is too little.
+        answers: maps each puzzle's label to your answer, or to None if you have not answered it yet.
+        series: maps each label to the pair (seed, difficulty) that generates its puzzle.
+        proofs: True demands a proof for each answer, so that a bare True or False is not enough.
         minutes: expected time for the exercise.
 
     Returns:
-        One line; or that the exercise is not answered yet.
+        A line that says that the answers are right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: an answer is missing or wrong, or has no proof; says why for each such puzzle.
+        CheckFailed: an answer is missing or wrong, or has no proof. The message explains each mistake.
     """
     subject = f"puzzle{'s' * (len(series) != 1)} {listed(list(series))}"
     if answers is None or (isinstance(answers, Mapping) and all(answers.get(label) is None for label in series)):

@@ -155,10 +155,10 @@ def _linearizable(operations: Sequence[Operation]) -> bool:
 
 
 def puzzle(seed: int, difficulty: int = 2) -> Puzzle:
-    """Makes a puzzle.
+    """Returns a `Puzzle`, which is a random history that you must classify as linearizable or not.
 
     Args:
-        seed: which one; equal arguments give equal puzzles.
+        seed: any integer; equal arguments give equal puzzles.
         difficulty: 1 (six operations of two clients, little overlap) to 5 (eight operations of four clients, much
             overlap, two writes without an answer).
 

@@ -29,7 +29,10 @@ def title_of(steps: Callable[..., None], choices: dict[str, Any]) -> str:
 
 
 def show_on_brokers(steps: Callable[..., None], *, predict: Prediction | None = None, **choices: Any) -> None:
-    """Runs `steps(lab, **choices)` in a new `KafkaLab`, or plays the recording with that name and these choices."""
+    """Runs `steps(lab, **choices)` in a new `KafkaLab` with three real brokers, and shows its chart.
+
+    Without real brokers, it plays a recording of these steps if there is one. `predict` is a question to answer first.
+    """
     count, why = brokers_here()
     if count == 3:
         with KafkaLab(predict=predict) as lab:

@@ -37,19 +37,19 @@ _SLIPS = SLIPS | {
 @pointing
 def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                 minutes: int = 20) -> None:
-    """Checks a reader that counts orders into a database, and prints that it is right or not answered yet.
+    """Checks a Kafka consumer that counts orders in a database, and shows the verdict.
 
     Args:
         name: the exercise's id.
         function: the student's `function(consumer, db)`. It runs in a process of its own.
-        trials: some of "plain", "lost", "twice" and "again"; without any, all.
-        then: rounds with which each trial goes on. In `([(0, "ann", "tea")], [2, 1])`, Ann orders tea in partition 0.
-            The function crashes after two steps, then after one, and then runs to its end.
-        seed: chooses some crashes of "again".
+        trials: the scenarios to run, from "plain", "lost", "twice" and "again". By default, all of them run.
+        then: further rounds for each trial. In `([(0, "ann", "tea")], [2, 1])`, Ann orders tea in partition 0. The
+            function crashes after two steps, then after one, and then runs to its end.
+        seed: chooses some of the crashes in the trial "again".
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: the counts are not what they should be; or there is no answer, while grading.
+        CheckFailed: the counts are not what they should be. During grading, a missing answer fails too.
         MachineError: Kafka does not work on this machine now.
         DslabError: there is no such trial.
     """
@@ -59,9 +59,10 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
 @pointing
 def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                  minutes: int = 25) -> None:
-    """Checks a `function(kafka)` that counts words, like `judge_count`, in "plain", "crash", "broker" or "both".
+    """Checks the student's `function(kafka)`, which counts words, and shows the verdict for the exercise `name`.
 
-    The input of a round in `then` is a list of lines, and `seed` chooses a crash of "both".
+    `trials` selects scenarios from "plain", "crash", "broker" and "both", and `seed` chooses a crash in "both". `then`
+    adds rounds, each a pair of input lines and crash points. `minutes` is the exercise's expected time.
     """
     _judge(name, function, words, trials, then, seed, minutes)
 

@@ -56,15 +56,16 @@ def _with_awkward_values(day: list[Event]) -> list[Event]:
 
 @pointing
 def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> None:
-    """Checks the keys that a function gives to a day's events, and prints that it is right or not answered yet.
+    """Checks the Kafka keys that `key_of(event)` returns for a day of shop events, and shows the verdict.
 
     Args:
-        name: the exercise's id.
-        rules: "order" and "customer" keep such events together, and "spread" keeps keys small; without any, all.
-            One key for all events fails each of them.
+        name, minutes: the exercise's id and its expected time.
+        rules: what to check, by default everything. "order" and "customer" require one key for all events of an order
+            or a customer, and "spread" limits how many events share a key. A constant key always fails.
+        seed: chooses the events.
 
     Raises:
-        CheckFailed: a rule is broken; or there is no answer, while grading.
+        CheckFailed: a rule is broken. During grading, a missing answer fails too.
         DslabError: there is no such rule.
     """
     for unknown in [one for one in rules if one not in RULES]:

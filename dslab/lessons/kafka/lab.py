@@ -29,14 +29,14 @@ _FROM = {"crash": ("", "paused"), "pause": ("",), "resume": ("paused",), "restar
 
 
 class KafkaLab(ClusterLab[Stage]):
-    """Three brokers without a topic, for a `with` statement. A chart shows them live.
+    """Runs three Kafka brokers, initially without topics, inside a `with` block, and shows them in a live chart.
 
     Args:
         chart: False leaves the chart out.
-        predict: a question to answer first; the chart waits at the moment of `ask`.
+        predict: a question that must be answered before the chart plays beyond your call of `ask`.
 
     Attributes:
-        trace: what has happened, also after the end.
+        trace: the recorded run, which remains available after the block ends.
     """
 
     def __init__(self, *, chart: bool = True, predict: Prediction | None = None) -> None:
@@ -67,13 +67,13 @@ class KafkaLab(ClusterLab[Stage]):
                      settings: Mapping[str, Any] | None = None, *, copies: int | None = None) -> None:
         """Creates a topic whose partition 0 is led by b1, partition 1 by b2, and so on.
 
-        `copies` is another name for `replication_factor`.
+        Each partition has `replication_factor` replicas (`copies` is an alias). `settings` holds Kafka's topic options.
         """
         self.stage.create_topic(topic, partitions, replication_factor if copies is None else copies, settings)
         self.stage.let_followers_join()
 
     def add_partition(self, topic: str) -> None:
-        """Gives a topic one more partition, and tells the producers, which would notice it only after minutes."""
+        """Adds a partition to `topic`, and informs the producers, which would otherwise take minutes to notice."""
         from confluent_kafka import Producer
 
         stage = self.stage
@@ -91,7 +91,7 @@ class KafkaLab(ClusterLab[Stage]):
                 producer.list_topics(topic, PATIENCE)
 
     def print_topic(self, topic: str) -> None:
-        """Prints which messages were acknowledged, and what has become of them. It waits for an election first."""
+        """Waits for leader elections, then prints which messages of `topic` were acknowledged, stored and lost."""
         self.stage.wait_for_leaders()
         for one in self.stage.topic(topic):
             lost = [value or "" for *_, value in one.lost]
@@ -107,8 +107,8 @@ class KafkaLab(ClusterLab[Stage]):
     def settings(self, name: str) -> dict[str, Any]:
         """Returns the settings that connect a confluent-kafka `Producer` or `Consumer` to this lab as `name`.
 
-        The chart shows the client under this name. The lab closes it at its crash, or at the end.
-        With the name of a crashed client, it starts that one again.
+        The chart shows the client under this name. The lab closes the client when you crash it or the lab ends. Reusing
+        the name of a crashed client restarts that client.
         """
         from .client import Client
 
@@ -128,9 +128,10 @@ class KafkaLab(ClusterLab[Stage]):
         return Producer({**(settings or {}), **self.settings(name)})
 
     def consumer(self, name: str, topic: str, settings: Mapping[str, Any] | None = None) -> LabConsumer:
-        """A consumer that has joined its group. Its `commit` waits, and its `poll` returns None only when all is read.
+        """Returns a consumer of `topic` called `name` that has joined its group.
 
-        Unless `settings` say otherwise, its group is "shop", begins at the oldest message, and has no auto-commit.
+        Unless the confluent-kafka `settings` say otherwise, its group is "shop", it starts at the oldest message, and
+        auto-commit is off. Its `commit` waits for the broker, and its `poll` returns None only at the end.
         """
         self.stage.topic(topic)
         return LabConsumer(self.stage, topic, {**(settings or {}), **self.settings(name)}, self._consumers,
@@ -161,7 +162,7 @@ class KafkaLab(ClusterLab[Stage]):
     # ---- faults
 
     def crash(self, name: str) -> None:
-        """Kills a broker's process. A client is cut off from the brokers without a goodbye, and is then closed."""
+        """Kills the broker `name`, or disconnects and closes the client `name` without telling the brokers."""
         if name not in self._running_clients():
             self._fault("crash", name)
             return
@@ -179,7 +180,7 @@ class KafkaLab(ClusterLab[Stage]):
 
     @contextmanager
     def hold_up(self, client: str) -> Iterator[None]:
-        """Holds this client's next batch of messages until the `with` block ends, and breaks its connection."""
+        """Delays the next batch that `client` sends until the `with` block ends, and breaks its connection."""
         if client not in (running := self._running_clients()):
             raise LabError(f"the lab cannot hold up {client!r}; choose from its clients: "
                            f"{', '.join(running) or 'none'}")
@@ -192,7 +193,7 @@ class KafkaLab(ClusterLab[Stage]):
         self.stage.wait_for("the late request", lambda: one.late is None or not one.runs)
 
     def pause(self, broker: str) -> None:
-        """Stops a broker's process until `resume`."""
+        """Freezes the process of `broker` until you call `resume`."""
         self._fault("pause", broker)
         self.stage.let_pauses_begin()
 
@@ -201,13 +202,16 @@ class KafkaLab(ClusterLab[Stage]):
         self._fault("resume", broker)
 
     def restart(self, broker: str) -> None:
-        """Starts a crashed broker again, with what is on its disk. An election that is due comes first."""
+        """Restarts a crashed broker with the data on its disk, after waiting for any pending leader election."""
         if self.stage.brokers and self.stage.brokers.has_majority:
             self.stage.wait_for_leaders()
         self._fault("restart", broker)
 
     def partition(self, groups: Sequence[Sequence[str]]) -> None:
-        """Splits the network, as in `[["b1", "p1"]]`. Other brokers are one more group, and other clients reach all."""
+        """Splits the network into `groups` of brokers and clients, such as `[["b1", "p1"]]`.
+
+        Unlisted brokers form one more group, and unlisted clients can reach every broker.
+        """
         if len(self.stage.members) < 3:
             raise LabError("a network partition requires three real brokers; the note at the top explains how to get "
                            "them")

@@ -28,7 +28,7 @@ class LabConsumer:
         return getattr(self._real, name)
 
     def poll(self, timeout: float | None = None) -> Any:
-        """Returns the next message, or None once every message has been read."""
+        """Returns the next message, or None once every message has been read. `timeout` is ignored."""
         self._rebalance()
         waiting = self._stage.waiting("the next message")
         while (message := self._real.poll(0.05)) is None:
@@ -42,7 +42,7 @@ class LabConsumer:
         return self._real.commit(*arguments, **{"asynchronous": False, **more})
 
     def close(self) -> None:
-        """Leaves its group."""
+        """Closes the consumer, which leaves its consumer group."""
         self._runs = lambda: False
         self._real.close()
 

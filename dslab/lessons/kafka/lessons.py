@@ -22,7 +22,10 @@ CUSTOMERS = ["ann", "ida", "lea"]  # librdkafka gives each of them another one o
 
 
 def send(producer: Producer, *orders: int, timeout: float | None = None) -> None:
-    """Sends these numbers to the topic "orders", without a key, and waits until they are acknowledged."""
+    """Sends each order number to the topic "orders" without a key, and waits for the acknowledgements.
+
+    With a `timeout`, it waits at most that many seconds, and missing acknowledgements are not an error.
+    """
     for order in orders:
         producer.produce("orders", value=str(order))
     if producer.flush(PATIENCE if timeout is None else timeout) and timeout is None:
@@ -30,7 +33,7 @@ def send(producer: Producer, *orders: int, timeout: float | None = None) -> None
 
 
 def ship_all(lab: KafkaLab, consumer: Consumer | LabConsumer) -> None:
-    """Ships each order that is left, and then commits its offset. It returns when the group has no lag."""
+    """Ships each order that `consumer` reads and then commits its offset, until no order is left in `lab`."""
     waiting = lab.stage.waiting("the next order")
     while any(max(one.saved.values(), default=0) < one.end_for(True) for one in lab.stage.partitions):
         if (message := consumer.poll(0.1)) is not None:
@@ -101,7 +104,7 @@ def crash_the_leader(lab: KafkaLab, acks: int | str) -> None:
 
 
 def show_keys(key_of: Callable[[Event], str]) -> None:
-    """Sends the events of a few orders with a student's keys into three partitions."""
+    """Sends the events of six orders to three partitions with the keys from `key_of(event)`, and shows the chart."""
     keyed = [(event, call_answer(key_of, (event,))) for event in events(orders=6)]
     for _, key in keyed:
         if isinstance(key, Raised) and isinstance(key.error, NotImplementedError):

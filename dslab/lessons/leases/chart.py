@@ -15,11 +15,11 @@ from dslab.widgets.predict import Prediction
 
 def show_leases(case: Callable[..., Trace], storage: type[Node] | None = None, *,
                 predict: Prediction | None = None) -> Chart:
-    """Shows a writer that pauses while it holds a lease. The end of the pause can be dragged.
+    """Returns a chart of a writer that pauses while it holds a lease. You can drag the end of the pause.
 
     Args:
-        case: `leases.cases.paused`.
-        storage: a class that checks tokens, which a switch turns on and off.
+        case: the function that simulates the scenario and returns its trace, normally `leases.cases.paused`.
+        storage: a storage class that checks fencing tokens. A switch in the chart turns the check on and off.
         predict: a question to answer first.
     """
     pause = Slider("pause", "Pause", 10_000, 500, 13_000, step=250, unit="ms")
@@ -28,11 +28,11 @@ def show_leases(case: Callable[..., Trace], storage: type[Node] | None = None, *
 
 
 def show_drift(case: Callable[..., Trace], storage: type[Node]) -> Chart:
-    """Shows a writer whose clock is slow or fast, first with a storage that accepts everything.
+    """Returns a chart of a lease holder whose clock runs slow or fast. Initially, the storage accepts every write.
 
     Args:
-        case: `leases.cases.drifting`.
-        storage: a class that checks tokens, which a switch turns on and off.
+        case: the function that simulates the scenario and returns its trace, normally `leases.cases.drifting`.
+        storage: a storage class that checks fencing tokens. A switch in the chart turns the check on and off.
     """
     run = _runner(case, storage)
     return Chart(lambda speed, **values: run(rate=speed / 100, **values), draw_leases,

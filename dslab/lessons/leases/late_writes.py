@@ -53,8 +53,8 @@ def count_broken(runs: Iterator[Trace]) -> tuple[int, int, int]:
 def every_order(storage: type[Node]) -> str:
     """Returns a table of the lost and late writes that the explorer finds without fencing and with `storage`.
 
-    c1 and c2 write once each. The storage or the lock service may crash and restart once. Any message may
-    be late or never arrive. To keep it quick, none is copied, and the timer that repeats an announcement is left out.
+    c1 and c2 write once each. The storage or the lock service may crash and restart once. Any message may be late or
+    never arrive. To keep the search quick, messages are not duplicated and announcements are not repeated.
     """
 
     def rows() -> Iterator[Row]:
@@ -66,7 +66,10 @@ def every_order(storage: type[Node]) -> str:
 
 
 def drifting_clocks(storage: type[Node]) -> str:
-    """A table of timed runs without a pause. The clocks of c1 and the lock service are exact, 30% slow or 30% fast."""
+    """Returns a table of how many runs have lost or late writes, without fencing and with the class `storage`.
+
+    No node pauses, but the clocks of c1 and the lock service are each exact, 30% slow or 30% fast.
+    """
 
     def rows() -> Iterator[Row]:
         yield "", "clocks", "runs", "lost write", "late write"

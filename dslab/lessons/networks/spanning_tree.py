@@ -32,17 +32,17 @@ class Fault(NamedTuple):
 
 def judge_tree(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Any]], *,
                latency: Any = 10, minutes: int = 20) -> str:
-    """Runs a student's class on several networks, whose first server is the root.
+    """Checks that a student's servers build a spanning tree in several networks, with the first server as the root.
 
     Args:
         name, minutes: the exercise's id and its expected time.
         answer: the student's class.
-        cluster: called as cluster(graph, server=answer, latency=latency).
-        cases: (story, graph, schedule), tried in this order.
+        cluster: `cluster(graph, server=answer, latency=latency)` returns the system to run.
+        cases: tuples (story, graph, schedule), which are tried in order.
         latency: ms that a message takes, or a pair (lowest, highest).
 
     Raises:
-        CheckFailed: a run goes wrong; or the answer is not there, while grading.
+        CheckFailed: a run goes wrong. During grading, a missing answer fails too.
     """
     if not (isinstance(answer, type) and issubclass(answer, Node)):
         raise wrong_answer(name, "the answer must be a server class. Does your cell still begin with its original "

@@ -20,16 +20,18 @@ Machines = Mapping[str, Sequence[str]]
 
 def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Machines]], *,
                 minutes: int = 20) -> str:
-    """Calls answer(graph, machines) for several networks. Any smallest set of machines is right; None if there is none.
+    """Checks a function that finds a smallest set of machines whose failure disconnects the remaining servers.
 
     Args:
         name, minutes: the exercise's id and its expected time.
-        answer: the student's function; it gets a networkx graph whose nodes are the names of the servers.
-        cluster: called as cluster(graph, root=server); the servers that its wave reaches get a `parent`.
-        cases: (story, graph, {machine: its servers}), tried in this order.
+        answer: the student's `answer(graph, machines)`, which takes a networkx graph of servers and a dict that maps
+            each machine to its servers. It returns any smallest such set, or None if there is none.
+        cluster: `cluster(graph, root=server)` returns a system in which each server reachable from `root` gets a
+            `parent`.
+        cases: tuples (story, graph, machines), which are tried in order.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises; or it is not there, while grading.
+        CheckFailed: a result is wrong, or the function raises. During grading, a missing answer fails too.
     """
     import networkx
 

@@ -16,7 +16,10 @@ from .figure import Measured, draw_crashes, percent
 
 
 def show_long_chain(*, predict: Prediction | None = None) -> Chart:
-    """Shows a service that needs all of its servers, each of which is up 99% of the time."""
+    """Returns a chart of the availability of a service that needs all its servers, each up 99% of the time.
+
+    `predict` is a question to answer before the result is shown.
+    """
 
     def measure(servers: int) -> Measured:
         return Measured(run((servers, [0.99] * servers)), _needs(servers, servers), room=11)
@@ -25,7 +28,7 @@ def show_long_chain(*, predict: Prediction | None = None) -> Chart:
 
 
 def show_group() -> Chart:
-    """Shows a service that needs some of its servers, each of which is up 90% of the time."""
+    """Returns a chart of the availability of a service that needs k of its n servers, each up 90% of the time."""
 
     def measure(servers: int, needed: int, shared: bool) -> Measured:
         needed = min(needed, servers)
@@ -37,7 +40,10 @@ def show_group() -> Chart:
 
 
 def show_design(design: Any, availability: Callable[[Any], float]) -> Chart:
-    """Shows what a student's function says about each part of a design, beside what random crashes give."""
+    """Returns a chart that compares your `availability(part)` with simulated crashes for each part of `design`.
+
+    A design is a server's availability, such as 0.9, or a pair (k, parts) that works if at least k of its parts do.
+    """
 
     def computed(part: Any) -> str:
         result = guarded(availability)(checked(part))

@@ -38,7 +38,7 @@ def show_access(*answers: Function) -> Chart:
     """Shows a chart in which the shop fetches Ann's photos and then tries to delete one.
 
     Args:
-        answers: a student's `ask_for_access` and `fetch_photos`; without them, the shop uses ready ones.
+        answers: your `ask_for_access` and `fetch_photos`. Without them, the shop uses ready-made functions.
     """
     def run(scope: bool) -> Conversation:
         with _shop(first_shop, answers) as shop:
@@ -50,7 +50,10 @@ def show_access(*answers: Function) -> Chart:
 
 
 def show_proof(*, predict: Prediction | None = None) -> Chart:
-    """Shows a chart in which Mallory presents the shop with a token that Ann gave to a quiz."""
+    """Shows a chart in which Mallory presents the shop with a token that Ann gave to a quiz.
+
+    `predict` is a question to answer before the outcome is shown.
+    """
     def run(proof: str = "access token") -> Conversation:
         stage = Stage()
         shown = conversation(stage, token_as_proof(stage, proof), "Only Ann gets in")
@@ -61,7 +64,10 @@ def show_proof(*, predict: Prediction | None = None) -> Chart:
 
 
 def show_stolen_code(*, predict: Prediction | None = None) -> Chart:
-    """Shows a chart in which Mallory intercepts Ann's code while the shop has every defence except PKCE."""
+    """Shows a chart in which Mallory intercepts Ann's code while the shop has every defence except PKCE.
+
+    `predict` is a question to answer before the outcome is shown.
+    """
     _say_who_visits()
     return Chart(lambda: replace(_played("stolen code", ["PKCE"]), asks_at=CODE_IS_CAUGHT),
                  partial(draw_sequence, low=bool(predict)), predict=predict)

@@ -41,7 +41,7 @@ def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *,
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: a visitor did not get the right page; or there is no answer, while grading.
+        CheckFailed: a visitor did not get the right page. During grading, a missing answer fails too.
     """
     _judge(name, first_shop, [ask_for_access, fetch_photos], lambda trial: fetches_photos(trial, seed), minutes)
 
@@ -49,18 +49,18 @@ def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *,
 @pointing
 def judge_login(name: str, login: Function, callback: Function, logout: Function, trial: str, *,
                 refused: Sequence[tuple[str, str]] = (), minutes: int = 25) -> None:
-    """Checks one defence of a shop, with a real browser if one can be driven.
+    """Checks a shop's OAuth login in one scenario, using a real browser if possible, and shows the verdict.
 
     Args:
         name: the exercise's id.
         login, callback, logout: the student's functions. They run in a process of their own.
         trial: "login and logout", "stolen code", "forged callback", "mixed-up servers" or "near misses".
-        refused: more callbacks to refuse, each as a parameter and its wrong value. `("state", "{}!")` puts a mark
-            after the right state.
+        refused: further callbacks that the shop must reject, each a pair of a parameter and a wrong value. `{}` stands
+            for the correct value, so `("state", "{}!")` appends "!" to the state.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: an honest login fails or an attack works; or there is no answer, while grading.
+        CheckFailed: an honest login fails or an attack works. During grading, a missing answer fails too.
         DslabError: there is no such trial.
     """
     if trial not in TRIALS:

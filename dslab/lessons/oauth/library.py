@@ -14,10 +14,10 @@ from .stage import CALLBACK, LOGIN, SHOP, Stage
 
 
 class LocalSites(Stage):
-    """Runs login.test and photos.test in this process. They are not on a network, so `connect` your client first.
+    """Runs the sites login.test and photos.test in this process. To reach them, pass your session to `connect`.
 
     Attributes:
-        secret: the shop's secret at login.test.
+        secret: the shop's client secret at login.test.
     """
 
     def __init__(self) -> None:
@@ -25,7 +25,7 @@ class LocalSites(Stage):
         self.secret = self.secrets[LOGIN]
 
     def connect(self, session: requests.Session) -> requests.Session:
-        """Sends all requests of the shop's session to these sites, and none to the network."""
+        """Routes all requests of `session` to these sites instead of the network, and returns the session."""
         def send(request: Request) -> Reply:
             during_a_visit = OUTGOING.get(None)
             return during_a_visit(request) if during_a_visit else self.web.deliver(SHOP, request)
@@ -33,7 +33,7 @@ class LocalSites(Stage):
         return connected(send, session)
 
     def host(self, app: Flask, provider: Any) -> None:
-        """Runs an application as prints.test, and connects the provider that it has registered with Authlib."""
+        """Serves the Flask `app` as prints.test, and routes the requests of its Authlib `provider` to these sites."""
         session = provider.client_cls
         provider.client_cls = lambda **settings: self.connect(session(**settings))
         self.web.sites[SHOP] = app
@@ -42,7 +42,7 @@ class LocalSites(Stage):
         """Opens `address` in a new browser, logs in as `user` (with the right password by default) and allows access.
 
         Returns:
-            The address of the callback, which is not opened; None if the server does not get that far.
+            The callback address, which the browser has not opened yet, or None if the login did not get that far.
         """
         browser = self.web.visitor(user)
         browser.open(address, stop_at=CALLBACK)

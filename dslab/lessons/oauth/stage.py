@@ -76,7 +76,7 @@ class Stage:
 
     @cached_property
     def ann(self) -> Visitor:
-        """The user whom Mallory attacks."""
+        """The browser of Ann, the user whom Mallory attacks."""
         return self._browser.visitor(self.web, "Ann") if self._browser else self.web.visitor("Ann")
 
     def registration(self, host: str = LOGIN) -> dict[str, Any]:

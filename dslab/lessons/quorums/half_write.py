@@ -14,17 +14,20 @@ SLOW = 200              # ms that a message of the coordinator takes: long enoug
 
 
 def kill_in_a_write(system: System, *, seed: int = 1) -> Trace:
-    """Writes x=1, then kills the first server as soon as it has stored x=2 itself; others read; it comes back.
+    """Runs a store as real processes and kills the first server in the middle of a write.
+
+    After x=1 is written, that server is killed as soon as it alone has stored x=2. Clients then read x, and it
+    restarts.
 
     Args:
-        system: at least three servers and three clients; commands are "x=1" and "x".
-        seed: of the nodes' random numbers.
+        system: a store with at least three servers and three clients, which accepts commands such as "x=1" and "x".
+        seed: the seed of the nodes' random numbers.
 
     Returns:
-        The trace, in which every request is answered, that for x=2 too.
+        The trace, in which every request is answered, including the write of x=2.
 
     Raises:
-        LiveError, NodeError: see `start`; or the kill came too late, again and again.
+        LiveError, NodeError: the processes cannot run, a node fails, or the kill came too late in every attempt.
     """
     first, *others = system.servers
     for _ in range(ATTEMPTS):

@@ -14,15 +14,16 @@ RIGHT = "Your function finds the fastest pair that meets the limits, or reports 
 
 
 def table(delays: str, n: int = 3, trials: int = 20_000) -> Table:
-    """Measures every pair of quorums.
+    """Measures the staleness and latency of every combination of read quorum R and write quorum W.
 
     Args:
-        delays: a name in `pbs.TRACES`.
-        n: replicas.
-        trials: writes for each pair.
+        delays: the name of a latency distribution in `pbs.TRACES`, such as "LNKD-DISK".
+        n: the number of replicas.
+        trials: the number of writes simulated per combination.
 
     Returns:
-        {(R, W): (stale reads in 1,000; ms)}. The time adds the 99.9th percentiles of the reads and of the writes.
+        A dict that maps (R, W) to two numbers: how many of 1,000 reads are stale 100 ms after a write, and the sum of
+        the 99.9th percentile read and write latencies in ms.
     """
     found = {}
     for r, w in product(range(1, n + 1), repeat=2):

@@ -72,7 +72,7 @@ def hasty_run() -> Trace:
 
 
 def reads(trace: Trace) -> list[tuple[str, History, int]]:
-    """For each finished read: its client, the history before it, and its value.
+    """Returns a tuple (client, earlier operations, value read) for each completed read in `trace`.
 
     A write counts as confirmed only if its reply came before the next operation began. Reads must not overlap
     each other or the beginning of a write.

@@ -54,7 +54,9 @@ def is_range(value: Any) -> bool:
 
 
 def downtimes(site: Site, timeouts: Sequence[float], kills: int = KILLS) -> list[float]:
-    """Simulated ms without a leader, one for each kill. A wait is cut off at three times the site's limit.
+    """Simulates `kills` leader crashes at `site`, and returns the time without a leader after each, in ms.
+
+    `timeouts` is the range of election timeouts in ms, such as (150, 300). Times are capped at `3 * site.limit`.
 
     Raises:
         ValueError: `timeouts` is not a range.
@@ -86,8 +88,8 @@ def situations(sites: Sequence[tuple[str, float, float, float]] = SITES, *, slac
     """Returns the situations in which `judge_calls` tests the three goals for election timeouts at each site.
 
     Args:
-        sites: each has the fields of a `Site`.
-        slack: multiplies the limit, so that chance does not fail an answer at a site that students can't try.
+        sites: one tuple (story, lowest latency, highest latency, heartbeat interval) per site, with times in ms.
+        slack: a factor on the permitted downtime, so that bad luck does not fail an answer at a hidden site.
     """
     places = [Site(*one) for one in sites]
     return [*(one for site in places for one in _long_enough(site)), *(_soon(site, slack) for site in places)]

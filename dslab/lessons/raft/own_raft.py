@@ -42,12 +42,13 @@ def ready_commit(server: Any) -> int:
 
 
 def cluster(vote: Callable[..., bool], commit: Callable[..., int], nodes: int = 5) -> System:
-    """A Raft cluster whose servers call both functions.
+    """Returns a Raft cluster whose servers use your functions for voting and committing.
 
     Args:
-        vote: as for `raft.variants.voting`.
-        commit: as for `raft.variants.committing`.
-        nodes: how many servers.
+        vote: `vote(server, candidate, request)` updates the server's term, vote and election timer, and returns whether
+            the vote is granted.
+        commit: `commit(server)` returns the leader's new commit index.
+        nodes: the number of servers.
     """
     parts = raft.variants.voting(vote).classes["n1"], raft.variants.committing(commit).classes["n1"]
     return raft.cluster(nodes, server=type("OwnRaft", parts, {"__doc__": "A Raft server with two rules from outside."}))
@@ -69,16 +70,17 @@ class Killed:
 
 
 def kill_the_leader(system: System, kills: int = 1) -> Killed:
-    """Starts a process for each server, writes x=1, and reads x after each kill. No server is restarted.
+    """Runs Raft as real processes, writes x=1, and reads x after each kill of a leader. No server is restarted.
 
-    On a machine that can't start the processes, the simulator takes the same steps.
+    On a machine that can't start the processes, the simulator takes the same steps. The result contains the `story` of
+    the run and its `trace`.
 
     Args:
         system: a Raft cluster with a client.
         kills: how many leaders are killed, one after another. It stops early if the client gets no answer.
 
     Raises:
-        DslabError: `kills` is not a whole number from 0 up. NodeError: a rule has raised an exception.
+        DslabError: `kills` is not a whole number from 0 up. NodeError: one of your functions has raised an exception.
     """
     from dslab import live
 

@@ -30,7 +30,7 @@ def grant_vote(server: Any, candidate: str, request: RequestVote) -> bool:
 
 
 def new_commit_index(server: Any) -> int:
-    """The highest index that a leader may commit."""
+    """Returns the highest log index that the leader `server` may commit."""
     return int(max(server.commit_index, steps.Committed.committable(server)))
 
 
@@ -57,10 +57,10 @@ STEPS = {
 
 
 def check_so_far(own: type) -> None:
-    """Tries the methods that are written, with ready ones in the place of the stubs, and says what comes next.
+    """Tests the methods that you have written so far, using ready-made ones for the rest, and prints the next step.
 
     Args:
-        own: the student's Electing, Replicating, Committing or Restarting.
+        own: your class `Electing`, `Replicating`, `Committing` or `Restarting`.
 
     Raises:
         CheckFailed: a run breaks a property, as in the exercise's check.

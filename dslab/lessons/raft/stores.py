@@ -69,7 +69,10 @@ def no_reply(history: Sequence[Request]) -> list[str]:
 
 @title("Linearizable")
 def linearizable_keys(world: World) -> str | None:
-    """The results that clients get for their keys are linearizable."""
+    """The results that clients get for their keys are linearizable.
+
+    This safety property takes the system's state, `world`, and returns None or a sentence describing the violation.
+    """
     for kind, client, _, result in world.recorded:
         if kind == "complete" and wrong_result(world.history):
             return f"{client} received {result!r}, which no ordering of the requests can explain"
@@ -187,7 +190,7 @@ class Trial:
             return running.trace().history
 
     def kill_each(self, server: Any) -> str:
-        """Tries a service as real processes, and says in a few lines what came of it."""
+        """Runs the class `server` as real processes, kills and restarts each in turn, and returns a short report."""
         from dslab.live import LiveError
 
         try:

@@ -18,11 +18,12 @@ PROTECTIONS = ("none", "retry budget", "load shedding", "both")
 
 
 def show_storm(case: Callable[..., Run], *, fault: int = 2_000, predict: Prediction | None = None) -> Chart:
-    """Shows what clients send and get while a disk is slow, and afterwards.
+    """Returns a chart of the clients' requests and replies while a disk is slow, and after it recovers.
 
     Args:
-        case: such as `retries.cases.slow_disk`. If it takes `tries`, the run with one try is drawn too.
-        fault: for how many ms the disk is slow at first.
+        case: the function that simulates the scenario, such as `retries.cases.slow_disk`. If it has an argument
+            `tries`, a run without retries is drawn for comparison.
+        fault: the initial setting for how long the disk is slow, in ms.
         predict: a question to answer first; only the fault can then be changed.
     """
     takes = _parameters(case, "fault", "show_storm(retries.cases.slow_disk)")
@@ -42,7 +43,10 @@ def show_storm(case: Callable[..., Run], *, fault: int = 2_000, predict: Predict
 
 
 def show_layers(case: Callable[..., Trace]) -> Chart:
-    """Shows how the retries of services multiply; `case` is `retries.layers.one_click`."""
+    """Returns a chart of how retries multiply along a chain of services.
+
+    `case` is the function that simulates the scenario and returns its trace, normally `retries.layers.one_click`.
+    """
     _parameters(case, "only_top", "show_layers(retries.layers.one_click)")
     return Chart(case, draw_layers, [Slider("tries", "Tries", 3, 1, 4), Switch("only_top", "Only the website retries")])
 

@@ -39,20 +39,20 @@ class Exercise(Protocol):
 
 
 def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
-    """Checks a function in the runs of an exercise, up to the first one that goes wrong.
+    """Checks a retry policy by simulating clients that use it, and stops at the first run that fails.
 
     Args:
         name: the exercise's id.
-        answer: gets the number of failed tries, and returns ms to wait, or None to give up.
-        exercise: its `judge` returns the lines about a wrong run, and none if all are right.
-        seeds: more runs, with other users, for each.
+        answer: a function that takes the number of failed tries, and returns the ms to wait, or None to give up.
+        exercise: an object whose `judge` runs the scenarios and returns lines that explain a failure, if there is one.
+        seeds: the seeds of further runs with different users.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or a call of the function does; or it is not there, while grading.
+        CheckFailed: a run goes wrong, or a call of the function does. During grading, a missing answer fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "

@@ -26,10 +26,10 @@ def run_grpc(interface: str, server: type, client: Callable[[Any], object]) -> N
     Args:
         interface: the text of the file shop.proto, with one service. Code can import its messages from `shop_pb2`.
         server: a class with a method for each procedure. It handles one call at a time.
-        client: a function that gets the stub.
+        client: a function that takes the stub and makes the calls. Whatever it prints is shown.
 
     Raises:
-        DslabError: the definition can't be compiled, the client fails, or one of the two does not end.
+        DslabError: the definition can't be compiled, the client fails, or the client or the server does not finish.
     """
     if reason := extras.provide("grpc"):
         print(f"{MISSING} {reason}.")

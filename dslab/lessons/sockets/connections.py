@@ -28,7 +28,7 @@ class StreamError(DslabError):
 
 
 def listen(port: int) -> socket.socket:
-    """A server socket on this computer, at `port`. If that is taken, it uses a free port, and a note says which."""
+    """Returns a socket that listens on `port` of this computer. If the port is taken, a note names the one it uses."""
     if type(port) is not int or not 0 <= port <= 65_535:
         raise StreamError(f"a port must be a whole number from 0 to 65535, such as 1234, not {port!r}")
     try:
@@ -130,7 +130,7 @@ def talk_to(serve: Callable[[socket.socket], object], pieces: Sequence[bytes]) -
 
     Args:
         serve: called with the server's end of the connection.
-        pieces: what the client sends before it closes the connection. Each piece arrives by itself.
+        pieces: the byte strings that the client sends before it closes the connection. Each arrives separately.
     """
     pieces = checked_pieces(pieces, READ)
     with _connection() as (client, server), _ServerEnd(server, client, pieces) as end, held_back() as printed:

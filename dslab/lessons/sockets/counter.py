@@ -10,7 +10,10 @@ _ADD = re.compile(rb"(\S+)\s+(\d{1,18})\s+add\s+([-+]?\d{1,18})")
 
 
 def split_lines(kept: bytes, arrived: bytes) -> tuple[list[bytes], bytes]:
-    """Returns the complete lines, without their line breaks, and the bytes to keep for the next call."""
+    """Appends the bytes that have `arrived` to those `kept` from the last call, and splits them into lines.
+
+    It returns the complete lines, without their line breaks, and the bytes to keep for the next call.
+    """
     if not isinstance(kept, bytes | bytearray) or not isinstance(arrived, bytes | bytearray):
         raise TypeError(f"split_lines expects two bytes arguments, but got {type(kept).__name__} and "
                         f"{type(arrived).__name__}")

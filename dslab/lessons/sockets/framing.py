@@ -34,14 +34,15 @@ def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minu
     Args:
         name: the exercise's id.
         answer: called as answer(kept, arrived); returns the complete messages and the bytes that follow them.
-        seeds: one more call, from a random stream, for each.
+        seeds: the seeds of further calls with random streams.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return; or is not there, while grading.
+        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
+            fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "

@@ -34,17 +34,17 @@ judge_framing = reporting(framing.judge_framing)
 
 @pointing
 def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int = 0, minutes: int = 20) -> None:
-    """Checks a counter server with real clients, and prints that it is right or not answered yet.
+    """Checks a counter server with real clients, and shows the verdict.
 
     Args:
         name: the exercise's id.
-        serve: the student's function. It runs in a process of its own and gets a socket that listens.
-        trials: some of "lines", "rude", "slow" and "crowd", which one server meets in turn; without any, all four.
+        serve: the student's function. It runs in its own process and takes a listening socket.
+        trials: the scenarios to run in turn, from "lines", "rude", "slow" and "crowd". By default, all four run.
         seed: chooses the amounts and where requests are cut.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: a client did not get what it should; or there is no answer, while grading.
+        CheckFailed: a client did not get what it should. During grading, a missing answer fails too.
         DslabError: there is no such trial.
     """
     if unknown := [trial for trial in trials if trial not in TRIALS]:

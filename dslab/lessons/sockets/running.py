@@ -40,7 +40,7 @@ class RunningServer:
         print(self._reply(line)[1] if self._server else "Your server is not running.")
 
     def stop(self) -> None:
-        """Ends the server and frees its port. Shows what it has printed or raised."""
+        """Stops the server, frees its port, and prints its output and any exception that it raised."""
         if self._server is None:
             print("Your server is not running.")
             return
@@ -64,10 +64,10 @@ class RunningServer:
 
 
 def start_server(serve: Callable[..., Any], port: int = 1234) -> RunningServer:
-    """Runs the counter server `serve(server_socket)` in a process of its own, until `stop()` or the kernel's end.
+    """Starts your counter server `serve(server_socket)` in its own process, and returns an object to `ask` or `stop`.
 
     It listens on this computer only: at `port`, or at a free port if that is taken. A server that an earlier call
-    started for the same port is stopped first. If the server does not work, that is printed and not raised.
+    started for the same port is stopped first. If the server does not work, the problem is printed instead of raised.
     """
     if not isinstance(port, int) or not 0 <= port < 2**16:
         raise DslabError(f"a port must be a whole number up to 65535, such as 1234, not {port!r}")

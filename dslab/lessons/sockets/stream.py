@@ -102,12 +102,13 @@ def _steps(framing: Framing, reads: Sequence[bytes]) -> list[Step] | None:
 
 def show_reads(messages: Sequence[bytes], *, cuts: Sequence[int] = (), framing: Framing | None = None,
                predict: Prediction | None = None) -> StreamChart:
-    """Sends messages such as b"add 100" over TCP, and shows what a counter server reads and does.
+    """Sends messages such as b"add 100" over TCP, and returns a chart of what a counter server reads and does.
 
     Args:
-        messages: each is sent with its own `sendall`; at most 60 bytes in all.
-        cuts: after how many bytes of the stream a read ends. Without any, all has arrived before the first read.
-        framing: a second server calls it as framing(kept, arrived), for the complete messages and the bytes to keep.
+        messages: the byte strings to send, each with its own `sendall`, and at most 60 bytes in total.
+        cuts: the byte positions in the stream at which a read ends. By default, one read returns everything.
+        framing: your `framing(kept, arrived)`, which returns the complete messages and the bytes to keep. A second
+            server uses it for comparison.
         predict: a question that must be answered before the reads are shown.
 
     Raises:

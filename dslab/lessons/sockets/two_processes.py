@@ -36,7 +36,7 @@ class Count(NamedTuple):
 
 
 def add_in_shared_memory() -> Count:
-    """Lets two processes run `x += 1` repeatedly in shared memory, and returns the count.
+    """Lets two processes run `x += 1` in shared memory, and returns the number of `additions` and the final `x`.
 
     If no update is lost by chance, both processes are made to read before either writes.
 
@@ -51,7 +51,7 @@ def add_in_shared_memory() -> Count:
 
 
 def add_by_messages() -> Count:
-    """Lets two processes increment x by sending "add 1" through a pipe, and returns the count. Only one of them owns x.
+    """Lets two processes increment x by messages to its owner, and returns the number of `additions` and the final `x`.
 
     Raises:
         DslabError: the processes cannot run on this machine.

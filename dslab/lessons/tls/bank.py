@@ -38,7 +38,10 @@ class Bank(Node):
 
 
 def call_the_bank(*, tls: bool) -> None:
-    """Runs three processes and prints what happened. The impostor has made its own certificate for the name hotel."""
+    """Runs a bank, a shop and an impostor as processes, and prints whom the bank pays and what an eavesdropper sees.
+
+    With `tls`, they use mutual TLS, and the impostor presents a forged certificate for the name "hotel".
+    """
     title = "With mutual TLS" if tls else "Without TLS"
     if os.name != "posix":
         print(f"{title}: this run needs Linux or macOS. On Windows, you can run the course in WSL.")

@@ -20,19 +20,26 @@ from .visits import OTHER, SERVERS, TRUE, Visit, make_visits
 
 
 def show_unchecked(*, predict: Prediction | None = None) -> Chart:
-    """Shows a payment by a client that accepts any certificate."""
+    """Returns a chart of a payment by a client that accepts any certificate. `predict` is a question to ask first."""
     return Chart(partial(pay, FORGES, check_name=False, check_authority=False),
                  partial(draw_sequence, low=bool(predict)), predict=predict)
 
 
 def show_handshake(attacker: str = READS, *, check_name: bool = True) -> Chart:
-    """Shows a payment by a client that trusts one authority, with a menu of attacks."""
+    """Returns a chart of a TLS payment by a client that trusts one authority, with a menu of attacks.
+
+    `attacker` is the initial menu choice, and `check_name` says whether the client checks the certificate's name.
+    """
     return Chart(pay, draw_sequence, [Choice("attacker", "The attacker", attacker, ATTACKS),
                                       Switch("check_name", "Check the name", check_name)])
 
 
 def show_client(client: Callable[..., Any], server: str = OTHER) -> Chart:
-    """Shows what the shop, or one of three impostors, gets from a student's client."""
+    """Returns a chart of what the shop or an impostor receives from your `client(connection, name, trusted, order)`.
+
+    `server` is initially at the other end: "the true shop", "forged certificate", "another name" or "expired
+    certificate".
+    """
     return Chart(partial(_visit, client), draw_sequence, [Choice("server", "Other end", server, SERVERS)])
 
 

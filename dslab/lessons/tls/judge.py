@@ -38,16 +38,17 @@ _REFUSED = "SSLCertVerificationError"
 
 @pointing
 def judge_client(name: str, client: Callable[..., Any], *, seed: int = 0, minutes: int = 15) -> None:
-    """Checks a TLS client with real servers, and prints that it is right or not answered yet.
+    """Checks a TLS client against real shops and impostors, and shows the verdict.
 
     Args:
         name: the exercise's id.
-        client: the student's function of (connection, name, trusted, order).
+        client: the student's function, called as `client(connection, name, trusted, order)`.
         seed: chooses the later shops, the orders, and who answers when.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: a server received, or the client returned, the wrong thing; or there is no answer, while grading.
+        CheckFailed: a server received, or the client returned, the wrong thing. During grading, a missing answer fails
+            too.
     """
     visits = _visits(random.Random(seed))
     try:

@@ -35,7 +35,7 @@ class _Site(HTTPServer):
 
 @contextmanager
 def website(identity: Identity) -> Iterator[str]:
-    """Runs an HTTPS server with this certificate for a `with` statement, and yields its address. It replies "paid"."""
+    """Runs an HTTPS server that presents `identity` and replies "paid", and yields its URL to a `with` block."""
     with _Site((HOST, 0), _Till) as site:
         site.socket = identity.server_context().wrap_socket(site.socket, server_side=True,
                                                             do_handshake_on_connect=False)

@@ -20,18 +20,24 @@ PHOTOS = Receiver("the photo service", PUBLIC, "photos", "login", NOW)
 
 
 def log_in(user: str, *, audience: str | list[str] | None, minutes: int = 10, key: Key = LOGIN, **more: Any) -> str:
-    """The token that the login server gives a user, for one server or several. A claim that is None is left out."""
+    """Returns a token for `user` that is signed with `key` and expires after `minutes` minutes.
+
+    `audience` names the server or servers that it is meant for, and `more` adds claims. Claims set to None are omitted.
+    """
     claims = {"iss": "login", "sub": user, "aud": audience, "exp": NOW + minutes * MINUTE, **more}
     return tokens.sign({name: value for name, value in claims.items() if value is not None}, key)
 
 
 def signed_claims(token: str) -> dict[str, Any] | None:
-    """The claims of a token that the login server has signed; None for any other text."""
+    """Returns the claims of `token` if the login server signed it, and None otherwise. Nothing else is checked."""
     return tokens.signed_claims(token, PUBLIC)
 
 
 def careless_check(token: str, now: float) -> str | None:
-    """Returns the name of the user, or None to refuse the token."""
+    """Checks a login token carelessly, and returns the user's name, or None to reject the token.
+
+    `now` is the bank's time in seconds. Finding the mistake is your task.
+    """
     header, claims = tokens.read(token)  # only decodes
     if header["alg"] == "none" or signed_claims(token):
         return claims["sub"]

@@ -23,11 +23,11 @@ READABLE = "anyone with the token can read this"
 
 def show_token(tokens: str | Mapping[str, str], receivers: Receiver | Mapping[str, Receiver], *,
                switch: str | None = None, predict: Prediction | None = None) -> Chart:
-    """Shows what a token says and what a receiver does with it. Every value can be edited in the picture.
+    """Returns a chart of a token's contents and of a server's decision about it. You can edit every value.
 
     Args:
         tokens: a token in compact serialization, or several to choose from, each under a label.
-        receivers: a `Receiver`, or several under labels.
+        receivers: the `Receiver` that checks the token, or a dict of several to choose from, each under a label.
         switch: a check that can be switched off, such as "aud" or "signature".
         predict: a question to answer first.
     """

@@ -23,13 +23,13 @@ Claims = dict[str, Any] | None
 
 
 def bank_a(token: str, public_key: Key) -> Claims:
-    """The claims that bank A believes, or None."""
+    """Checks `token` with the login server's `public_key` as bank A does, and returns the accepted claims or None."""
     tokens.signed_claims(token, public_key)
     return tokens.read(token)[1]
 
 
 def bank_b(token: str, public_key: Key) -> Claims:
-    """The claims that bank B believes, or None."""
+    """Checks `token` with the login server's `public_key` as bank B does, and returns the accepted claims or None."""
     header, claims = tokens.read(token)
     if header["alg"] == "none":
         return None
@@ -39,7 +39,7 @@ def bank_b(token: str, public_key: Key) -> Claims:
 
 
 def bank_c(token: str, public_key: Key) -> Claims:
-    """The claims that bank C believes, or None."""
+    """Checks `token` with the login server's `public_key` as bank C does, and returns the accepted claims or None."""
     header = tokens.read(token)[0]
     if header["alg"] == "HS256":
         return tokens.signed_claims(token, as_secret(public_key))
@@ -47,7 +47,7 @@ def bank_c(token: str, public_key: Key) -> Claims:
 
 
 def bank_d(token: str, public_key: Key) -> Claims:
-    """The claims that bank D believes, or None."""
+    """Checks `token` with the login server's `public_key` as bank D does, and returns the accepted claims or None."""
     header = tokens.read(token)[0]
     return tokens.signed_claims(token, header.get("jwk", public_key))
 
@@ -99,12 +99,13 @@ def show_forged(forge: Callable[..., Any]) -> Chart | None:
 
 @pointing
 def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve",), minutes: int = 15) -> None:
-    """Checks that forge(bank, token, public_key) opens the account of admin at each bank.
+    """Checks that `forge(bank, token, public_key)` returns a token that opens the admin account at each bank.
 
-    The login server gets a new key each time, so the course's own key is of no use to an answer.
+    Each of `users` gets a genuine token, signed with a new key so that the course's own key is of no use to an answer.
+    `name` is the exercise's id, and `minutes` is its expected time.
 
     Raises:
-        CheckFailed: a bank does not open that account; or there is no answer, while grading.
+        CheckFailed: a bank does not open that account. During grading, a missing answer fails too.
     """
     for user in users:
         key = tokens.new_key("login", "EdDSA")

@@ -28,7 +28,7 @@ class Receiver(NamedTuple):
     revoked: Collection[str] | None = None
 
     def using(self, decide: Callable[..., Any]) -> Receiver:
-        """Returns a copy of this server that checks tokens with the function `decide`."""
+        """Returns a copy of this server that calls `decide(token, now)` for the user's name, or None to reject."""
         return self._replace(decide=decide)
 
 

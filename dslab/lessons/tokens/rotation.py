@@ -71,7 +71,11 @@ def _accepts(key: str, copy: tuple[str, ...], signed: int, now: int, lifetime: i
 
 
 def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
-    """Returns a table of a key rotation that follows `plan`, while the bank fetches the keys every `cache` minutes."""
+    """Returns a table of a key rotation that follows `plan`, while the bank fetches the keys every `cache` minutes.
+
+    `plan(minute, cache, lifetime)` returns the signing key, "old" or "new", and a list of the published keys. Tokens
+    are valid for `lifetime` minutes.
+    """
     if not all(type(one) is int and 1 <= one <= 30 for one in (cache, lifetime)):
         raise DslabError("cache and lifetime must be whole numbers of minutes from 1 to 30")
     try:
@@ -94,10 +98,15 @@ def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
 
 
 def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> None:
-    """Checks plan(minute, cache, lifetime) for each pair (cache, lifetime), against every token and every copy.
+    """Checks that a key rotation retires the old key without rejecting any user, and shows the verdict.
+
+    Args:
+        name, minutes: the exercise's id and its expected time.
+        plan: `plan(minute, cache, lifetime)` returns the signing key, "old" or "new", and a list of published keys.
+        times: pairs (cache, lifetime) to test: how long the bank caches keys and a token is valid, in minutes.
 
     Raises:
-        CheckFailed: a user can be refused, or the old key stays; or there is no answer, while grading.
+        CheckFailed: a user can be refused, or the old key stays. During grading, a missing answer fails too.
     """
     for cache, lifetime in times:
         try:

@@ -65,16 +65,17 @@ _KNOWN = _Known()
 
 @own_work
 def judge_step(name: str, store: Any, step: Step) -> str:
-    """Tries a store in the runs of one step, up to the first that goes wrong.
+    """Checks a student's quorum store in the runs of one step of the assignment, and stops at the first failure.
 
-    A program without virtual time never gets "right".
+    For a program, the verdict is only provisional if this machine lacks virtual time.
 
     Args:
         name: the exercise's id.
-        store: a Node class, or what `%%program` or `folder` has made.
+        store: a `Node` class, or a program built by `%%program` or `folder`.
+        step: the `Step` that describes the runs to try.
 
     Raises:
-        CheckFailed: a run goes wrong; or the answer is not there, while grading.
+        CheckFailed: a run goes wrong. During grading, a missing answer fails too.
     """
     if not (is_class(store) or is_program(store)):
         raise wrong_answer(name, '`Store` must be a class that inherits from Node, a cell that begins with %%program, '

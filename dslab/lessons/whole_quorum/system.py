@@ -100,11 +100,12 @@ def cluster(store: Any, nodes: int = 3, *, clients: int = CLIENTS, torn_writes: 
     """Returns a system in which n0, n1, ... run your store, and clients send commands such as "k1=7" and "k1".
 
     Args:
-        store: a Node class, or what `%%program` or `folder` has made.
-        torn_writes: a power failure may leave a program's file empty or half written.
+        store: a `Node` class, or a program built by `%%program` or `folder`.
+        nodes, clients: the numbers of servers and clients.
+        torn_writes: True lets a power failure leave a program's file empty or half written.
 
     Raises:
-        NodeError: it is neither, or this machine runs no programs.
+        NodeError: `store` is neither a class nor a program, or this machine cannot run programs.
     """
     client: type[Node]
     if is_program(store):

@@ -38,15 +38,15 @@ class Entry:
 
 def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS, vote_rules: bool = True,
             own_values: bool = True) -> System:
-    """The system in which the checks run a class, with their properties and the Raft view.
+    """Returns the system in which the checks run your Raft class `server`, with `nodes` servers and `clients` clients.
 
     Args:
-        vote_rules: a voter must compare logs, and keep its vote for the whole term. Steps 1 and 2 don't demand that.
-        own_values: if `shows` has more than the named attributes, also record what the Raft view can't draw: helper
-            objects, whole entries as `self.log`, and names that mean something else to it, such as `self.votes`.
+        vote_rules: True also checks that voters compare logs and keep their vote for the whole term.
+        own_values: True also records the extra attributes in your `shows` that the Raft view cannot draw, such as
+            helper objects.
 
     Raises:
-        NodeError: it is no node class, or its `shows` lacks a named attribute.
+        NodeError: `server` is not a `Node` class, or its `shows` lacks a required attribute.
     """
     if not (isinstance(server, type) and issubclass(server, Node)):
         raise NodeError("the answer must be a class that inherits from Node")

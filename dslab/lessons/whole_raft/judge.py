@@ -273,19 +273,19 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
 
 @own_work
 def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = SEEDS) -> str:
-    """Checks a student's Raft.
+    """Checks a student's complete Raft server in the scenarios of one or more steps, or against a performance target.
 
     Args:
         name: the exercise's id.
         answer: the student's class.
-        steps: keys of `scenarios.STEPS`, or one of `targets.TARGETS`.
-        seeds: each run of a step is played once for each.
+        steps: the names of the steps to check (keys of `scenarios.STEPS`), or of one target in `targets.TARGETS`.
+        seeds: the seeds with which each scenario is run.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or a target is missed; or there is no answer, while grading.
+        CheckFailed: a run goes wrong, or a target is missed. During grading, a missing answer fails too.
     """
     seeds = tuple(seeds)
     try:

@@ -36,17 +36,17 @@ _SLIPS = SLIPS | {
 
 @pointing
 def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 15) -> None:
-    """Checks a lock on the node /lock, and prints that it is right or not answered yet.
+    """Checks a ZooKeeper lock that uses the node /lock, and shows the verdict.
 
     Args:
         name: the exercise's id.
         function: the student's `function(zk, job)`. Each client runs it in a process of its own.
-        trials: some of "turns", "race", "crash" and "exception"; without any, all.
-        clients: the most that a trial uses, 3 to 6.
+        trials: the scenarios to run, from "turns", "race", "crash" and "exception". By default, all of them run.
+        clients: the maximum number of clients in a trial, from 3 to 6.
         minutes: expected time for the exercise.
 
     Raises:
-        CheckFailed: the clients did not do what they should; or there is no answer, while grading.
+        CheckFailed: the clients did not do what they should. During grading, a missing answer fails too.
         MachineError: ZooKeeper does not work on this machine now.
         DslabError: there is no such trial.
     """
@@ -55,16 +55,21 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
 
 @pointing
 def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
-    """Checks a lock whose clients queue, like `judge_lock`, in "turns", "watches", "crash", "missed" or "exception"."""
+    """Checks the queueing lock in `function(zk, job)`, and shows the verdict for the exercise `name`.
+
+    `trials` selects scenarios from "turns", "watches", "crash", "missed" and "exception". Each uses at most `clients`
+    clients. `minutes` is the exercise's expected time.
+    """
     _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
 
 
 @pointing
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
-    """Checks a lock with fencing tokens, like `judge_lock`.
+    """Checks the lock with fencing tokens in `function(zk, job)`, and shows the verdict for the exercise `name`.
 
-    The trials are "turns", "create", "delete", "leader", "pause", "session" and "both".
+    `trials` selects scenarios from "turns", "create", "delete", "leader", "pause", "session" and "both". Each uses at
+    most `clients` clients. `minutes` is the exercise's expected time.
     """
     _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True,
            recipes=True)

@@ -34,14 +34,14 @@ class _StoppedError(Exception):
 
 
 class ZooKeeperLab(ClusterLab[Stage]):
-    """Three servers of ZooKeeper with an empty tree, for a `with` statement. A chart shows them live.
+    """Runs three ZooKeeper servers with an empty tree inside a `with` block, and shows them in a live chart.
 
     Args:
         chart: False leaves the chart out.
-        predict: a question to answer first; the chart waits at the moment of `ask`.
+        predict: a question that must be answered before the chart plays beyond your call of `ask`.
 
     Attributes:
-        trace: what has happened, also after the end.
+        trace: the recorded run, which remains available after the block ends.
     """
 
     def __init__(self, *, chart: bool = True, predict: Prediction | None = None) -> None:
@@ -64,7 +64,10 @@ class ZooKeeperLab(ClusterLab[Stage]):
     # ---- clients
 
     def connect(self, name: str, *, server: str | None = None, session: float = 20) -> KazooClient:
-        """A kazoo client for the cell's own requests. With a `server`, it connects to no other."""
+        """Returns a connected kazoo client called `name`, whose session timeout is `session` seconds.
+
+        If you name a `server`, the client connects only to that one.
+        """
         self._check_new(name, session)
         self.leader()
         if server and self._server(server) not in self.stage.ensemble.majority:
@@ -72,7 +75,10 @@ class ZooKeeperLab(ClusterLab[Stage]):
         return self.stage.connect(name, session, server)
 
     def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
-        """Runs `function(zk, job)` in a new process, and returns once it is about to write or is waiting."""
+        """Runs `function(zk, job)` in a new process as client `name`, and returns once it is ready to write or waits.
+
+        Its job is to write `lines` lines to the shared file, and its session timeout is `session` seconds.
+        """
         self._check_new(name, session)
         if lines not in range(1, MOST_LINES + 1):
             raise LabError(f"a job must have 1 to {MOST_LINES} lines, not {lines!r}")
@@ -89,7 +95,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self._breathe()
 
     def write(self, name: str) -> bool:
-        """Waits until this client wants to write its next line, and lets it. False if the file refuses the line."""
+        """Waits until client `name` is ready to write a line, lets it, and returns whether the file accepted it."""
         one = self._program(name)
         if one.fault:
             raise LabError(f"{name} cannot write because it {'is paused' if one.fault == 'paused' else 'has crashed'}")
@@ -103,7 +109,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         return any(write.stored for write in one.writes[count:])
 
     def finish(self) -> None:
-        """Lets the running clients write until all are done. Those that want to write take turns."""
+        """Lets the running clients take turns writing to the shared file until all of them have finished."""
         running = [one for one in self.stage.programs.values() if not one.fault]
         while one := self._next(running):
             if len(one.writes) >= MOST_LINES:
@@ -112,7 +118,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
             running.append(running.pop(running.index(one)))
 
     def print_file(self) -> None:
-        """Prints what the shared file holds."""
+        """Prints the lines that the clients have written to the shared file."""
         print("The file contains:", *(f"  {line}" for line in self.stage.file.lines() or ["nothing"]), sep="\n")
 
     # ---- servers and faults
@@ -143,11 +149,11 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self.stage.restart(self._server(server))
 
     def delay(self, server: str, seconds: float) -> None:
-        """Delays the leader's messages to the follower `server` by `seconds` from now on, which may be at most 3."""
+        """Delays the leader's messages to the follower `server` by `seconds` (at most 3) from now on."""
         self.stage.delay(self._server(server), seconds)
 
     def lose_reply(self, name: str) -> None:
-        """Breaks this client's connection after its next `create` reaches ZooKeeper, before the reply arrives."""
+        """Breaks the connection of client `name` after its next `create` reaches ZooKeeper, so the reply is lost."""
         self._tap(name).trap = Trap("lose reply", lambda request: request.operation in CREATES)
 
     def partition(self, groups: Sequence[Sequence[str]]) -> None:
@@ -186,7 +192,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self._tap(name).cut = False
 
     def wait(self, seconds: float) -> None:
-        """Lets time pass. No line is written meanwhile."""
+        """Waits for `seconds` seconds, during which no client writes to the shared file."""
         check_wait(seconds)
         time.sleep(seconds)
 

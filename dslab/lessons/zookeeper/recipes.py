@@ -30,11 +30,12 @@ def library_lock(zk: KazooClient, job: Job) -> None:
 
 
 def wait_for_turn(zk: KazooClient, node: str, *, unique_name: bool = False) -> None:
-    """Returns when a sequential node is the first of its line, or is gone. It survives a lost connection.
+    """Blocks until the sequential node `node` is first in its queue or has been deleted, even across reconnections.
 
     Args:
-        node: its whole path, such as "/line/c1-0000000007".
-        unique_name: no other client uses its name before the digits, so further nodes with that name are deleted.
+        zk: a connected kazoo client.
+        node: the node's full path, such as "/line/c1-0000000007".
+        unique_name: True declares that only this client uses the node's prefix, so other nodes with it are deleted.
     """
     if not isinstance(node, str) or not node.startswith("/"):
         raise ValueError(f"wait_for_turn needs a node's full path, which begins with /line/, not {node!r:.40}")
