@@ -49,7 +49,10 @@ class Identity:
         return (key + self.certificate.public_bytes(_PEM)).decode()
 
     def save(self, path: str | Path, password: str | None = None) -> Path:
-        """Writes a file for `load_cert_chain` that only its owner may read."""
+        """Writes the key and the certificate to `path` for `load_cert_chain`, and returns the path.
+
+        Only the file's owner may read it. With a `password`, the key is encrypted.
+        """
         Path(path).unlink(missing_ok=True)  # an old file would keep its rights
         with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
             file.write(self.pem(password).encode())
@@ -75,10 +78,10 @@ class Identity:
 
 
 class Authority:
-    """Signs certificates. Only a program that is given its `pem` trusts them.
+    """A certificate authority called `name`. Only programs that are given its `pem` trust the certificates it signs.
 
     Attributes:
-        pem: its own certificate, as text.
+        pem: the authority's own certificate, as PEM text.
     """
 
     def __init__(self, name: str = "Course authority") -> None:
@@ -92,16 +95,16 @@ class Authority:
 
     def issue(self, name: str, *more_names: str, use: str = "server", key: str = "ec",
               expired: bool = False) -> Identity:
-        """Makes a key and signs a certificate for it, which is valid for 30 days from now.
+        """Returns an `Identity` with a new private key and a certificate for it, which is valid for 30 days.
 
         Args:
-            name, more_names: host names or IP addresses.
-            use: "server", "client" or "both".
+            name, more_names: the host names or IP addresses for which the certificate is valid.
+            use: who may present the certificate: "server", "client" or "both".
             key: "ec" for the curve P-256, or "rsa" for 2048 bits.
-            expired: the certificate ended yesterday instead.
+            expired: True issues a certificate that expired yesterday.
 
         Raises:
-            DslabError: an argument is none of these.
+            DslabError: `use` or `key` has an unknown value.
         """
         if use not in _USES:
             raise DslabError(f'`use` must be "server", "client" or "both", not {use!r}')
@@ -117,12 +120,15 @@ class Authority:
         return Identity(private, draft.sign(self._key, hashes.SHA256()))
 
     def save(self, path: str | Path) -> Path:
-        """Writes its certificate, without its key, for programs that want a file."""
+        """Writes the authority's certificate, without its private key, to the file `path`, and returns the path."""
         Path(path).write_text(self.pem, "ascii")
         return Path(path)
 
     def client_context(self, identity: Identity | None = None) -> ssl.SSLContext:
-        """Settings for a client that trusts only this authority and checks names. It shows `identity` if asked."""
+        """Returns an `SSLContext` for a client that trusts only this authority and checks the server's name.
+
+        If the server asks for a client certificate, the client presents `identity`.
+        """
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         _trust(context, self)

@@ -84,9 +84,9 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     A property that reads the time is also checked between events and at the end, where `world.changed` is None.
 
     Args:
-        trace: a run, perhaps one that ended with an error: `error.trace`.
-        always: functions of a World that return None or a Violation (or a sentence).
-        eventually: functions of a World that return True once reached.
+        trace: the run to check. For a run that ended with an error, pass `error.trace`.
+        always: safety properties, which take a `World` and return None, or else a `Violation` or a sentence.
+        eventually: goals, which take a `World` and return True once they are reached.
         to_first: True stops at the first event that violates a property.
         after_faults: goals that must hold once the faults have ended. A goal is "held" if the system's `patience` has
             passed since the last action and the goal has been true for the last fifth of that time, or for longer if it

@@ -31,10 +31,10 @@ def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kin
         system: the system whose nodes the actions refer to.
         seed: any integer; equal seeds give equal schedules.
         until: the time in ms before which all actions happen.
-        kinds: which may occur. By default "request", "crash", "restart", "partition", "heal", "loss" and "duplicate".
-            There are also "reboot" (a crash with a restart at once), "timeout" (a timer runs out), "pause", "cut" (of
-            a link, one way), "slow" (a link's latency changes), "skew" (of a clock), "join" and "leave". Requests are
-            the writes "x=1", "x=2" and so on, and occur only if the system has a client.
+        kinds: the kinds of action that may occur. The default is "request", "crash", "restart", "partition", "heal",
+            "loss" and "duplicate". There are also "reboot" (a crash with a restart at once), "timeout" (a timer runs
+            out), "pause", "cut" (of a link, one way), "slow" (a link's latency changes), "skew" (of a clock), "join"
+            and "leave". Requests are the writes "x=1", "x=2" and so on, and occur only if the system has a client.
 
     Returns:
         The actions in order of time. Servers may still be down and links may still be cut at the end.

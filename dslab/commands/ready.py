@@ -104,7 +104,7 @@ def _host_advice() -> str:
 
 
 def ready() -> None:
-    """Says whether everything is here, and how to run, check, restore and hand in with this editor."""
+    """Prints whether the notebooks' packages are installed, and how to work on the exercises in this editor."""
     if lacking := missing():
         advice = _INSTALL_IN.get(current_host(), _INSTALL).format(lab=command_line("lab"))
         print(f"Missing: {', '.join(lacking)}. {advice}")

@@ -154,14 +154,16 @@ def overview(kind: str, syllabus: Syllabus) -> str:
 
 
 def show_topics(kind: str) -> Overview:
-    """Show how many questions the "midterm" or "final" of your course has, and on which topics."""
+    """Returns an overview of the topics and question counts of your course's exam; `kind` is "midterm" or "final"."""
     if kind not in PLANS:
         raise ValueError(f'there is no exam {kind!r}: try "midterm" or "final"')
     return Overview(overview(kind, _syllabus()))
 
 
 def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.AnyWidget | None:
-    """Practise one question at a time, with explanations and scores. If your course has none, a note says so.
+    """Returns a widget that asks practice questions one at a time, with explanations and scores.
+
+    If your course has no such questions, it shows a note and returns None.
 
     Args:
         kind: "midterm", "final", "workshops", a part such as "2.3", or a topic such as "raft_votes". In the notebook
@@ -169,7 +171,7 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
         seed: the same seed gives the same questions. Without one, each call gives new ones.
 
     Raises:
-        ValueError: there is no such kind; the text lists them.
+        ValueError: there is no such kind. The message lists the valid ones.
     """
     if kind in BUILDS:
         from dslab.exams.quiz.practice import practise_quiz

@@ -48,14 +48,14 @@ class Mending:
 
 
 def can_mend(rules: type[chord.Server], *, states: int = 200_000) -> Mending:
-    """Lets n2 join between n1 and n3 and fail once n3 knows it; then looks for any way back to a ring.
+    """Searches for a way to repair a Chord ring after n2 joins between n1 and n3, and crashes once n3 knows of it.
 
-    After the failure timers may run out as often as they like, and messages arrive in any order, again and again, or
-    not at all.
+    After the crash, timers may expire any number of times, and messages may be reordered, duplicated or lost. The
+    result's `possible` says whether the ring can be repaired, and is None if the search did not finish.
 
     Args:
         rules: the class of the servers.
-        states: most states of the second search.
+        states: the maximum number of states to explore after the crash.
     """
     system = chord.cases.three(chord.cases.without_fingers(rules))
     first = explore(system, joins=[{"node": "n2", "to": "n1"}], timeouts={"stabilize": 1}, crashes=1,
@@ -89,12 +89,12 @@ class Crowd:
 
 
 def crowd(nodes: int = 1_000, *, changes: int = 16, lookups: int = 100, seed: int = 1) -> Crowd:
-    """Simulates a large Chord ring in which some nodes join, leave or fail while others look up keys.
+    """Simulates lookups in a large Chord ring while nodes join, leave or fail, and returns their success and hops.
 
     Args:
-        nodes: 50 to 10,000; a thousand take about five seconds.
-        changes: how many joins, leaves and failures, one after the other; at most nodes / 10.
-        lookups: how many, each at a node of its own that stays; at most nodes / 4.
+        nodes: the size of the ring, from 50 to 10,000. A thousand nodes take about five seconds.
+        changes: the total number of joins, leaves and failures, at most nodes / 10.
+        lookups: the number of lookups, at most nodes / 4. Each starts at a different node, which stays in the ring.
         seed: any integer.
     """
     dice = Random(f"crowd/{seed}")

@@ -13,11 +13,11 @@ MARKS = ("o", "s", "^", "D")
 
 
 def figure_downtimes(sources: Mapping[str, Sequence[float] | str], title: str = "") -> Any:
-    """Draws a row of marks for each source, the median as a line.
+    """Plots how long clusters had no leader, with one row per source, one mark per kill and a line at the median.
 
     Args:
-        sources: {what was killed: ms without a leader, one per kill; or a sentence that says why there are none}.
-        title: above the figure.
+        sources: maps each row's label to its downtimes in ms, or to a sentence that explains why there are none.
+        title: the heading above the figure.
 
     Returns:
         A matplotlib Figure.

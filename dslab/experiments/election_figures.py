@@ -171,12 +171,12 @@ def figure_16(
     ranges: Iterable[tuple[float, float]] = RANGES,
     progress: Callable[[int], object] | None = None,
 ) -> Any:
-    """Measures and draws all published ranges of Figure 16.
+    """Repeats Figure 16 of the Raft paper, which shows the time without a leader for several election timeouts.
 
     Args:
-        trials: per range; at most 100 where all timeouts are equal, as in the paper.
+        trials: the number of leader crashes per range. As in the paper, a range without randomness gets at most 100.
         seed: any integer.
-        ranges: (smallest, largest) timeout of each curve, ms.
+        ranges: one pair (shortest, longest) of election timeouts in ms for each curve.
         progress: called with the number of trials done since the last call.
 
     Returns:

@@ -52,12 +52,12 @@ def figure_pbs(
     """Plots the probability that a read sees a write against the time since its commit, for N = 3 and R = W = 1.
 
     Args:
-        traces: names from TRACES.
-        trials: pairs of a write and a read for each.
+        traces: the latency distributions to simulate, as keys of `dslab.experiments.pbs.TRACES`.
+        trials: how many writes, each followed by a read, are simulated per distribution.
         seed: any integer from 0.
 
     Returns:
-        A matplotlib Figure; the markers are the paper's times for 99.9 %.
+        A matplotlib Figure; the markers are the times that Bailis et al. (2012) report for a probability of 99.9%.
     """
     import numpy as np
 
@@ -80,11 +80,11 @@ def figure_pbs(
 
 
 def figure_paths(exponents: Sequence[int] = range(3, 14), *, keys_per_node: int = 20, seed: int = 1) -> Any:
-    """Hops of a Chord lookup by the size of the ring, with the 1st and 99th percentiles.
+    """Returns a figure of a Chord lookup's hops against the ring's size, with the 1st and 99th percentiles.
 
     Args:
-        exponents: rings of 2 to the power of each.
-        keys_per_node: lookups for each node.
+        exponents: the ring sizes as powers of two, so 10 means 1,024 nodes.
+        keys_per_node: the number of lookups per node.
         seed: any integer from 0.
     """
     measured = [path_lengths(2**k, keys_per_node=keys_per_node, seed=seed) for k in exponents]
@@ -110,11 +110,11 @@ def figure_paths(exponents: Sequence[int] = range(3, 14), *, keys_per_node: int 
 def figure_virtual_nodes(
     points: Sequence[int] = (1, 2, 5, 10, 20), *, nodes: int = 10_000, keys: int = 1_000_000, seed: int = 1
 ) -> Any:
-    """Plots the number of keys per node against the number of points that each node has on the ring.
+    """Returns a figure of the number of keys per node against the number of points that each node has on the ring.
 
     Args:
-        points: of each node.
-        nodes, keys: how many.
+        points: the numbers of points (virtual nodes) per node to compare.
+        nodes, keys: the numbers of nodes and keys on the ring.
         seed: any integer from 0.
     """
     measured = [load(nodes, keys, virtual=number, rings=1, seed=seed) for number in points]
@@ -134,7 +134,7 @@ def figure_virtual_nodes(
 def figure_failures(
     shares: Sequence[float] = (0, 0.1, 0.2, 0.3, 0.4, 0.5), *, lookups: int = 2_000, seed: int = 1
 ) -> Any:
-    """Plots the hops and timeouts of Chord lookups just after many nodes have failed at once.
+    """Returns a figure of the hops and timeouts of Chord lookups just after many nodes have failed at once.
 
     Args:
         shares: the fractions of the nodes that fail.
@@ -159,11 +159,11 @@ def figure_hops(
     lookups: int = 20_000,
     seed: int = 1,
 ) -> Any:
-    """Plots the hops of a Kademlia lookup against the size of the network, for several bucket sizes.
+    """Returns a figure of the hops of a Kademlia lookup against the size of the network, for several bucket sizes.
 
     Args:
         sizes: the bucket sizes.
-        exponents: networks of 2 to the power of each.
+        exponents: the network sizes as powers of two, so 10 means 1,024 nodes.
         lookups: the number of lookups for each point.
         seed: any integer from 0.
     """
@@ -179,11 +179,11 @@ def figure_hops(
 
 
 def figure_rumours(most: int = 5, *, trials: int = 50, seed: int = 1) -> Any:
-    """Plots how many sites a rumour misses, and what it costs, against how soon sites lose interest in it.
+    """Returns a figure of how many sites a rumour misses, and what it costs, against how soon sites lose interest.
 
     Args:
-        most: the largest k.
-        trials: for each point.
+        most: the largest k to plot. The higher k is, the longer a site keeps spreading the rumour.
+        trials: the number of rumours simulated for each point.
         seed: any integer from 0.
     """
     kinds = {"feedback and counter": (True, True), "blind and coin": (False, False)}

@@ -46,9 +46,9 @@ def spread(nodes: int, direction: Direction = "push", *, trials: int = 200, seed
     """Simulates anti-entropy until an update has spread from one site to all, and returns the measurements.
 
     Args:
-        nodes: how many, 2 or more.
-        direction: who tells whom in a call: "push" the caller, "pull" the called, "push-pull" both.
-        trials: how many, 1 or more.
+        nodes: the number of sites, at least 2.
+        direction: with "push", a caller sends the update; with "pull", it asks for it; "push-pull" does both.
+        trials: the number of runs, at least 1.
         seed: any integer from 0.
     """
     rng = np.random.default_rng(seed)

@@ -38,12 +38,12 @@ class Duels(NamedTuple):
 
 
 def duels(retry: tuple[float, float], trials: int = 100, seed: int = 1) -> Duels:
-    """Lets two proposers compete, with a ballot of 40 ms.
+    """Simulates two competing Paxos proposers, and returns how long they took to get a value chosen.
 
     Args:
-        retry: (lowest, highest) ms that a proposer waits before it tries again.
-        trials: how many runs, at least 1.
-        seed: of their seeds.
+        retry: the range (shortest, longest) of a proposer's wait before it retries, in ms. A ballot takes 40 ms.
+        trials: the number of runs, at least 1.
+        seed: any integer; equal seeds give equal results.
     """
     draw, system = Random(f"duels/{seed}"), paxos.cases.stage(retry=retry)
     ended: list[float] = []

@@ -102,7 +102,7 @@ class Staleness:
     consistent_after: np.ndarray
 
     def consistent(self, after_ms: float) -> float:
-        """The probability that a read that begins this long after the commit sees the write."""
+        """Returns the probability that a read sees a write if it begins `after_ms` ms after the write commits."""
         return float(np.searchsorted(self.consistent_after, after_ms, side="right") / len(self.consistent_after))
 
     def visible(self, probability: float = 0.999) -> float:
@@ -129,13 +129,13 @@ def measure(
     seed: int = 1,
     progress: Callable[[int], object] | None = None,
 ) -> Staleness:
-    """Draws writes, and a read after each.
+    """Simulates quorum writes, each followed by a read, and returns their latencies and staleness as a `Staleness`.
 
     Args:
-        delays: such as TRACES["LNKD-DISK"].
-        n: replicas, 1 or more.
-        r, w: quorums of reads and of writes, 1 to n.
-        trials: how many pairs, 1 or more.
+        delays: the distributions of message latencies, such as `TRACES["LNKD-DISK"]`.
+        n: the number of replicas, at least 1.
+        r, w: the sizes of the read and write quorums, from 1 to n.
+        trials: the number of write-read pairs, at least 1.
         seed: any integer from 0.
         progress: called with the number of pairs done since the last call.
 

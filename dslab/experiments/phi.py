@@ -41,7 +41,10 @@ def learn(threshold: float, mean: float, sd: float, *, window: int = 1000, loss:
 
 
 def table(thresholds: Sequence[float], *, mean: float, sd: float) -> str:
-    """Returns a table of each threshold's timeout, and its predicted and measured false alarms per million."""
+    """Returns a table of each threshold's timeout, and its predicted and measured false alarms per million.
+
+    The gaps between heartbeats have the given `mean` and standard deviation `sd`, in ms.
+    """
     if not all(0 < threshold <= 100 for threshold in thresholds) or mean <= 0 or sd <= 0:
         raise ValueError("mean, sd and all thresholds must be positive, and no threshold may exceed 100")
     rows = [f"{one:>9g}{crossing(one, mean, sd):>9.1f} ms{10 ** (6 - one):>15,.0f}"

@@ -48,14 +48,14 @@ class Moved(NamedTuple):
 def moved(
     nodes: int, keys: int = 20_000, *, points: int = 400, rings: int = 20, modulo: bool = False, seed: int = 1
 ) -> Moved:
-    """Adds a node and counts the keys that change their place, as a mean over several rings.
+    """Adds a node to a hash ring, and returns the fractions of keys that move at all and that move between old nodes.
 
     Args:
-        nodes: before, 1 or more.
-        keys: how many.
-        points: of each node on the ring, 1 or more; with one alone the share varies as much as an arc does.
-        rings: how many are tried.
-        modulo: place a key on node `hash % n` instead of on a ring.
+        nodes: the number of nodes before the new one joins, at least 1.
+        keys: the number of keys.
+        points: the number of points (virtual nodes) that each node has on the ring, at least 1.
+        rings: the number of random rings to average over.
+        modulo: True places each key on node `hash % n` instead of on a ring.
         seed: any integer from 0.
     """
     rng = np.random.default_rng(seed)
@@ -99,12 +99,12 @@ class Bounded(NamedTuple):
 def bounded_loads(
     nodes: int = 1000, keys: int = 100_000, *, c: float = 1.25, rings: int = 20, seed: int = 1
 ) -> Bounded:
-    """Places keys one after the other; each goes clockwise past the nodes that are full.
+    """Simulates consistent hashing in which keys skip full nodes, and returns the largest load and the extra hops.
 
     Args:
-        nodes, keys: how many, 1 or more.
-        c: capacity as a multiple of the mean load, above 1.
-        rings: how many are tried.
+        nodes, keys: the numbers of nodes and keys, each at least 1.
+        c: a node's capacity as a multiple of the mean load; it must be above 1.
+        rings: the number of random rings to simulate.
         seed: any integer from 0.
 
     Raises:

@@ -136,15 +136,15 @@ def _range_ms(times: list[int]) -> tuple[float, float]:
 
 
 def predicted(system: System, *, trials: int = TRIALS, seed: int = 1) -> list[float]:
-    """The simulator's times without a leader, for a leader that dies at a random moment.
+    """Simulates crashes of the leader at random moments, and measures how long the cluster has no leader.
 
     Args:
-        system: whose latency and disk time are those of the machine in question.
-        trials: how many runs, each with another seed.
-        seed: trial k is the same however many there are.
+        system: the cluster to simulate, with the latency and disk time of the machine that you want to predict.
+        trials: the number of runs, with one crash each.
+        seed: any integer; equal seeds give equal results.
 
     Returns:
-        ms, one per trial.
+        A list with one time in ms per run.
     """
     return [_trial(system, Random(f"{seed}/downtime/{number}")) for number in range(trials)]
 
@@ -199,11 +199,13 @@ class Downtimes:
 
 def compare_with_processes(system: System, *, kills: int = 20, trials: int = TRIALS, seed: int = 1,
                            progress: Callable[[], object] = lambda: None) -> tuple[Downtimes, Trace]:
-    """Kills leaders on processes, and predicts the same in the simulator with this machine's latency and disk times.
+    """Measures the time without a leader on real processes, and in the simulator with this machine's delays.
 
     Args:
-        system, kills, seed, progress: see `kill_leaders`.
-        trials: simulated kills.
+        system: the cluster to run, such as `raft.cluster(5)`.
+        kills, trials: how many leaders are killed on real processes and in the simulator, respectively.
+        seed: the seed of the nodes' random numbers.
+        progress: a function without arguments, which is called after each real kill.
 
     Returns:
         The times without a leader, and the trace of the processes.

@@ -35,8 +35,8 @@ class Looking:
         """Returns the current state of every node.
 
         Returns:
-            {node: an object with the attributes that it shows, `id` and `status`: "up", "paused" or "crashed"}. A
-            crashed node keeps the attributes that it had last.
+            A dict that maps each node's name to an object with its shown attributes, its `id` and its `status` ("up",
+            "paused" or "crashed"). A crashed node keeps its last values.
         """
         with self._wire.news:
             for node, state in self._states.items():

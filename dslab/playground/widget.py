@@ -26,15 +26,16 @@ class Playground(InCell, VBox):
 
     Args:
         protocol: a name such as "paxos", the text of a copied run, or your own System or node class.
+        nodes, seed: the number of servers, and the seed of the run.
         variant: the name of a broken variant.
         loss: the share of messages that are lost, such as 0.05.
         delay: the mean latency of a message, in ms.
         load: whether clients send requests automatically.
-        beside: a second protocol under the same faults: a name, or a dict of these arguments.
+        beside: a second protocol to run under the same faults, given as a name or a dict of these arguments.
         settings: the protocol's own settings, such as `R=2`.
 
     Raises:
-        DslabError: an input is not what it must be.
+        DslabError: an argument is invalid.
 
     Example:
         >>> from dslab import Playground
@@ -73,7 +74,7 @@ class Playground(InCell, VBox):
 
     @property
     def lab(self) -> Lab:
-        """The present lab; a changed setting replaces it."""
+        """The `Lab` that is currently shown. Changing a setting replaces it with a new one."""
         return self._controller.lab
 
     @property

@@ -113,7 +113,7 @@ def build(source: Source, home: Path | None = None, run: Runner = run_here) -> B
 
 
 def folder(path: str | os.PathLike[str]) -> Built:
-    """Builds the program in a folder as it is now, and writes nothing there. After a change, call it again."""
+    """Builds and returns the program in the folder `path`, without writing there. Call it again after each edit."""
     return replace(build(Source.from_folder(path)), code=f"folder({json.dumps(os.fspath(path), ensure_ascii=False)})")
 
 

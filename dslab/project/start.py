@@ -33,13 +33,15 @@ SKELETON = Path(__file__).parent / "skeleton"
 
 def new_project(folder: str | Path, service: str, raft: str | Path | None = None, language: str | None = None,
                 service_file: str | Path | None = None) -> None:
-    """Writes the files that a project begins with. A file that is there already stays as it is.
+    """Creates the starter files of a project. Existing files are left unchanged.
 
     Args:
+        folder: the project's folder, which is created if necessary.
         service: "tickets", "stock" or "list", or the name of `service_file` without ".py".
-        raft: your saved build-raft.ipynb; its code becomes my_raft.py, whose class is `Restarting`.
-        language: for a server that is a program: "python", "go", "javascript", "java" or "rust". Without one, it is
-            a `Node`.
+        raft: the path of your saved build-raft.ipynb. Its code is copied to my_raft.py, from which you can import your
+            server class `Restarting`.
+        language: "python", "go", "javascript", "java" or "rust", to write the server as a standalone program. By
+            default, the server is a Python `Node` class.
         service_file: the file of your lecturer's own service, such as "auction.py".
 
     Raises:
@@ -70,12 +72,13 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
 
 
 def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None) -> None:
-    """Makes the safety runs of marking 3 until one fails, shortens it, and prints the call that opens it in a lab.
+    """Runs the marking's safety tests until one fails, shortens that run, and prints the call that opens it in a lab.
 
     The code runs without a sandbox, which is several times as fast.
 
     Args:
-        seed: draws other runs than the published ones.
+        folder: the project's folder.
+        seed: selects different random runs from the published ones.
         service_file: the file of your lecturer's own service, such as "auction.py".
 
     Raises:
@@ -152,15 +155,16 @@ def _tell_verdict(ran: Run, team: Team, broken: dict[str, Broken], diagnosis: li
 
 def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str | int | None = None,
                   service_file: str | Path | None = None, report: str | Path | None = None) -> Lab:
-    """Runs your service in a lab, and prints which of its guarantees break. The code runs without a sandbox.
+    """Returns a lab that runs your service without a sandbox, and prints which of its guarantees are violated.
 
     If one breaks, it also names the code that answered or failed, and the lab opens there on the tab *Code*.
     The lab judges the guarantees again after every fault that you add.
 
     Args:
-        folder: your project; without one, the skeleton.
-        run: "kill", "partition", "power" or "rush"; with a seed, "hidden 1" to "hidden 8"; or one of your tests.
-            With a report, a guarantee that broke there, such as "fresh reads".
+        folder: your project's folder. By default, the starter project runs.
+        run: the scenario: "kill", "partition", "power", "rush" or one of your tests. With a `seed`, you can also choose
+            "hidden 1" to "hidden 8", and with a `report`, a guarantee that it lists as broken, such as "fresh reads".
+        seed: the seed from which the hidden runs are generated.
         service_file: the file of your lecturer's own service, such as "auction.py".
         report: your own report, your lecturer's, or a file in failing-runs. Its short failing run is repeated.
 

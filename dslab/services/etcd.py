@@ -48,7 +48,7 @@ class Found(NamedTuple):
 
 
 def probe() -> Found:
-    """Looks for etcd on this machine; imports and starts nothing but `etcd --version`."""
+    """Looks for etcd on this machine, and returns its `path` and version, or the reason `why_not` if it is unusable."""
     path = shutil.which("etcd") or shutil.which("etcd", path=PLACES)
     if path is None:
         return Found(None, why_not=f"etcd is not installed; {GET}")
@@ -267,12 +267,12 @@ class Cluster:
 
 @contextmanager
 def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = ELECTION_TIMEOUT) -> Iterator[Cluster]:
-    """A real etcd cluster, for the length of a `with` statement.
+    """Starts a real etcd cluster, yields it to a `with` block, and stops it when the block ends.
 
     Args:
-        nodes: how many members, 1 to 9.
-        heartbeat, election_timeout: ms; etcd wants the second to be at least five times the first, and at most
-            50,000.
+        nodes: the number of members, from 1 to 9.
+        heartbeat, election_timeout: the heartbeat interval and the election timeout in ms. The timeout must be at least
+            five times the interval, and at most 50,000.
 
     Raises:
         ServiceError: etcd is missing or too old, refuses these timings, or does not start.

@@ -14,14 +14,14 @@ class Case(NamedTuple):
 
     Attributes:
         name: a name in lower case with hyphens, such as "early-crash".
-        shows: what happens, in whole sentences. A check does not shorten a case that has this or a question.
-        schedule: list of actions.
+        shows: a description of what happens. Checks do not shorten a case that has a description or a question.
+        schedule: the list of actions, such as requests and faults.
         until: the simulated time at which the run ends, in ms.
         nodes: how many servers.
         clients: how many clients.
         seed: any integer.
         progress: whether every request must be answered by the end.
-        catalogue: the misconception that the case exposes, such as "C14"; empty if it was made for none.
+        catalogue: the id of the misconception that the case exposes, such as "C14", or "" if there is none.
         question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
             a check asks about the violated property.
 

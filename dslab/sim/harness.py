@@ -45,10 +45,10 @@ class Harness:
 
     Args:
         server: a Node class, or a System if you need options, other names or a topology.
-        nodes: how many servers the class believes there are. The clients are c1 to c4.
+        nodes: the size of the cluster that the server believes it belongs to. The clients are c1 to c4.
         name: the server to run; the first if not given.
         state: attributes to set after `on_start`.
-        seed: for `self.random`, and for timers with `between`.
+        seed: the seed of `self.random` and of random timer durations.
 
     Attributes:
         node: the server. A test may read and set its attributes. After a restart, it is a new object.
@@ -56,7 +56,7 @@ class Harness:
         now: the server's clock in ms, which a test may set.
 
     Raises:
-        NodeError: there is no such server or attribute, or the class does what no node may do.
+        NodeError: there is no such server or attribute, or the class uses the `Node` interface incorrectly.
 
     Example:
         >>> from dslab import ClientReply, Harness, Node
@@ -93,7 +93,7 @@ class Harness:
         return self._host.node
 
     def deliver(self, sender: str, m: object) -> Effects:
-        """Runs the handler for a message from another server or a client."""
+        """Delivers the message `m` from the node `sender`, and returns the effects of the server's handler."""
         self._host_of(sender)
         if not isinstance(m, Message):
             raise NodeError(f"`deliver` needs an instance of a @message class, not {short(m)}")
@@ -101,7 +101,10 @@ class Harness:
         return self._run(lambda: handler(sender, own(m)), sender)
 
     def request(self, command: object, *, client: str = "c1", number: int | None = None) -> Effects:
-        """Delivers a client's next request. For a retry, give the `number` of an earlier one; they start at 1."""
+        """Delivers a request with `command` from `client`, and returns the effects of the server's handler.
+
+        Each client's requests are numbered from 1. To send a retry, pass the `number` of an earlier request.
+        """
         latest = self._numbers.get(client, 0)
         number = latest + 1 if number is None else number
         self._numbers[client] = max(latest, number)
@@ -114,7 +117,7 @@ class Harness:
         return self._run(handler)
 
     def restart(self) -> Effects:
-        """Crashes the server and runs `on_start` again. Only its durable attributes survive."""
+        """Crashes the server, keeping only its durable attributes, and returns the effects of its new `on_start`."""
         self._simulation._settle(self._host)
         self._host.disk = self._host.latest
         self._host.stop()

@@ -217,7 +217,7 @@ def message(cls: type[T]) -> type[T]:
         An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
     Raises:
-        MessageError: a field's name is not usable or a field without default follows one with a default.
+        MessageError: a field's name is not usable or a field without a default follows one with a default.
 
     Example:
         >>> from dslab import message

@@ -52,17 +52,17 @@ class Node:
         durable: maps each attribute that survives a crash to its value on an empty disk. All other attributes are lost.
             A subclass's `durable` replaces its parent's, so to add to it, write `{**Parent.durable, "extra": 0}`.
         shows: attributes that traces record and views draw; None records every public attribute.
-        private: the shown attributes and message fields that another correct class for the same task may fill
-            differently.
+        private: the shown attributes and message fields whose values may differ between correct solutions of a task, so
+            that checks do not compare them.
         shown_as: the kind of protocol, such as ("election", "log"); a lab chooses its views and sentences by it, and
             subclasses inherit it. `dslab.sim.shown_as.WORDS` lists the words and the attributes that each one reads.
-            Without it, a lab tells of messages, timers and changed values, and draws `shows` beside the node.
-            An entry of a `log` is a pair (term, command), a dict or record with these two fields, or a command alone.
+            Without it, a lab describes messages, timers and changed values, and draws `shows` beside the node. An entry
+            of a `log` is a pair (term, command), a dict or record with these two fields, or a command alone.
         caption: optional; what a lab writes under the node, such as "{role}, term {term}". See `dslab.view.captions`.
             It also describes `tint`, `subject` and `staging`. Your class may use these names for something else.
         id: this node's name, such as "n1".
-        peers: the names of the other servers, in order, those included that are absent (see `System.absent`).
-            If the system has a topology, they are only this server's neighbours.
+        peers: the names of the other servers, including any that have not joined yet (see `System.absent`). If the
+            system has a topology, they are only this server's neighbours.
         random: this node's own `random.Random`, which the run seeds.
 
     Example:
@@ -119,7 +119,10 @@ class Node:
 
     @cached_property
     def peers(self) -> tuple[str, ...]:
-        """The names of the other servers in order, including any that are absent."""
+        """The other servers' names in the order of `System.servers`, including those that have crashed or not joined.
+
+        If the system has a topology, these are only this server's neighbours.
+        """
         return self._host.peers           # made when asked for: thousands of nodes do not all ask
 
     @property
@@ -158,11 +161,11 @@ class Node:
             name: which timer. With arguments, as in `("retry", peer)`, there is one timer for each value, and it calls
                 `on_retry_timeout(self, peer)`. An argument is text, a number, None or a tuple of these. Traces and
                 labs call that timer `retry('n2')`. That text identifies it, so 1, 1.0 and True give three timers.
-            after: ms from now on this node's own clock, at least 0.
+            after: the duration in ms on this node's own clock, at least 0.
             between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 
         Raises:
-            NodeError: no such handler, or neither or both of `after` and `between`.
+            NodeError: the timer has no handler, or you did not pass exactly one of `after` and `between`.
         """
         self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 

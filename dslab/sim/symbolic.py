@@ -30,7 +30,7 @@ class Encrypted:
 
 
 def encrypt(owner: str, *parts: Any) -> Encrypted:
-    """Encrypts the parts together with the public key of `owner`, which everybody knows."""
+    """Returns one value that contains all `parts`, encrypted with `owner`'s public key. Only `owner` can decrypt it."""
     if not isinstance(owner, str) or not parts:
         raise NodeError("encrypt needs a name followed by the parts to encrypt, as in `encrypt(self.partner, "
                         "self.nonce)`")
@@ -51,7 +51,7 @@ class Handshake(Node):
 
     @cached_property
     def nonce(self) -> Nonce:
-        """This side's nonce."""
+        """This node's nonce, a fresh value that nobody else can guess."""
         return Nonce(self.id)
 
     def on_start(self) -> None:
@@ -64,7 +64,7 @@ class Handshake(Node):
         raise NodeError("a handshake needs a first message: send it in `def on_call(self, partner):`")
 
     def decrypt(self, content: Any) -> list[Any]:
-        """The list of the parts that were encrypted for this node."""
+        """Decrypts `content` with this node's private key, and returns the list of its parts."""
         if not isinstance(content, Encrypted) or content.owner != self.id:
             raise NodeError(f'{self.id} can decrypt only a value created with `encrypt("{self.id}", ...)`')
         return list(content.parts)

@@ -28,7 +28,7 @@ def show_source(*things: Callable[..., Any] | type) -> Source:
         things: what to show, such as `raft.Server.append`.
 
     Raises:
-        TypeError: something without source text, such as a number.
+        TypeError: an argument has no source code, as with a number.
 
     Example:
         >>> from dslab import echo, show_source

@@ -25,7 +25,7 @@ def show_counterexample(exploration: Any) -> Lab | str:
         exploration: what `explore(...)` returned.
 
     Returns:
-        A Lab at the last moment before the violation. If nothing was violated, only the sentence is shown.
+        A Lab at the last moment before the violation. If nothing was violated, a sentence that summarises the search.
 
     Raises:
         DslabError: the argument is not the result of a search.

@@ -41,7 +41,7 @@ class HistoryChart(OnPage):
     """A chart that draws a history's operations as intervals, one lane per client, with the checker's verdict.
 
     Args:
-        history: Operations, a Trace, or what `Trace.history` gives.
+        history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`.
         model: the kind of object, such as "register".
         consistency: the consistency model to check, such as "linearizable".
         initial: the object's initial value. By default, the model decides.
@@ -140,7 +140,11 @@ class HistoryChart(OnPage):
         self.placed = {}
 
     def judge(self) -> dict[str, Any]:
-        """Checks the points placed so far. It returns a dict: "order", "values", "wrong", "missing", "done", "text"."""
+        """Checks whether the points placed so far form a legal order, and returns the result as a dict.
+
+        It contains the operations' "order", the object's "values" along it, the first "wrong" operation, the number of
+        "missing" points, whether the puzzle is "done", and a "text" that explains the result.
+        """
         self._table()
         return judge_points(self.chart, self.placed)
 

@@ -144,7 +144,7 @@ class LiveLab(Lab):
             self.spec = self.spec | {"live": self._liveness()}
 
     def code(self, branch: str | None = None) -> str:
-        """Raises a DslabError, since no cell makes the same run again."""
+        """Raises a `DslabError`, because no code can reproduce a run of real processes. Use `save` instead."""
         raise DslabError(f'{OBSERVED}, so no code can reproduce it; save it with `.save("run.json")`')
 
     def _show(self, replay: Replay, is_growing: bool, is_new: bool = False) -> None:

@@ -24,7 +24,7 @@ class Note(InCell, HTML):
 
 
 def show_note(text: str) -> None:
-    """Shows a sentence such as "Port 1234 is taken" below the running cell; outside a notebook, prints it.
+    """Shows `text` as a note below the running cell, or prints it outside a notebook.
 
     The output is a widget without a text form, so the build does not save it and nbval does not compare it.
     """

@@ -37,8 +37,8 @@ class Prediction:
 
     Args:
         question: the question, which asks what will happen.
-        options: (id, text, feedback) or (id, text, feedback, misconception id), at least two.
-        right: id of the right option.
+        options: at least two tuples (id, text, feedback). A fourth item may name the misconception behind an option.
+        right: the id of the correct option.
         reveal: simulated ms at which the run shows the answer.
         shuffle: True shuffles the options, always in the same way, so no option may refer to another by its position.
 

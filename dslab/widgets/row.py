@@ -23,7 +23,7 @@ class Row(InCell, ipywidgets.Box):
     """A widget that shows labs side by side: `Row(Lab(...), Lab(...))`. Each has its title and its own controls.
 
     Raises:
-        DslabError: it gets no lab, or something else.
+        DslabError: there are no arguments, or one of them is not a `Lab`.
 
     Example:
         >>> from dslab import Lab, Row, raft

@@ -148,9 +148,9 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
     """Checks whether a history satisfies a consistency model, and returns a `HistoryVerdict`.
 
     Args:
-        history: Operations, a Trace, or what `Trace.history` gives.
-            In a trace, "x=1" writes, "x" reads, "x:1>2" compares and sets, "x+=a" appends and "x|=a" adds to a set.
-            "acquire x" and "release x" use the mutex x. Any other text reads the key of that name.
+        history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`. In a trace, "x=1" writes,
+            "x" reads, "x:1>2" compares and sets, "x+=a" appends and "x|=a" adds to a set. "acquire x" and "release x"
+            use the mutex x. Any other text reads the key of that name.
         model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
         consistency: such as "linearizable", "sequential", "causal", "read your writes", "eventual" or "serializable".
         options: further arguments for this consistency model's checker. `initial` is each object's initial value.

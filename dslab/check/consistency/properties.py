@@ -45,9 +45,9 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
     """Returns the safety property that the clients' history is linearizable, or satisfies another `consistency`.
 
     Args:
-        model: the kind of objects, as for `check_history`.
+        model: the kind of object, such as "register", "key-value", "mutex" or "counter".
         initial: each object's initial value. By default, the model decides.
-        consistency: as for `check_history`.
+        consistency: the consistency model to check, such as "sequential" or "causal".
 
     Returns:
         A function of a World. It has the attributes `consistency`, `model`, `initial` and `title`, and `code`, the

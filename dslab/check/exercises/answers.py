@@ -82,7 +82,7 @@ def verify(
     properties: Sequence[Callable[..., Any]] = (),
     minutes: int = 10,
 ) -> str:
-    """Checks an answer by running it. The goals of a lecturer's own system are judged as in `find_failure`.
+    """Checks an answer by running it in a system, and judges that system's properties and goals.
 
     Args:
         name: the exercise's id.
@@ -91,20 +91,20 @@ def verify(
             answer.
         like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
             can read it, so leave it out unless it is public anyway.
-        cases: tried first, in this order, because each has its own question.
+        cases: prepared runs, which are tried first and in order, because each has its own question.
         seeds: the seeds of further runs with random faults.
-        faults: which kinds of `random_schedule` may occur in these.
-        properties: what must always hold beside the properties of the systems, such as `linearizable()`.
+        faults: the kinds of action that `random_schedule` may use in the random runs.
+        properties: further safety properties to check, such as `linearizable()`.
         minutes: expected time for the exercise.
 
     Returns:
-        One line that says what was tried; or that the exercise is not answered yet.
+        A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer breaks a property, keeps one from being judged, or raises; or is not there, while
-            grading.
+        CheckFailed: the answer breaks a property, keeps one from being judged, or raises. During grading, a missing
+            answer fails too.
 
-    What the answer prints is shown of one run only: of the run that fails, or of the last.
+    The answer's printed output is shown only for the failing run, or else for the last one.
 
     Example:
         >>> from dslab import echo, verify

@@ -43,7 +43,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         given: actions that the check adds to the student's. They are neither restricted nor counted.
 
     Returns:
-        One line that says what was broken; or that the exercise is not answered yet.
+        One line that says what was violated, or that the exercise is not answered yet.
 
     Raises:
         CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound

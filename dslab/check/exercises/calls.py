@@ -87,18 +87,19 @@ def judge_calls(
     Args:
         name: the exercise's id.
         answer: the student's function.
-        situations: each a `Situation`, or a tuple of its fields; tried in this order, up to the first wrong result.
+        situations: `Situation` objects, or tuples of their fields. They are tried in order until a result is wrong.
         right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return; or is not there, while grading.
+        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
+            fails too.
         DslabError: there is no situation, or the arguments of one are not a tuple.
 
-    What the function prints is shown of one call only: the one that fails, or the last.
+    The function's printed output is shown only for the failing call, or else for the last one.
 
     Example:
         >>> from dslab import Situation, judge_calls

@@ -230,20 +230,20 @@ def _any_step(random: Random, commands: Sequence[str]) -> Step:
 
 
 def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], Any], *, minutes: int = 10) -> str:
-    """Checks whether the states of an answer can be merged in any order.
+    """Checks that the states of a student's replicated data type can be merged in any order.
 
     Args:
         name: the exercise's id.
         answer: the student's class.
-        payload: called as payload(answer); makes the data type that uses it, see broken_law.
+        payload: a function that takes `answer` and returns the data type whose states are merged.
         minutes: expected time for the exercise.
 
     Returns:
-        What was tried; or that the exercise is not answered yet.
+        A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a law does not hold, no operation has a visible effect, or the answer raises; or is not there,
-            while grading.
+        CheckFailed: a law does not hold, no operation has a visible effect, or the answer raises. During grading, a
+            missing answer fails too.
     """
     try:
         found = broken_law(payload(answer))

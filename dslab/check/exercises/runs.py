@@ -53,10 +53,10 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the class raises; or it is not there, while grading.
+        CheckFailed: a run goes wrong, or the class raises. During grading, a missing answer fails too.
 
     Example:
         >>> from types import SimpleNamespace

@@ -20,7 +20,7 @@ from .silence import with_silence
 
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
-    """Passes an answer if `search(answer, **options)` finds no run that goes wrong.
+    """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
 
     `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
 
@@ -28,7 +28,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
-        CheckFailed: there is such a run, or the answer raises; or it is not there, while grading.
+        CheckFailed: there is such a run, or the answer raises. During grading, a missing answer fails too.
         TypeError: `search` returns something else, as it does without its `return`.
 
     Example:

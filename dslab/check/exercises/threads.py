@@ -24,16 +24,17 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 
     Args:
         name: the exercise's id.
-        trials: each a story, a system, and a question for each `Orders.fault`. Pass a generator, so that a function
-            which `Threads` refuses is reported as a wrong answer.
+        trials: tuples (story, system of threads, questions), where the dict `questions` maps each `Orders.fault` to a
+            hint. Pass a generator, so that a function which `Threads` refuses is reported as a wrong answer.
         right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Returns:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: an order goes wrong, or the answer cannot run as a thread; or is not there, while grading.
+        CheckFailed: an order goes wrong, or the answer cannot run as a thread. During grading, a missing answer fails
+            too.
 
     Example:
         >>> from dslab import Threads, judge_threads

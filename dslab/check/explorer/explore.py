@@ -78,9 +78,9 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
 
     Args:
         system: what to explore; its times do not matter here. On a `fifo` network, links keep their order.
-        requests: what clients ask, such as {"command": "x=1", "to": "n1", "client": "c1"}; each client in this order.
+        requests: dicts such as {"command": "x=1", "to": "n1", "client": "c1"}. Each client sends its own in this order.
         timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
-        crashes, restarts, losses, duplicates: how many of each.
+        crashes, restarts, losses, duplicates: the maximum number of each of these faults in one run.
         joins: which absent servers may join, each once and at any time, such as {"node": "n4", "to": "n1"}.
         traitors: {node: lies}; a lie is {field of a message: what to say instead}. For each message that it sends, a
             Byzantine node may choose the truth or a lie; silence is a message that never arrives.
@@ -100,8 +100,8 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         An `Exploration`. Ctrl-C stops the search and returns what it has found, with the result "budget spent".
 
     Raises:
-        NodeError: a node does what cannot be followed, such as reading the clock; says what to do instead.
-        ScheduleError: an argument is not what it must be.
+        NodeError: a node does something that the search cannot model, such as reading the clock.
+        ScheduleError: an argument is invalid.
 
     Example:
         >>> from dslab import explore, linearizable, local_reads

@@ -33,8 +33,8 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
     turn.
 
     Args:
-        system: made by `Threads(...)`.
-        states, depth: the search gives up after so many states, or so many steps in a row.
+        system: the threads and their shared memory, as created by `Threads(...)`.
+        states, depth: the search gives up after this many states, or after this many steps in one interleaving.
 
     Raises:
         DslabError: an argument is wrong, or a property cannot be judged.

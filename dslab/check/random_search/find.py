@@ -39,21 +39,21 @@ def find_failure(
 ) -> SearchResult:
     """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
 
-    The first run has no faults, and a system without goals must answer all its requests or be "inconclusive".
-    A run that goes wrong outside the protocol's declared assumptions is no failure.
-    Each `eventually` goal must be reached in some run, and each `after_faults` property must hold in every run.
+    The first run has no faults, and a system without goals must answer all its requests or be "inconclusive". A run
+    that goes wrong outside the protocol's declared assumptions does not count as a failure. Each `eventually` goal must
+    be reached in some run, and each `after_faults` property must hold in every run.
 
     Args:
-        system: the system to run, with its properties. A protocol of the course also gets those of its offer.
-            For a program in any language, pass `programs.cluster(...)`, which has its own kinds and workload.
+        system: the system to run, with its properties. A course protocol's standard properties are added. For a program
+            in any language, pass `programs.cluster(...)`, which has its own kinds and workload.
         runs: the maximum number of random runs.
         seed: any integer; equal arguments give equal results.
         until: the length of each run in ms. For `after_faults` properties, repairs and a fault-free period follow.
-        kinds: the actions that may occur, as in `random_schedule`. By default, requests and the faults of the
-            protocol's offer, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
+        kinds: the actions that may occur, as in `random_schedule`. By default, requests and the protocol's standard
+            faults, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.
         workload: a list of commands to choose from, in which "{n}" stands for the number of the request, or a function
             `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
-            says who asks whom. By default, the requests of the offer, or else ["x={n}", "x"].
+            says who asks whom. By default, the protocol's standard requests, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
         events: no run starts after this many events in total, or has more. Shortening gets the same budget again.
         shorten: False returns the failing run as it was found.
@@ -61,8 +61,8 @@ def find_failure(
 
     Returns:
         A result with `passed`, `text`, `case`, `verdict` and `runs`, which is false unless it has passed. The case
-        fails on the result's `system`: the given one, with the properties of its offer. A notebook shows the text
-        and `lab()`. Ctrl-C keeps what was found. An "undecided" result has the first run that could not be judged.
+        fails on the result's `system`: the given one, with the standard properties added. A notebook shows the text and
+        `lab()`. Ctrl-C keeps what was found. An "undecided" result has the first run that could not be judged.
 
     Raises:
         DslabError: an argument is wrong.

@@ -40,25 +40,29 @@ def cluster(command: Any, workload: str, nodes: int = 3, *, clients: int | None 
             topology: str = "grid", key_count: int | None = None, max_txn_length: int = 4, max_writes_per_key: int = 16,
             latency_dist: str = "constant", cas: bool = True, services: Sequence[str] = SERVICES,
             torn_writes: bool = False) -> System:
-    """Servers n0, n1, ... that run a program, with the clients and the properties of a workload.
+    """Returns a system whose servers n0, n1, ... run a program, with a workload's clients and properties.
 
     Args:
-        command, time, torn_writes: as `program` takes them.
-        clients: how many; one for each server if not given. Each has one request open at most.
-        rate: requests a second, of all clients together. With 0, they send only what a schedule or a lab requests.
-        seconds: for how long. `until` tells how long the whole run takes.
-        latency: ms, as `Network` takes it. 0 stands for 0.1 to 0.5 ms, without reordering.
+        command: a command line such as "./node", or a program built by `%%program` or `folder`.
+        workload: the service that the program provides, such as "echo", "broadcast", "g-counter" or "lin-kv".
+        nodes: the number of servers.
+        clients: the number of clients, by default one per server. Each has at most one outstanding request.
+        rate: the total requests per second. With 0, clients send only what a schedule or a lab requests.
+        seconds: how long the clients keep sending requests.
+        latency: a message's delay in ms, or a range (lowest, highest). 0 means 0.1 to 0.5 ms, without reordering.
         latency_dist: makes a single number the mean of a "uniform" or an "exponential" latency.
-        consistency: as `judge` takes it.
+        consistency: the consistency model or isolation level to check instead of the workload's default.
+        time: "virtual" makes runs repeatable, and "real" uses the clock. The default is virtual time if available.
         topology: the neighbours that `broadcast` proposes: "grid", "line", "total", "tree2", "tree3" or "tree4".
         key_count: how many keys are in use at a time; 1 for lin-kv and otherwise 10 if not given.
-        max_txn_length: most reads and writes in a transaction.
-        max_writes_per_key: after so many writes, a new key takes a key's place.
-        cas: False leaves lin-kv with reads and writes.
-        services: those that the program may ask.
+        max_txn_length: the maximum number of reads and writes in a transaction.
+        max_writes_per_key: the number of writes after which a key is replaced by a new one.
+        cas: False leaves compare-and-set requests out of lin-kv.
+        services: the built-in services that the program may send requests to, such as "lin-kv" and "seq-kv".
+        torn_writes: True lets a crash leave an unsynced write half done. This requires virtual time.
 
     Raises:
-        NodeError, ScheduleError, HistoryError: an argument is not one of these.
+        NodeError, ScheduleError, HistoryError: an argument is invalid.
     """
     given = {name: value for name, value in locals().items() if name != "command"}
     _check(given)

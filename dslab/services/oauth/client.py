@@ -23,7 +23,7 @@ class MetadataError(DslabError):
 
 
 def challenge_for(verifier: str) -> str:
-    """The SHA-256 hash of a verifier, as text for an address (RFC 7636, section 4.2)."""
+    """Returns the PKCE challenge for `verifier`, which is its SHA-256 hash in base64url (RFC 7636, section 4.2)."""
     _need_text(verifier=verifier)
     return base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest()).decode().rstrip("=")
 

@@ -18,14 +18,16 @@ class Message(NamedTuple):
 
 
 class End:
-    """A client that asks for the server `name`, or a server if there is no name. It needs a context of its own.
+    """One end of an in-memory TLS connection: a client of the server `name`, or a server if `name` is None.
+
+    `context` holds its TLS settings, and must not be shared with another end.
 
     Attributes:
         messages: the handshake so far, without extensions and tickets.
         transcript: the bytes of each of these messages, without encryption.
         established: whether the handshake was completed.
         received: the data that it has decrypted.
-        error: why it has given up.
+        error: the `SSLError` that ended the connection, or None.
     """
 
     def __init__(self, context: ssl.SSLContext, name: str | None = None) -> None:
@@ -38,7 +40,7 @@ class End:
         self._tls = context.wrap_bio(self._arrived, self._leaving, server_side=name is None, server_hostname=name)
 
     def take(self, arrived: bytes) -> bytes:
-        """Handles bytes from the other end, and returns the bytes for it."""
+        """Processes the bytes that have `arrived` from the other end, and returns the bytes to send back."""
         if self.error:
             return b""
         self._arrived.write(arrived)
@@ -54,7 +56,7 @@ class End:
         return self._leaving.read()
 
     def encrypt(self, data: bytes) -> bytes:
-        """The bytes that carry `data` to the other end."""
+        """Encrypts `data`, and returns the TLS records to pass to the other end's `take`."""
         self._tls.write(data)
         return self._leaving.read()
 
@@ -71,7 +73,7 @@ class End:
 
 
 def shake_hands(client: End, server: End) -> None:
-    """Carries bytes between the two until neither has more to say."""
+    """Performs a TLS handshake by passing bytes between `client` and `server` until it completes or fails."""
     data = client.take(b"")
     while data:
         data = client.take(server.take(data))

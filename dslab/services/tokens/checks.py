@@ -50,7 +50,7 @@ def verify(token: str | bytes | Mapping[str, Any], keys: Keys, *, algorithms: Co
 
 
 def signed_claims(token: str, keys: Keys) -> dict[str, Any] | None:
-    """The claims of a token if one of these keys signed it, else None. Nothing else is checked."""
+    """Returns the claims of `token` if one of `keys` verifies its signature, or else None. Nothing else is checked."""
     try:
         return json_object(signed_payload(token, keys))
     except TokenRefused:

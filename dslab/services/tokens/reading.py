@@ -30,10 +30,10 @@ class Signed(NamedTuple):
 
 
 def read(token: str) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Header and claims of a token in compact serialization. It needs no key and does not check the signature.
+    """Decodes `token` and returns its header and its claims as two dicts, without checking the signature.
 
     Raises:
-        TokenRefused: the text is not such a token.
+        TokenRefused: the text is not a JSON Web Token in compact serialization.
     """
     if not isinstance(token, str):
         raise TokenRefused(NO_TOKEN)

@@ -14,7 +14,7 @@ from .reading import read
 
 
 def sign(claims: Mapping[str, Any], key: Key, **header: Any) -> str:
-    """A token with these claims, signed with a private or secret JWK.
+    """Returns a token that contains `claims` and is signed with `key`, a private or secret JSON Web Key.
 
     The header has the key's `alg` and `kid`. Further arguments add or replace entries, and None removes one.
     """
@@ -30,7 +30,7 @@ def sign(claims: Mapping[str, Any], key: Key, **header: Any) -> str:
 
 
 def unsigned(header: Mapping[str, Any], claims: Mapping[str, Any]) -> str:
-    """A token with this header, these claims and an empty signature."""
+    """Returns a token that contains `header` and `claims`, and whose signature is empty."""
     return f"{_encoded(header)}.{_encoded(claims)}."
 
 

@@ -21,7 +21,7 @@ NEXT_STEP = (STEP_MS + 0.001, STEP_MS + 0.1)
 
 
 def in_order(*names: str) -> list[dict[str, Any]]:
-    """The schedule in which these threads take a step each, as in `in_order("t1", "t2", "t1")`."""
+    """Returns a schedule in which the named threads take one step each, as in `in_order("t1", "t2", "t1")`."""
     return [{"at": STEP_MS * k, "do": "timeout", "node": NODE, "timer": name} for k, name in enumerate(names, 1)]
 
 
@@ -88,15 +88,15 @@ class Threads(System):
     `memory["wants", 1]` is the cell "wants 1". Every read sees the latest write, which real processors do not ensure.
 
     Args:
-        cells: the names of the cells and their first values.
+        cells: a dict that maps the name of each memory cell to its initial value.
         ends: the values that cells must have when all threads have ended.
         alone: the name of a critical section: a function that two threads must never be in at once. It must take at
             least one step.
-        lines: makes computing a step too, so that `memory["x"] += 1` has three. The results stay the same.
-        threads: for each name a function, or (function, argument, ...), or a list of these to run one by one.
+        lines: True also counts local computation as a step, so `memory["x"] += 1` takes three. Results are unchanged.
+        threads: each thread's name and its function, a tuple (function, argument, ...), or a list of these to run.
 
     Raises:
-        NodeError: an argument is wrong, or a function does what a thread may not; says what to write instead.
+        NodeError: an argument is invalid, or a function does something that a thread may not do.
 
     Example:
         >>> from dslab import Threads, check_trace, simulate

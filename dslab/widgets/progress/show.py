@@ -87,10 +87,10 @@ class Progress:
 def progress(notebook: str = "") -> None:
     """Shows which exercises you have done, and which one comes next.
 
-    Without the course's extension for JupyterLab, the button *Hand in* stands below the card.
+    If the course's JupyterLab extension is not installed, a *Hand in* button appears below the progress card.
 
     Args:
-        notebook: its name, such as "02-consensus". Without one, the card shows the whole course.
+        notebook: a notebook's name, such as "02-consensus". By default, the card covers the whole course.
 
     Raises:
         DslabError: the course has no such notebook.
