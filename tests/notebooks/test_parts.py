@@ -14,6 +14,7 @@ import dslab
 from dslab.authoring.beside import files_beside
 from dslab.authoring.course import sources_in
 from dslab.authoring.folders import NOTEBOOKS, notebook_name, notebook_place
+from dslab.authoring.questions import with_questions
 from dslab.authoring.source import read_source
 from dslab.grading.reading.cell_code import names_in
 from tests.authoring.support_files import copy_beside
@@ -53,7 +54,7 @@ def strict_nbval(forks, tmp_path, monkeypatch):
 @pytest.mark.parametrize("source", each_notebook(SOURCES, landing=lambda name: name.startswith(("0", "10-final"))))
 def test_each_part_passes_strict_nbval_in_a_kernel_of_its_own(source, strict_nbval):
     """As for a student who goes on the next day: its first cell is enough, and every output is the same again."""
-    read = read_source(source)
+    read = with_questions(read_source(source))
     strict_nbval(read, read.parts)
 
 
@@ -64,7 +65,7 @@ def test_each_part_passes_strict_nbval_in_a_kernel_of_its_own(source, strict_nbv
                                  ("06-lab-zookeeper", [1, 2, 3], "ZOOKEEPER"), ("07-lab-kafka", [1, 2, 3], "KAFKA")]
     for part in parts])
 def test_the_cells_that_need_a_service_pass_strict_nbval_without_it(name, part, service, strict_nbval, monkeypatch):
-    (read,) = [read_source(source) for source in SOURCES if notebook_name(source) == name]
+    (read,) = [with_questions(read_source(source)) for source in SOURCES if notebook_name(source) == name]
     monkeypatch.setenv(f"DSLAB_{service}", "none")
     if part not in read.numbered:
         pytest.skip(f"course.toml omits part {part} of {name}")
