@@ -42,7 +42,7 @@ class Listing(protocol.PushPull):
 
 
 class Erasing(Listing, death_certificates.Erasing):
-    """A faulty site that deletes an entry by simply removing it from its store."""
+    """A site that deletes an entry by simply removing it from its store."""
 
 
 class Forgetful(Listing, death_certificates.Forgetful):

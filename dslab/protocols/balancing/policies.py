@@ -35,7 +35,8 @@ def limit(loads: dict[str, int], factor: float) -> int:
 def first_with_room(loads: dict[str, int], order: list[str], factor: float = 1.5) -> str:
     """Returns the first server in `order` that has room for another request.
 
-    `loads` maps each server to its number of requests. No server may exceed `factor` times the mean load.
+    `loads` maps each server to its number of requests. The limit is `factor` times the mean load, counting the new
+    request and rounded up. If `factor` is at least 1, some server always has room.
     """
     most = limit(loads, factor)
     return next(server for server in order if loads[server] < most)

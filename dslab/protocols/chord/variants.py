@@ -13,8 +13,7 @@ from . import protocol as chord
 class DeadPredecessor(chord.Server):
     """A faulty Chord server that never forgets a crashed predecessor, as in the 2001 paper.
 
-    It keeps naming the crashed server to the live server before it, so the ring is never repaired. The 2003 paper adds
-    `check_predecessor` to fix this.
+    The 2003 paper adds `check_predecessor`, which this server omits.
     """
 
     catalogue = "S14"
@@ -39,8 +38,7 @@ class AdoptsUnseen(chord.Server):
 class JoinsWithOne(chord.Server):
     """A faulty Chord server that joins with only one successor in its list, as in the 2001 paper.
 
-    If that successor crashes before the first round of stabilization, the server loses contact with the ring. Copying
-    the successor's whole list fixes this.
+    A correct server copies its successor's whole list when it joins.
     """
 
     catalogue = "S14"

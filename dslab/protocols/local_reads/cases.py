@@ -60,6 +60,9 @@ CASES = OTHER_CLIENT, IDENTITY, WANDERS
 
 
 def slow_follower(delay: float) -> list[dict[str, Any]]:
-    """Returns a schedule in which c1 writes at n1, c2 reads at n3, and messages from n1 to n3 take `delay` ms."""
+    """Returns a schedule in which c1 writes twice at n1, and c2 then reads at n3.
+
+    From 150 ms on, which is between the two writes, messages from n1 to n3 take `delay` ms.
+    """
     link, *requests = OTHER_CLIENT.schedule
     return [{**link, "at": 150, "latency": delay}, *requests]

@@ -17,7 +17,7 @@ Schedule = list[dict[str, Any]]
 
 
 class PromotesAnyone(protocol.ViewService):
-    """A faulty view service that makes an idle server the primary when both primary and backup are silent."""
+    """A view service that makes an idle server the primary when both primary and backup are silent."""
 
     catalogue = "T5"
 

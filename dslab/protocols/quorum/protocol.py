@@ -57,7 +57,7 @@ class Replica(Coordinator):
         return len(acks) >= self.W
 
     def found(self, name):
-        """Replies to the client of the read `name`, then repairs stale replicas (Dynamo, section 5)."""
+        """Completes the read `name`, with read repair for stale replicas (Dynamo, section 5)."""
         self.finish(name)  # R10
         for replica in self.reads[name]["answers"]:
             self.late(name, replica)
@@ -77,7 +77,7 @@ def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=LATE
     """Returns a key-value store with read and write quorums, in which clients write with "x=1" and read with "x".
 
     Args:
-        nodes, clients: the numbers of servers and clients. There must be at least N servers.
+        nodes, clients: the numbers of servers and clients. There must be at least N servers, and N is 3 by default.
         server, client: the classes that the servers and clients run.
         latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
         options: attributes to set on the server class, such as the replicas per key (N=3), the quorum sizes (R=2, W=2),

@@ -19,7 +19,7 @@ class TrimsAfterwards(snapshots.Server):
         return self.base
 
     def load(self):
-        """Restores the state machine from the snapshot, and assumes that the log begins right after it."""
+        """Restores the state machine from the snapshot, and consults the snapshot to find where the log begins."""
         self.base, self.base_term = self.snapshot["index"], self.snapshot["term"]
         super().load()
 

@@ -132,11 +132,11 @@ class Patient(Participant):
     durable = {**Participant.durable, "held": 0}
 
     def on_start(self) -> None:
-        """Calls `inquire`, so that a transfer which a crash interrupted can continue."""
+        """Runs when the account starts, and again after each restart."""
         self.inquire()
 
     def on_wait_timeout(self) -> None:
-        """Calls `inquire` when the coordinator's decision has not arrived in time."""
+        """Runs when the coordinator's decision has not arrived in time."""
         self.inquire()
 
     def inquire(self) -> None:
