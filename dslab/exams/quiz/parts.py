@@ -19,7 +19,7 @@ from .tables import FAILS, Output, first_difference, key_of, replay
 from .trials import Trial
 
 PARTS = 3  # of each question
-KINDS = {"none": 1, "late": 3, "plain": 2}  # and their weights
+KINDS = {"none": 3, "late": 5, "plain": 4}  # and their weights; keys of 0 are the easiest to memorise
 CHANGES_PER_LINE, WITNESSES = 5, 2
 BATCH, MOST_LOADS, MOST_TRIALS = 30, 300, 60
 
@@ -74,18 +74,27 @@ class Survey:
         return self._loads > before
 
     def draw(self, at: int, kind: str, chosen: list[list[Part]]) -> Part | None:
-        """Draws a key and then a change of this kind for a table. Returns None if no such part is known."""
+        """Draws a part of this kind for a table. Returns None if no such part is known."""
         used = {part.change for parts in chosen for part in parts}
-        by_key: dict[int, list[Part]] = {}
-        for part in self._candidates(at):
-            if part.kind == kind and part.change not in used and not any(_overlap(part, other) for other in chosen[at]):
-                by_key.setdefault(part.key, []).append(part)
-        for key in self.random.sample(sorted(by_key), len(by_key)):
-            for part in self.random.sample(by_key[key], len(by_key[key])):
-                if self._matters(part) and self._is_confirmed(at, part):
-                    return part
-                self._refused.add((at, part.change))
+        parts = [part for part in self._candidates(at) if part.kind == kind and part.change not in used]
+        parts = [part for part in parts if not any(_overlap(part, other) for other in chosen[at])]
+        keys = Counter(part.key for part in parts)  # a key gains nothing from having many changes
+        for part in sorted(parts, key=lambda part: self.random.expovariate(self._weight(at, part) / keys[part.key])):
+            if self._matters(part) and self._is_confirmed(at, part):
+                return part
+            self._refused.add((at, part.change))
         return None
+
+    def _weight(self, at: int, part: Part) -> int:
+        """Favours lines that probably run in several rows. Otherwise, finding where a line runs gives the key away.
+
+        One sign is that other rows resemble the key's. A surer one is that another change of the line shows only later.
+        """
+        played, line = self.tables[at], self.lines[part.change[:2]]
+        rows = zip(played.table.inputs, played.outputs)
+        looks = [(row.do, type(row.message).__name__, len(output.sent)) for row, output in rows]
+        runs_later = any(first_difference(played.outputs, new[at]) > part.key for new in line.values())
+        return looks.count(looks[part.key - 1]) ** 2 * (10 if runs_later else 1)
 
     def _run(self, change: Change, action: Callable[[Any], T]) -> T | None:
         self._loads += 1
@@ -132,7 +141,7 @@ class Survey:
 
 
 def choose_parts(survey: Survey, first_loads: int) -> list[list[Part]]:
-    """Returns up to three parts for each table. The kind is drawn first, then the key, and then the change."""
+    """Returns up to three parts for each table. The kind is drawn first, and then the change."""
     chosen: list[list[Part]] = [[] for _ in survey.tables]
     survey.extend(first_loads)
     for _ in range(PARTS):

@@ -3,10 +3,13 @@
 import json
 import shutil
 from functools import cache
+from random import Random
 
 import pytest
 
 from dslab.exams.quiz import questions, situations
+from dslab.exams.quiz.changes import Change
+from dslab.exams.quiz.parts import Survey
 from dslab.exams.quiz.tables import FAILS, RANDOM_NAME, Input, Output, Table, is_possible, key_of, replay, text_of
 from dslab.programs import why_not_virtual
 from dslab.programs.bodies import as_message
@@ -85,6 +88,21 @@ def test_random_values_are_numbered_in_rising_order(low, high):
 def test_letters_outside_ascii_are_printed_as_they_are():
     table = ["Bestätigung(term=1)", text_of(as_message({"type": "bestätigung"}))]
     assert questions._with_short_names([table], "") == [["Bestätigung(term=1)", '{"type": "bestätigung"}']]
+
+
+@pytest.mark.parametrize(("messages", "rows"), [([1, "a", "b", "c"], [2]), ([1, "a", 2.0, b""], [2, 4])])
+def test_line_that_runs_in_several_rows_is_preferred(monkeypatch, messages, rows):
+    """Line 1 shows only in row 1. Line 2 shows in a row that resembles others, or in two rows."""
+    table = Table(STORE, 5, "n1", 1, 0.5, tuple(Input("gets", "n2", message) for message in messages))
+    survey = Survey({}, None, [situations.Played("", table, [sends()] * 4, [])], [], Random(1))
+    monkeypatch.setattr(survey, "_is_confirmed", lambda *_: True)
+    for line, keys in enumerate([[1], rows], 1):
+        survey.lines["a.py", line] = {
+            Change("a.py", line, "", str(key)): [[sends()] * (key - 1) + [sends(("n2", "x"))] * (5 - key)]
+            for key in keys
+        }
+    lines = [survey.draw(0, "plain", [[]]).change.line for _ in range(100)]
+    assert 0 < lines.count(1) < 25
 
 
 def failing_in(monkeypatch, titles):
