@@ -129,18 +129,19 @@ def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tupl
     Args:
         name: the exercise's id.
         answer: the student's function.
-        situations: each a `Situation`, or a tuple of its fields; tried in this order, up to the first wrong result.
+        situations: `Situation` objects, or tuples of their fields. They are tried in order until a result is wrong.
         right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Shows:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return; or is not there, while grading.
+        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
+            fails too.
         DslabError: there is no situation, or the arguments of one are not a tuple.
 
-    What the function prints is shown of one call only: the one that fails, or the last.
+    The function's printed output is shown only for the failing call, or else for the last one.
     """
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> None:
@@ -156,10 +157,10 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
         minutes: expected time for the exercise.
 
     Shows:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the class raises; or it is not there, while grading.
+        CheckFailed: a run goes wrong, or the class raises. During grading, a missing answer fails too.
     """
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
@@ -185,7 +186,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         given: actions that the check adds to the student's. They are neither restricted nor counted.
 
     Shows:
-        One line that says what was broken; or that the exercise is not answered yet.
+        One line that says what was violated, or that the exercise is not answered yet.
 
     Raises:
         CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound
@@ -193,7 +194,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
     """
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> None:
-    """Passes an answer if `search(answer, **options)` finds no run that goes wrong.
+    """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
 
     `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
 
@@ -201,7 +202,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
-        CheckFailed: there is such a run, or the answer raises; or it is not there, while grading.
+        CheckFailed: there is such a run, or the answer raises. During grading, a missing answer fails too.
         TypeError: `search` returns something else, as it does without its `return`.
     """
 
@@ -211,22 +212,23 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 
     Args:
         name: the exercise's id.
-        trials: each a story, a system, and a question for each `Orders.fault`. Pass a generator, so that a function
-            which `Threads` refuses is reported as a wrong answer.
+        trials: tuples (story, system of threads, questions), where the dict `questions` maps each `Orders.fault` to a
+            hint. Pass a generator, so that a function which `Threads` refuses is reported as a wrong answer.
         right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
     Shows:
-        That the answer is right, or that the exercise is not answered yet.
+        A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: an order goes wrong, or the answer cannot run as a thread; or is not there, while grading.
+        CheckFailed: an order goes wrong, or the answer cannot run as a thread. During grading, a missing answer fails
+            too.
     """
 
 def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System], *,
            like: Callable[..., System] | None = None, cases: Sequence[Case] = (), seeds: Iterable[int] = (),
            faults: Sequence[str] = ..., properties: Sequence[Callable[..., Any]] = (), minutes: int = 10) -> None:
-    """Checks an answer by running it. The goals of a lecturer's own system are judged as in `find_failure`.
+    """Checks an answer by running it in a system, and judges that system's properties and goals.
 
     Args:
         name: the exercise's id.
@@ -235,20 +237,20 @@ def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System]
             answer.
         like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
             can read it, so leave it out unless it is public anyway.
-        cases: tried first, in this order, because each has its own question.
+        cases: prepared runs, which are tried first and in order, because each has its own question.
         seeds: the seeds of further runs with random faults.
-        faults: which kinds of `random_schedule` may occur in these.
-        properties: what must always hold beside the properties of the systems, such as `linearizable()`.
+        faults: the kinds of action that `random_schedule` may use in the random runs.
+        properties: further safety properties to check, such as `linearizable()`.
         minutes: expected time for the exercise.
 
     Shows:
-        One line that says what was tried; or that the exercise is not answered yet.
+        A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer breaks a property, keeps one from being judged, or raises; or is not there, while
-            grading.
+        CheckFailed: the answer breaks a property, keeps one from being judged, or raises. During grading, a missing
+            answer fails too.
 
-    What the answer prints is shown of one run only: of the run that fails, or of the last.
+    The answer's printed output is shown only for the failing run, or else for the last one.
     """
 
 def __getattr__(name: str) -> Any: ...  # the names of lessons
@@ -300,14 +302,14 @@ else:
 
         Attributes:
             name: a name in lower case with hyphens, such as "early-crash".
-            shows: what happens, in whole sentences. A check does not shorten a case that has this or a question.
-            schedule: list of actions.
+            shows: a description of what happens. Checks do not shorten a case that has a description or a question.
+            schedule: the list of actions, such as requests and faults.
             until: the simulated time at which the run ends, in ms.
             nodes: how many servers.
             clients: how many clients.
             seed: any integer.
             progress: whether every request must be answered by the end.
-            catalogue: the misconception that the case exposes, such as "C14"; empty if it was made for none.
+            catalogue: the id of the misconception that the case exposes, such as "C14", or "" if there is none.
             question: a question for a student whose answer fails this case, which must not give away the fix. Without one,
                 a check asks about the violated property.
         """
@@ -369,6 +371,6 @@ else:
             An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
         Raises:
-            MessageError: a field's name is not usable or a field without default follows one with a default.
+            MessageError: a field's name is not usable or a field without a default follows one with a default.
         """
         return dataclass(cls)
