@@ -82,8 +82,9 @@ def _key_minutes(cell: SourceCell, key: Problem | FalseLine, rates: dict[str, fl
     return rates["hundred_words"] * _count_words(" ".join(texts)) / 100 + rates["lab"] * labs
 
 
-def _study_minutes(cells: Iterable[SourceCell], rates: dict[str, float],
-                   keys: Mapping[str, Problem | FalseLine] | None = None) -> float:
+def _study_minutes(
+    cells: Iterable[SourceCell], rates: dict[str, float], keys: Mapping[str, Problem | FalseLine] | None = None
+) -> float:
     """Add up the words, proofs, marks, questions, written pages and labs of the cells that students get."""
     minutes = 0.0
     for cell in cells:
