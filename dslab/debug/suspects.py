@@ -162,7 +162,9 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
 
 def _sender(recording: Recording, event: int, places: dict[str, str | None]) -> list[str]:
     """Names the student's line that sent the message with which a property is violated, if there is one."""
-    delivery = recording.trace.events[min(event, len(recording.trace) - 1)]
+    if event >= len(recording.trace):  # the replay ran out of its budget first
+        return []
+    delivery = recording.trace.events[event]
     sent = recording.senders.get(delivery.message) if delivery.message is not None else None
     if delivery.kind != "deliver" or sent is None or (place := places.get(sent.file)) is None:
         return []

@@ -88,7 +88,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
         start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. This
-            one is exhaustive only if that one was. Faulty nodes stay faulty, but lie only as `traitors` allows.
+            one is exhaustive only if that one was. Traitors stay traitors, but lie only as `traitors` allows.
         states, depth, memory: limits on the states (or steps, in a random walk), the steps from the start, and the
             bytes used for states. The default is 2 GB, or less if that much is not free; the grader always allows 2 GB.
         seed: the seed of a random walk.

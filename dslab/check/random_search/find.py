@@ -55,7 +55,7 @@ def find_failure(
             `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
             says who asks whom. By default, the protocol's standard requests, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
-        events: no run starts after this many events in total, or has more. Shortening gets the same budget again.
+        events: limits the events of all runs together, and of each one. Shortening gets the same budget again.
         shorten: False returns the failing run as it was found.
         progress: False shows none. A function is called with each line of progress.
 
