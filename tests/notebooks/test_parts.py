@@ -38,7 +38,7 @@ def strict_nbval(forks, tmp_path, monkeypatch):
         cells = {cell.id: cell for cell in notebook.cells}
         pages = {f"{cell.name}-page" for cell in read.cells if "written" in cell.tags}  # the build adds these
         assert cells.keys() - pages <= {cell.name for part in read.parts for cell in part}
-        copy_beside(read, tmp_path)
+        copy_beside(read_source(read.path), tmp_path)
         for part in parts:
             notebook.cells = [cells[cell.name] for cell in part if cell.name in cells]
             if any(cell.cell_type == "code" for cell in notebook.cells):
