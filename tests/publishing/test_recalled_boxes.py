@@ -81,7 +81,8 @@ def test_recalls_is_one_name_on_a_cell_that_can_be_replaced(tmp_path, keys):
 
 
 def test_the_book_draws_the_logs_of_term_3_after_their_run(parts):
-    """These drawings are the lesson's. They follow the paragraphs of the notes that end as the lesson's do."""
+    """These drawings are the lesson's. The first follows the run, and the second the answer that it would reveal."""
     blocks = blocks_of(Lecture(parts["2.4"], Plan(parts["2.4"].slides), {}))
     at = next(at for at, block in enumerate(blocks) if "Go back to step 3" in block.text)
-    assert "In term 3" in blocks[at + 1].svg and "A quorum holds" in blocks[at + 3].svg
+    assert blocks[at - 3].text.startswith("1. n1 copies") and "In term 3" in blocks[at - 2].svg
+    assert blocks[at + 1].text.startswith("**Answer.**") and "A quorum holds" in blocks[at + 2].svg
