@@ -85,3 +85,11 @@ def test_too_much_is_refused(folder, monkeypatch):
     for name in ("helpers.py", "map.png", "more.csv", "setup.py", "table.csv"):
         (folder / name).unlink()
     assert [name for name, _ in read_beside(folder / "hw1.ipynb", notebook).files] == ["expected.txt"]
+
+
+def test_a_take_away_cell_brings_none_of_the_files_that_it_would_write(tmp_path):
+    for name in ("answer.py", "counter.py", "helpers.py"):
+        (tmp_path / name).write_text("mine = 1\n")
+    cells = [cell("import helpers"), cell("%%take_away serve counter.py\nfrom answer import serve")]
+    (path := tmp_path / "a.ipynb").write_text(json.dumps({"cells": cells, "metadata": {}, "nbformat": 4}))
+    assert [name for name, _ in read_beside(path, read_notebook(path)).files] == ["helpers.py"]

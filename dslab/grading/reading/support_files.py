@@ -12,6 +12,7 @@ import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
@@ -26,6 +27,8 @@ MAX_FILES = 1000
 _QUOTED = re.compile(r"""(["'])([^"'\n]{1,200})\1|\]\(([^)\s]{1,200})""")  # a string, or a link in Markdown
 _BARE = re.compile(r"(?<![\w./\\-])[\w-][\w./-]*\.\w{1,10}(?![\w/])")  # `%run helpers.py`, `!head table.csv`
 _IMPORT = re.compile(r"^[ \t]*(?:from|import)[ \t]+(\w+)((?:[ \t]*,[ \t]*\w+)*)", re.MULTILINE)
+# Such a cell names the files that it writes. A lecturer's files of the same names are not part of the assignment.
+_TAKE_AWAY = re.compile(r"\s*(?:# )?%%take_away\b")
 _SETTINGS = ("nbgrader_config.py", "conftest.py", "pytest.ini")
 _REPORTS = ("results.json", "summary.html")
 
@@ -141,6 +144,7 @@ def secret_modules(folder: Path, shown: Sequence[str], hidden: Sequence[str], so
     A module is secret if only `hidden` cells and `solutions` import it, unless the text `shown` to students names its
     file. A helper of the solutions is also meant for students if that text mentions it, as in "use `helpers.mean`".
     """
+    shown = [text for text in shown if not _TAKE_AWAY.match(text)]
     if not (secret := only_imported_by([*hidden, *solutions], shown, folder)):
         return secret
     offered = secret & {name for text in shown for name in _named(text)}
@@ -184,6 +188,7 @@ def read_beside(path: Path, notebook: HandIn, without: Collection[str] = (), sec
         HandInError: one cannot be read, or they are too large; the text is one sentence.
     """
     files: dict[str, bytes] = {}
+    notebook = replace(notebook, cells=tuple(cell for cell in notebook.cells if not _TAKE_AWAY.match(cell.source)))
     without = {*without, *_suggested_modules(notebook)}
     present = {entry.name.lower() for entry in path.parent.glob("*")}  # in a browser, each look at a file is a request
     searched, tried = set[str](), set[str]()
