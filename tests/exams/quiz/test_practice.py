@@ -72,7 +72,7 @@ def test_an_unanswered_build_gets_a_kind_word(tmp_path):
 def test_code_without_a_sheet_gets_the_reason_and_advice(tmp_path, answer, reason):
     verdict, exam = practise(tmp_path, answer, above=[IMPORTS])
     assert exam is None and "does not yield a full sheet" in verdict
-    assert reason.lower() in verdict.lower() and "tell your lecturer before the deadline" in verdict
+    assert reason.lower() in verdict.lower() and "about the course's own server instead" in verdict
 
 
 def test_a_child_that_cannot_start_is_not_blamed_on_the_code(tmp_path, monkeypatch):
