@@ -110,5 +110,5 @@ def wait_until_listening(process, port):
             if connection.status == psutil.CONN_LISTEN and connection.laddr.port == port:
                 assert connection.laddr.ip == "127.0.0.1"
                 return
-        time.sleep(0.05)
+        time.sleep(0.05)  # the pause between two looks; the loop ends as soon as the port is open
     raise AssertionError(f"{process.args} does not listen on port {port}")

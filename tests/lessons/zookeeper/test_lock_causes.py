@@ -29,7 +29,7 @@ def with_lock(zk, job):
         try:
             zk.create("/lock", "not bytes", ephemeral=True)
         except Exception:
-            time.sleep(0.1)
+            time.sleep(0.1)  # part of the wrong answer, which retries forever
 """
 
 
