@@ -45,25 +45,31 @@ def _handler_of(name: str) -> str:
 class Node:
     """The base class for every server and client in a protocol.
 
-    Write `on_start(self)`, one `on_<message>(self, sender, m)` per message class and one `on_<name>_timeout(self)`
-    per timer. For a type checker, declare a durable attribute in the class too, as in `term: int`.
+    Subclass it, and write the methods that the simulator calls. It calls `on_start(self)` when the node starts or
+    restarts, `on_ping(self, sender, m)` when a message of the class `Ping` arrives, and `on_retry_timeout(self)` when
+    the timer "retry" expires.
+
+    The simulator sets `id`, `peers` and `random`. The other attributes below are optional, and you set them in your
+    class.
 
     Attributes:
-        durable: maps each attribute that survives a crash to its value on an empty disk. All other attributes are lost.
-            A subclass's `durable` replaces its parent's, so to add to it, write `{**Parent.durable, "extra": 0}`.
-        shows: attributes that traces record and views draw; None records every public attribute.
-        private: the shown attributes and message fields whose values may differ between correct solutions of a task, so
-            that checks do not compare them.
-        shown_as: the kind of protocol, such as ("election", "log"); a lab chooses its views and sentences by it, and
-            subclasses inherit it. `dslab.sim.shown_as.WORDS` lists the words and the attributes that each one reads.
-            Without it, a lab describes messages, timers and changed values, and draws `shows` beside the node. An entry
-            of a `log` is a pair (term, command), a dict or record with these two fields, or a command alone.
-        caption: optional; what a lab writes under the node, such as "{role}, term {term}". See `dslab.view.captions`.
-            It also describes `tint`, `subject` and `staging`. Your class may use these names for something else.
         id: this node's name, such as "n1".
         peers: the names of the other servers, including any that have not joined yet (see `System.absent`). If the
             system has a topology, they are only this server's neighbours.
         random: this node's own `random.Random`, which the run seeds.
+        durable: the attributes that survive a crash, with their initial values, such as `{"term": 0}`. A crash erases
+            all others. A subclass's `durable` replaces its parent's, so to add to it, write
+            `{**Parent.durable, "extra": 0}`. If you use a type checker, also declare `term: int` in the class.
+        shows: the names of the attributes that traces record and labs draw. By default, every public attribute is.
+        private: the names of attributes and message fields that a check must not compare, because their values may
+            differ between correct answers.
+        shown_as: words that tell a lab how to draw and describe the protocol. For example, ("election", "log") gives
+            Raft's pictures. `dslab.sim.shown_as.WORDS` lists the words, and the attributes that each one needs. Each
+            entry of a `log` must be a pair (term, command), a dict or record with these two fields, or just a command.
+            Without `shown_as`, a lab describes messages, timers and changed values, and draws `shows` beside the node.
+        caption: the text that a lab writes under the node, such as "{role}, term {term}". `dslab.view.captions`
+            explains the syntax, and three further attributes for drawing: `tint`, `subject` and `staging`. Your class
+            may also use any of these four names for its own purposes.
 
     Example:
         >>> from dslab import Node, System, message, simulate

@@ -8,6 +8,7 @@ any new argument. The methods of a Lab, `PLANS`, `PLANNED` and the browser's `ve
   widgets/portable.py turns clicks into such verbs.
 - Its button: widgets/static/lab/serververbs.js for a node's menu, widgets/static/lab/messageverbs.js for a message's,
   widgets/static/panels/links.js for a link, or widgets/static/panels/popover.js for a rare action on a node.
+- The help for a new argument: widgets/verb_help.py.
 - The words for a new kind of event: view/sentences/faults.py, view/lanes/phrases.py, view/story/general.py and
   widgets/static/panels/events.js. Details of a failure's step are in check/steps_text.py.
 - For processes: a method in live/running.py and its effect in live/supervisor.py, or a refusal in `SIMULATED`.

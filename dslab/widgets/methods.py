@@ -12,7 +12,9 @@ from dslab.sim.commands import warn_of_commands
 from dslab.sim.numpy_numbers import accepts_numpy
 from dslab.sim.plans import PLANS, warn_of_types
 from dslab.sim.schedule import Action, action, check_schedule
-from dslab.sim.verbs import REQUIRED, VERB_TABLE, VERBS
+from dslab.sim.verbs import REQUIRED, VERBS
+
+from .verb_help import help_for
 
 
 def make_action(verb: str, args: tuple[Any, ...], kwargs: dict[str, Any], at: float, system: Any) -> Action:
@@ -65,14 +67,7 @@ def verb_method(verb: str) -> Callable[..., None]:
     method.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
         [kind("self", kind.POSITIONAL_ONLY), *parameters, kind("at", kind.KEYWORD_ONLY, default=None)]
     )
-    method.__doc__ = (
-        f"{VERB_TABLE[verb].does}\n\n"
-        "Args:\n"
-        "    at: simulated ms; defaults to the cursor's time. A time already shown forks the run.\n"
-        "        Later actions are kept, unless the lab has been shown or moved by `seek`.\n\n"
-        "Raises:\n"
-        "    ScheduleError: an argument is invalid.\n"
-    )
+    method.__doc__ = help_for(verb)
     return method
 
 

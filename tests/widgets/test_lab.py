@@ -125,7 +125,8 @@ def test_methods_have_real_signatures(verb: str) -> None:
     """Help and completion in a notebook show the arguments of the verb and `at`."""
     method = getattr(Lab, verb)
     assert list(inspect.signature(method).parameters) == ["self", *VERBS[verb], "at"]
-    assert "Args:" in method.__doc__ and method.__qualname__ == f"Lab.{verb}"
+    assert method.__qualname__ == f"Lab.{verb}"
+    assert all(f"\n    {name}: " in method.__doc__ for name in (*VERBS[verb], "at"))
 
 
 def test_code_is_the_cell_of_the_contract(lab: Lab) -> None:
