@@ -43,7 +43,7 @@ def echoes(world):
 
 @copyable()
 def cluster(nodes=1, *, server=Server, clients=1):
-    """Returns a system of echo servers and their clients.
+    """Returns a system of clients and echo servers, which reply to each command by sending it back.
 
     Args:
         nodes: the number of servers, which must be at least 1.

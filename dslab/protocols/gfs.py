@@ -182,7 +182,7 @@ class Appender(Client):
 def one_chunk(clients: int = 1) -> System:
     """Returns a GFS system with a master and three chunk servers, which hold the replicas of a single chunk.
 
-    There are `clients` clients, and each command that they get is a record to append to the chunk.
+    `clients` is the number of clients. A client treats each command as a record and appends it to the chunk.
     """
     code, imports = code_and_imports(__name__, f"one_chunk({clients})")
     return System({MASTER: Master, **dict.fromkeys((PRIMARY, *SECONDARIES), ChunkServer)}, clients=clients,

@@ -113,7 +113,7 @@ MUTANTS = (ForgetsToRehash,)
 
 @copyable(last="clients")
 def cluster(nodes=1, *, server=Server, clients=1, latency=LATENCY, disk=0, **options):
-    """Returns a system in which one server keeps a hash table.
+    """Returns a system in which clients use a hash table that is stored on a single server, without replication.
 
     Args:
         nodes: the number of servers. If there are several, each keeps its own independent table.

@@ -42,11 +42,11 @@ class Listing(protocol.PushPull):
 
 
 class Erasing(Listing, death_certificates.Erasing):
-    """A site that deletes an entry by simply removing it from its store."""
+    """A faulty site that deletes an entry by removing it from its store, instead of replacing it with a tombstone."""
 
 
 class Forgetful(Listing, death_certificates.Forgetful):
-    """A site that discards a tombstone `keep` ms after the entry was deleted."""
+    """A site that discards a tombstone `keep` ms after the entry was deleted, instead of keeping it forever."""
 
 
 class Telling(rumours.Push):
@@ -73,9 +73,10 @@ def two_trees() -> System:
 
 
 def groceries(server: type[Listing] = Listing, **options: Any) -> System:
-    """Returns a system of three sites that store tea and milk, and compare their stores about five times a second.
+    """Returns a system of three sites that store the keys tea and milk and run anti-entropy about five times a second.
 
-    The sites run the class `server`, and `options` set its attributes, such as `keep=1_000`.
+    The sites run the class `server`, and `options` set attributes of that class. For example, keep=1_000 makes a
+    `Forgetful` site discard each tombstone after 1,000 ms.
     """
     system = protocol.cluster(3, server=server, contents=GROCERIES, cycle=(150, 250), **options)
     name = f"cases.{server.__name__}" if server.__module__ == __name__ else server.__name__
@@ -90,7 +91,10 @@ def away(ms: float) -> list[dict[str, Any]]:
 
 
 def peers(k: int) -> System:
-    """Returns a system of ten sites, each of which stops spreading a rumour after `k` useless calls in a row."""
+    """Returns a system of ten sites that spread a rumour by calling each other.
+
+    A site stops spreading the rumour after `k` calls in a row to sites that already knew it.
+    """
     return _named(protocol.cluster(10, server=Telling, k=k, latency=10, disk=0), f"peers({k})")
 
 

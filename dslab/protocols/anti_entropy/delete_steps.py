@@ -21,9 +21,13 @@ APART, HEALED, UNTIL = 1, 300, 700
 
 
 class Store:
-    """The base class for your store.
+    """The base class for your key-value store, in which a deleted key must stay deleted.
 
-    You write delete(store, key, version), merge(store, other) and read(store, key).
+    You write three methods, each of which receives `store`, a dict that maps each key to [version, value]:
+
+    - delete(store, key, version) returns the store after `key` has been deleted; `version` is the delete's version.
+    - merge(store, other) returns the store after another replica's store, `other`, has arrived.
+    - read(store, key) returns the value of `key`, or None if the key is deleted or unknown.
     """
 
 
@@ -124,9 +128,11 @@ def newest_counts(world: Any) -> Any:
 
 
 def ready(nodes: int = 3, clients: int = 1, server: type[Replica] = Replica) -> System:
-    """Returns a system of `nodes` replicas (at most nine) that store tea and milk, with `clients` clients.
+    """Returns a system of replicas that initially store the keys tea and milk, and whose clients can delete keys.
 
-    The replicas run the class `server`. The default class handles deletes correctly.
+    Args:
+        nodes, clients: the number of replicas (at most nine) and the number of clients.
+        server: the class that the replicas run. The default class handles deletes correctly.
     """
     return System(server, nodes, clients=clients, client=LocalClient, network=Network(latency=10),
                   always=(newest_counts,), name="deletes", code=f"delete_steps.ready({nodes}, {clients})",
@@ -134,7 +140,12 @@ def ready(nodes: int = 3, clients: int = 1, server: type[Replica] = Replica) -> 
 
 
 def replicas(answer: Any, nodes: int = 3, clients: int = 1) -> System:
-    """Returns a system of replicas that delete, merge and read with `answer`, your subclass of `Store`."""
+    """Returns a system of replicas that call your methods to delete keys, merge stores and read values.
+
+    Args:
+        answer: your subclass of `Store`.
+        nodes, clients: the number of replicas (at most nine) and the number of clients.
+    """
     own = answer()
 
     class Deleting(Replica):

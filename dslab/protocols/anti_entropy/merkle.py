@@ -24,7 +24,10 @@ def digest(*parts):
 
 
 def leaf_of(key, depth):
-    """Returns the name of the leaf that holds `key`, which is the first `depth` bits of its hash, such as "0110"."""
+    """Returns the name of the leaf that holds `key` in a Merkle tree with `depth` levels below the root.
+
+    The name consists of the first `depth` bits of the key's hash, such as "0110".
+    """
     return f"{int.from_bytes(hashlib.sha1(key.encode()).digest()[:8], 'big'):064b}"[:depth]
 
 
@@ -110,10 +113,10 @@ def differing(mine, ask, depth):
 
 
 def hashes_compared(leaves, depth):
-    """Returns how many hashes two sites compare when they descend from the root to the leaves that differ.
+    """Returns how many hashes two sites compare as they descend their Merkle trees to the leaves that differ.
 
     Args:
-        leaves: the names of the leaves that differ, such as "0110".
+        leaves: the leaves that differ, each named by the bits of its path from the root, such as "0110".
         depth: the number of levels below the root.
     """
     return 1 + 2 * len({leaf[:level] for leaf in leaves for level in range(depth)})

@@ -57,7 +57,10 @@ def differing(answer, nodes=2, **options):
 
 
 def compared(nodes=2, **options):
-    """Returns a system of sites that compare Merkle trees correctly. It takes `anti_entropy.cluster`'s options."""
+    """Returns a system of `nodes` sites that compare their Merkle trees with the ready-made code instead of yours.
+
+    Any further `options` are passed to `anti_entropy.cluster`.
+    """
     return _named(Site, "compared(", nodes, options)
 
 

@@ -34,9 +34,15 @@ class Answer:
 
 
 class Peer(Node):
-    """The base class for your rumour-spreading peer. You write `each_round`, `on_news` and `on_answer`.
+    """The base class for your peer, which spreads an update as a rumour.
 
-    The attribute `knows` says whether the peer has heard the update. Initially, only n1 has.
+    You write `each_round`, which runs once per round, `on_news`, which handles a call from another peer, and
+    `on_answer`, which handles the answer to this peer's own call.
+
+    Attributes:
+        knows: whether this peer has heard the update. Initially, only n1 has.
+        k: the number of calls in a row to peers that already knew, after which this peer must stop.
+        useless: a counter for your own use, which starts at 0.
     """
 
     shows = ("knows", "useless", "news")
@@ -62,7 +68,14 @@ class Peer(Node):
 
 
 def peers(server: type[Node], nodes: int = 10, k: int = 2) -> System:
-    """Returns a system of `nodes` peers that run `server`, your subclass of `Peer`. Each can read `k` as `self.k`."""
+    """Returns a system of peers that spread a rumour, which initially only n1 knows.
+
+    Args:
+        server: the class that the peers run, which is your subclass of `Peer`.
+        nodes: the number of peers.
+        k: the number of calls in a row to peers that already knew, after which a peer must stop. Your class reads it as
+            `self.k`.
+    """
     return System(server, nodes, network=Network(latency=10), options={"k": k}, name="rumour",
                   imports="from dslab.protocols.anti_entropy import rumour_steps",
                   code=f"rumour_steps.peers({server.__name__}, {nodes}, k={k})")

@@ -33,10 +33,13 @@ def limit(loads: dict[str, int], factor: float) -> int:
 
 
 def first_with_room(loads: dict[str, int], order: list[str], factor: float = 1.5) -> str:
-    """Returns the first server in `order` that has room for another request.
+    """Returns the name of the first server in `order` whose load is below the limit.
 
-    `loads` maps each server to its number of requests. The limit is `factor` times the mean load, counting the new
-    request and rounded up. If `factor` is at least 1, some server always has room.
+    Args:
+        loads: a dict that maps each server's name to its current number of requests.
+        order: the names of the servers, in the order in which to try them.
+        factor: the limit is `factor` times the mean load including the new request, rounded up. If `factor` is at least
+            1, some server is always below the limit.
     """
     most = limit(loads, factor)
     return next(server for server in order if loads[server] < most)

@@ -67,10 +67,14 @@ class OldReports(NamedTuple):
 
 
 def old_reports(seed: int = 1, slow: int = 3) -> list[OldReports]:
-    """Returns two trials with outdated load reports: one with equal servers, and one with a slow server.
+    """Returns two test cases for your load-balancing policy, in which servers report their load only once a second.
 
-    `slow` is the number of the slow server, and `seed` chooses the requests. The time limits for passing are fixed, so
-    choose a seed that produces no more work than seed 1.
+    All servers are equally fast in the first case, whereas one is five times slower in the second.
+
+    Args:
+        seed: determines the random requests. Your policy must meet the same limits on the mean response time with every
+            seed, so choose one that produces no more work than seed 1.
+        slow: the number of the slow server, such as 3 for s3.
     """
     return [OldReports(0, seed), OldReports(slow, seed)]
 
@@ -154,9 +158,9 @@ class LostDatabase(NamedTuple):
 
 
 def lost_databases(seed: int = 1) -> list[LostDatabase]:
-    """Returns trials in which servers crash or lose their database, while at least three keep running.
+    """Returns the test cases for your load-balancing policy in which servers crash or lose their database.
 
-    The seed chooses the servers and the requests.
+    At least three servers stay healthy in each case. `seed` determines which servers fail and which requests arrive.
     """
     draw, trials = stream("lost databases", seed).random, []
     for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):

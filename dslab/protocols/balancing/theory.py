@@ -39,9 +39,10 @@ def measured_time(policy: Policy, load: float, *, servers: int = 100, requests: 
 
 
 def beside_the_formula(policy: Policy) -> str:
-    """Returns a text table of the mean response time with your `policy` on 100 servers, at 50% and 90% load.
+    """Returns a text table that compares the mean response time of your `policy` with theoretical predictions.
 
-    Beside it, the table shows the times that theory predicts for one, two and three random choices.
+    Your policy runs on 100 servers, at 50% and at 90% load. The predictions are for a balancer that picks the least
+    loaded of one, two or three random servers. If your function fails, the text explains why instead.
     """
     lines = ["busy   1 choice   2 choices   3 choices   your policy"]
     for load in (0.5, 0.9):

@@ -17,7 +17,12 @@ def lie(node: str, to: Sequence[str]) -> Action:
 
 
 def sender_faults(*, crash_after: int | None = None, lie_to: Sequence[str] = ()) -> list[Action]:
-    """Returns a schedule in which n1 lies to the servers `lie_to`, and crashes after `crash_after` messages, if set."""
+    """Returns a schedule in which the sender n1 crashes during its broadcast, lies, or does both.
+
+    Args:
+        crash_after: the number of messages that n1 sends before it crashes. With None, it does not crash.
+        lie_to: the servers to which n1 sends a false text, such as ["n2", "n3"].
+    """
     if crash_after is not None and (type(crash_after) is not int or crash_after < 0):
         raise ScheduleError(f"crash_after must be a number of messages, such as 1, or None, not {crash_after!r}")
     if not isinstance(lie_to, (list, tuple)) or "n1" in lie_to:

@@ -164,14 +164,16 @@ def excuse(error: DslabError) -> str:
 
 
 def search(server: type[Node], setting: str, **options: Any) -> Finding | str:
-    """Searches for a run in which a broadcast goes wrong, and returns a `Finding` with that run or a correct one.
-
-    If the class cannot run, it returns a sentence that explains why.
+    """Searches for a run in which a broadcast goes wrong under the system model `setting`.
 
     Args:
         server: the class that the servers run, which is `Server` or a subclass of it.
         setting: the name of the system model, such as "lossy", "crash" or "asynchronous".
-        options: further options for `broadcast.cluster`, such as announcer="n3".
+        options: further options for `broadcast.cluster`, such as announcer="n3" to make n3 the sender.
+
+    Returns:
+        A `Finding` that holds and describes the first run that goes wrong, or a correct run if there is none. If the
+        class cannot run, the result is a sentence that explains why.
     """
     means = named(setting).means
     try:

@@ -96,7 +96,7 @@ def cluster(nodes: int = 5, *, server: type[Node] = Server, latency: float | tup
         nodes: the number of servers.
         server: the class that the servers run.
         latency: the one-way delay in ms, or a range (lowest, highest).
-        options: attributes of the class, such as announcer="n3".
+        options: attributes of the server class, such as announcer="n3" to make n3 the sender.
     """
     always = [same_news, rightly_sure] if "sure" in (getattr(server, "shows", None) or ()) else [same_news]
     return System(server, nodes, network=Network(latency=latency), options=options, always=always,

@@ -20,10 +20,10 @@ QUESTIONS = {
 
 
 def crashes(server: Any, seed: int = 1, **options: Any) -> Finding:
-    """Tests the class `server` in runs where the sender and relaying servers crash between two sends.
+    """Tests the broadcast of the class `server` in runs where servers crash after sending only some of their messages.
 
-    Returns a `Finding` that says whether all correct servers, or none, delivered the message in every run. `seed` seeds
-    the runs, and `options` are passed to `broadcast.cluster`.
+    Returns a `Finding` that says whether, in every run, either all correct servers delivered the message or none did.
+    `seed` determines the random choices in the runs, and `options` are passed to `broadcast.cluster`.
     """
     system = system_of(server, **options)
     outcome = examine(system, "crash", seed)

@@ -41,7 +41,11 @@ class Table:
 
 
 def when_sure(wait: float = 50) -> Table:
-    """Returns a table of the networks in which a sender can be sure of delivery after `wait` ms, or after replies."""
+    """Returns a table that shows, for each model of links and timing, whether a sender can be sure of delivery.
+
+    The table compares three senders: one that waits `wait` ms after its broadcast, one that waits just as long but
+    broadcasts an hour later, and one that waits for a reply from every other server.
+    """
     if type(wait) not in (int, float) or not 0 <= wait <= LONGEST_WAIT:
         raise ScheduleError(f"wait must be a number of milliseconds from 0 to {LONGEST_WAIT:,}, not {wait!r}")
     systems = {f"n1 waits {wait:g} ms": cluster(server=Waiting, wait=wait),
@@ -52,9 +56,10 @@ def when_sure(wait: float = 50) -> Table:
 
 
 def try_all_settings(server: type[Node]) -> Table | None:
-    """Returns a table that says, for each setting, whether all correct servers deliver the same message or none.
+    """Tests the broadcast of your `server` class under every system model, and returns a table of the results.
 
-    If your `server` class cannot run, it prints the reason and returns None.
+    Each row says whether, in every run, either all correct servers delivered the same message or none delivered any. If
+    the class cannot run, the function prints the reason and returns None.
     """
     try:
         with redirect_stdout(StringIO()):       # what the class prints, it would print in hundreds of runs

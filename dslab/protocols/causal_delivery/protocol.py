@@ -114,9 +114,13 @@ def no_needless_waiting(world: World) -> Violation | None:
 @checks_arguments
 def cluster(peer: type[Peer] = Peer, *, script: tuple[chat.Cue, ...] = WHERE,
             latency: float | tuple[float, float] = chat.LATENCY) -> System:
-    """Returns a chat in which Ada, Ben and Cem run the class `peer`, which by default delivers in causal order.
+    """Returns a system in which the three peers Ada, Ben and Cem chat with each other.
 
-    `script` lists what they write and when. `latency` is the one-way delay in ms, or a range (lowest, highest).
+    Args:
+        peer: the class that the peers run. The default class delivers messages in causal order.
+        script: the messages that they write, each as a `Cue` with the author, the text and the ms needed to type it,
+            such as Cue("Ada", "Lunch?", 100).
+        latency: the one-way delay in ms, or a range (lowest, highest).
     """
     system = chat.cluster(peer, script=script, latency=latency)
     system.name, system.always = "causal delivery", (causal_order, no_needless_waiting)

@@ -44,10 +44,12 @@ class Acknowledge:
 
 
 class Server(Member):
-    """A server in chain replication, which passes each update on towards the tail.
+    """A server in chain replication, which passes each write on towards the tail.
 
-    `hist` lists its updates in order, each as [client, number, command], and determines the contents of its store. The
-    first `acknowledged` updates are known to have reached the tail.
+    Attributes:
+        hist: this server's writes in order, each as [client, request number, command]. They determine the contents of
+            its store.
+        acknowledged: how many writes at the start of `hist` are known to have reached the tail.
     """
 
     durable = {"hist": [], "since": 1}
@@ -164,7 +166,8 @@ def cluster(nodes=3, *, server=Server, master=Master, clients=1, latency=LATENCY
         server, master: the classes that the servers and the master run.
         latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
             highest).
-        options: attributes of the classes, such as ping=50 or dead=4.
+        options: attributes of the classes, such as ping=50 (the ms between two pings) or dead=4 (the number of missed
+            pings after which the master considers a server failed).
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}
     return System({**classes, "m": master}, clients=clients, network=Network(latency=latency), disk=disk,

@@ -48,9 +48,11 @@ class BareServer(protocol.Server):
 
 
 def server_with(repair: Callable[[BareServer, list[str]], object]) -> type[BareServer]:
-    """Returns a chain server class that calls your function `repair` to deal with writes that are stuck.
+    """Returns a chain server class that calls your function to deal with writes that are not yet acknowledged.
 
-    It calls repair(me, servers) with the server itself and the names in its chain, and ignores the result.
+    Args:
+        repair: called as repair(me, servers) after every change to the chain and every heartbeat. `me` is the server
+            itself, and `servers` lists the names in the chain from head to tail. The return value is ignored.
     """
 
     class RepairingServer(BareServer):
@@ -63,7 +65,10 @@ def server_with(repair: Callable[[BareServer, list[str]], object]) -> type[BareS
 
 
 def system(server: type[Node], case: Case) -> System:
-    """Returns a chain that runs your `server` class, with as many servers and clients as `case` needs."""
+    """Returns a chain replication system whose servers run your `server` class.
+
+    `case` is one of the exercise's test cases, and determines the numbers of servers and clients.
+    """
     return protocol.cluster(case.nodes, server=server, clients=case.clients, latency=10, disk=0)
 
 

@@ -12,9 +12,10 @@ from .protocol import Bank
 
 
 def busy_day(seed: int, nodes: int = 3, payments: int = 12) -> dict[str, Any]:
-    """Returns keyword arguments for `cluster` in which one or two banks start a snapshot amid random payments.
+    """Returns a dict of keyword arguments for `cluster` that describes a run with random payments between banks.
 
-    `nodes` and `payments` are the numbers of banks and payments, and `seed` determines the random choices.
+    One or two banks start a snapshot during the run. `nodes` is the number of banks, `payments` is the number of
+    payments, and `seed` determines the random choices.
     """
     random = Random(f"banks/{seed}")
     banks = [f"n{number}" for number in range(1, nodes + 1)]

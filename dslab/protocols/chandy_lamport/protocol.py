@@ -94,7 +94,10 @@ class Server(Bank):
         self.waiting = [bank for bank in self.waiting if bank != sender]  # R5
 
     def on_transfer(self, sender: str, m: Transfer) -> None:
-        """Adds the transfer `m` to the balance, and to the snapshot if the link from `sender` is being recorded."""
+        """Adds the amount of the transfer `m` to this bank's balance.
+
+        If the bank is recording the link from `sender`, it also counts the amount in the snapshot as money in transit.
+        """
         super().on_transfer(sender, m)
         if self.records_link(sender):
             self.channels[sender] += m.amount  # R7
@@ -131,8 +134,8 @@ def cluster(nodes: int = 3, *, server: type[Bank] = Server, latency: float | tup
         server: the class that the servers run.
         latency: the one-way delay in ms, or a range (lowest, highest).
         fifo: whether each link delivers its messages in the order in which they were sent.
-        options: `payments` lists tuples (ms, payer, receiver, amount), and `starts` lists a pair (ms, bank) for each
-            bank that starts the snapshot.
+        options: `payments` lists the payments, each as (time in ms, payer, receiver, amount), and `starts` lists a pair
+            (time in ms, bank) for each bank that starts the snapshot.
     """
     system = System(server, nodes, network=Network(latency=latency, fifo=fifo), options=options, always=[money_adds_up],
                     eventually=[snapshot_complete], name="banks")

@@ -63,7 +63,10 @@ class Peer(Node):
     script: tuple[Cue, ...] = LUNCH
 
     def on_start(self) -> None:
-        """Empties the chat window, and starts typing this peer's first message unless it must wait for a question."""
+        """Empties the chat window and starts typing this peer's first message.
+
+        If that message answers another one, the peer waits until the other message appears in its window.
+        """
         self.window: list[Line] = []
         self.unwritten = [cue for cue in self.script if cue[0] == self.id]
         self.typing = False
@@ -187,7 +190,8 @@ def cluster(peer: type[Peer] = Peer, *, script: tuple[Cue, ...] = HELLO,
 
     Args:
         peer: the class that the peers run. `ByServer` adds a central server, which they reach over FIFO links.
-        script: the messages that they write, each as a `Cue`, such as Cue("Ada", "Lunch?", 100).
+        script: the messages that they write, each as a `Cue` with the author, the text and the ms needed to type it,
+            such as Cue("Ada", "Lunch?", 100).
         latency: the one-way delay in ms, or a range (lowest, highest).
     """
     classes: dict[str, type[Node]] = dict.fromkeys(PEERS, peer)

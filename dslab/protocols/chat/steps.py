@@ -42,7 +42,10 @@ def _number(answer: Callable[..., Any], *arguments: int) -> int:
 
 
 def chats() -> list[Trace]:
-    """Returns the traces of two chats: one with a slow link, and the one from the lesson."""
+    """Returns a list with the traces of two sample chats, on which your timestamps are tested.
+
+    The first chat has five messages and a slow link from Ada to Cem. The second is the default chat of `chat.cluster`.
+    """
     return [simulate(cluster(script=PLANS), seed=1, schedule=SLOW_LINK), simulate(cluster(), seed=1)]
 
 

@@ -14,9 +14,9 @@ BURST_MS, CALM_MS = 60, (3_000, 6_000)     # within a burst of changes, and betw
 
 
 def three(server=chord.Server, **options):
-    """Returns a ring of n1 and n3, with successor lists of length two, which n2 can join between them.
+    """Returns a Chord system of three servers, in which n1 and n3 form a ring and n2 can later join between them.
 
-    The servers run the class `server`, and `options` are passed to `chord.cluster`.
+    The servers run the class `server` and keep successor lists of length two. `options` are passed to `chord.cluster`.
     """
     given = {"positions": (10, 30, 50), "bits": 6, "list_length": 2, "absent": ("n2",), "clients": 0, **options}
     return chord.cluster(3, server=server, **given)

@@ -42,7 +42,7 @@ class Unchecked(chord.Server):
         """Missing: what follows from a reply."""
 
     def forget_predecessor(self) -> None:
-        """Forgets the predecessor, so that any server may become the next one."""
+        """Sets `self.predecessor` to None, so that any server may become the new predecessor."""
         self.new_predecessor(None)
 
 

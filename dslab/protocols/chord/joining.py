@@ -18,13 +18,19 @@ class KeepsOldFingers(protocol.Server):
 
 
 def with_old_fingers() -> System:
-    """Returns a ring of five servers on 64 positions, which n2, n3 and n4 can join between n1 (at 6) and n5 (at 36)."""
+    """Returns a Chord ring of five servers that repair their successors and predecessors, but never their fingers.
+
+    The ring has 64 positions. Three more servers, n2, n3 and n4, can join between n1 (at position 6) and n5 (at 36).
+    """
     return protocol.cluster(8, server=KeepsOldFingers, positions=steps.POSITIONS[8], bits=steps.BITS, list_length=2,
                             absent=steps.ABSENT[8], latency=10)
 
 
 def three_join(lookup_at: float) -> list[dict[str, Any]]:
-    """Returns a schedule in which n2, n3 and n4 join at 300 ms, and a client looks up 25 at n7 at `lookup_at` ms."""
+    """Returns a schedule in which n2, n3 and n4 join the ring at 300 ms, and a client starts one lookup.
+
+    At time `lookup_at` (in ms), the client asks n7 to find the owner of position 25.
+    """
     joins = [at(300, "join", node=node, to="n6") for node in steps.ABSENT[8]]
     return sorted([*joins, at(lookup_at, "request", command="#25", to="n7")], key=lambda action: action["at"])
 

@@ -80,7 +80,7 @@ class Router(Ring):
             self.proceed(self.numbers, *self.find_closer(key, avoid))  # R1
 
     def ask(self, number, name):
-        """Asks the server `name` for the next step of the lookup with this `number`."""
+        """Asks the server `name` for the owner of the key that lookup `number` seeks, or for a server closer to it."""
         search = self.searches[number]
         self.expect(number, name)
         self.send(name, FindSuccessor(number, search["key"], search["avoid"]))
@@ -161,7 +161,10 @@ class Router(Ring):
         del self.searches[number]
 
     def show(self, number):
-        """Copies the lookup with this `number` to `lookups`, where the lab finds it, unless it repairs a finger."""
+        """Copies the progress of the lookup with this `number` to `self.lookups`, so that a lab can display it.
+
+        Lookups that only serve to repair a finger are left out.
+        """
         search = self.searches[number]
         if search["task"][0] != "finger":                # repairs would crowd out what somebody asked for
             shown = {**self.lookups, str(number): {name: search[name] for name in

@@ -59,7 +59,8 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
         server: the class that the servers run, which is `Server` or a variant of it.
         latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
             highest).
-        options: attributes of the server class, such as list_length=3, copies=3, or period=None for no repairs at all.
+        options: attributes of the server class, such as list_length=3 (the length of a successor list), copies=3 (the
+            number of replicas of a key), or period=None to turn off all periodic repairs.
 
     Raises:
         NodeError: two servers share a position, or the number of positions differs from the number of servers.

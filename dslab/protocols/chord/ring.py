@@ -151,7 +151,10 @@ class Ring(FailureDetector):
         return between(self.position_of(name), self.position, self.position_of(self.successor), self.bits)
 
     def consider(self, name):
-        """Queries the server `name`, which lies before the current successor and replaces it only if it answers."""
+        """Asks the server `name`, which may be a closer successor, for its predecessor and its successor list.
+
+        This server adopts `name` as its successor only when the reply arrives.
+        """
         self.send(name, GetPredecessor())
 
     def notify_successor(self):

@@ -31,13 +31,18 @@ BITS = 6                         # a circle of 64 identifiers, so that one can c
 
 
 def routed(nodes, **options):
-    """Returns a complete Chord ring of `nodes` servers with ready-made routing. It takes `chord.cluster`'s options."""
+    """Returns a Chord ring with correct routing tables, whose servers route with the ready-made code instead of yours.
+
+    Args:
+        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16.
+        options: further options for `chord.cluster`.
+    """
     system = _placed(nodes, **options)
     return system.replace(code=f"chord.steps.routed({nodes}{keywords(options)})")
 
 
 def routing(answer, nodes, **options):
-    """Returns a complete ring whose servers call your function to choose the next hop of a lookup.
+    """Returns a Chord ring with correct routing tables, whose servers call your function to choose a lookup's next hop.
 
     Args:
         answer: called as answer(server, key). It must return the name of the closest server before the position `key`
@@ -173,7 +178,11 @@ OTHER_RINGS = (
 
 
 class Skeleton(chord.Server):
-    """The base class for your Chord server. Joins and lookups are provided, and you write `reconcile` and `notify`."""
+    """The base class for your Chord server, which already handles joins and lookups.
+
+    You write `reconcile`, which runs when a successor has reported its predecessor and its successor list, and
+    `notify`, which runs when another server says that it may be this server's predecessor.
+    """
 
     named_in_task = ("successors", "predecessor", "Notify", "GetPredecessor")
     shows = (*chord.Server.shows, "informed", "answerer")
@@ -189,7 +198,11 @@ class Skeleton(chord.Server):
         super().on_predecessor_is(sender, m)
 
     def consider(self, name):
-        """Asks the server `name` for its predecessor. Raises TypeError if `name` is this server itself."""
+        """Asks the server `name` for its predecessor and its successor list. If it replies, `reconcile` runs.
+
+        Raises:
+            TypeError: `name` is this server itself.
+        """
         if name == self.id:
             raise TypeError(f"{self.id} is told to ask itself. Ask only a server between this one and its successor. "
                             "You can test this with precedes_successor")
@@ -262,7 +275,12 @@ def stabilizing(answer, nodes, **options):
 
 
 def stabilized(nodes, **options):
-    """Returns a Chord ring of `nodes` servers with ready-made stabilization. It takes `chord.cluster`'s options."""
+    """Returns a Chord ring whose servers run the ready-made stabilization code instead of yours.
+
+    Args:
+        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. With 4 to 8, some have not yet joined.
+        options: further options for `chord.cluster`.
+    """
     system = stabilizing(Stabilized, nodes, **options)
     return system.replace(code=f"chord.steps.stabilized({nodes}{keywords(options)})")
 

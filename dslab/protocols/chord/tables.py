@@ -101,7 +101,10 @@ class Tables(Node):
         return self.successors[0] if self.successors else self.id
 
     def adopt_list(self, names):
-        """Makes `names` the successor list, stopping when it is full or a name is not further clockwise."""
+        """Replaces the successor list with the first few servers in `names`, which must be in clockwise order.
+
+        It keeps at most `list_length` names, and stops at the first one that is out of order or is this server itself.
+        """
         kept, far = [], 0
         for name in names:
             distance = way(self.position, self.position_of(name), self.bits)

@@ -23,9 +23,9 @@ class DeadPredecessor(chord.Server):
 
 
 class AdoptsUnseen(chord.Server):
-    """A faulty Chord server that adopts a new successor without contacting it first, as in the 2001 paper.
+    """A faulty Chord server that adopts a new successor at once, instead of first waiting for a reply from it.
 
-    If that server has crashed, it displaces a live server from the successor list.
+    This is the behaviour that the 2001 paper describes.
     """
 
     catalogue = "S14"
@@ -49,7 +49,7 @@ class JoinsWithOne(chord.Server):
 
 
 class Chord2001(DeadPredecessor, AdoptsUnseen, JoinsWithOne):
-    """A Chord server that follows the 2001 paper, with the faults of all three variants that it inherits from.
+    """A faulty Chord server that follows the original paper of 2001 instead of the corrected protocol.
 
     It keeps a crashed predecessor, adopts successors without contacting them, and joins with only one successor.
     """

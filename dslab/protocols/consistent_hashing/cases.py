@@ -12,7 +12,7 @@ ABSENT = {4: (), 6: ("n6",), 8: ()}
 
 
 def stage(nodes, *, server=consistent_hashing.Server, **options):
-    """Returns a consistent-hashing cluster on which the cases in this module can run.
+    """Returns a consistent-hashing cluster for replaying the prepared runs in `consistent_hashing.cases`.
 
     Args:
         nodes: the number of servers, which must be 4 (two on each of two hosts), 6 (n6 joins later) or 8.

@@ -38,7 +38,7 @@ class Membership(Node):
     change: Callable[..., None]
 
     def on_start(self):
-        """Resets this server's state, and adopts the initial list of members as epoch 1."""
+        """Resets this server's state and adopts the initial list of servers, whose version number (epoch) is 1."""
         self.begin()
         self.change(1, list(self.first_members), [])
 

@@ -30,7 +30,10 @@ def first_at(ring, position):
 
 
 def owner(ring, position):
-    """Returns the server that owns `position`, which is the one with the first point at or after it on `ring`."""
+    """Returns the name of the server that owns `position`, which is the first one at or after it going clockwise.
+
+    `ring` is a sorted list of (position, server) pairs, one for each point on the ring.
+    """
     return ring[first_at(ring, position)][1]
 
 

@@ -79,14 +79,20 @@ class Got:
 
 
 def position_of(key, bits=BITS):
-    """Returns the position of `key` on the ring, which is its hash. A key such as "#200" names its own position."""
+    """Returns the position of `key` on a ring of 2**bits positions, which is computed from the key's hash.
+
+    A key such as "#200" is not hashed, but is placed directly at position 200.
+    """
     if key.startswith("#"):
         return int(key[1:]) % 2**bits
     return int.from_bytes(hashlib.sha1(key.encode()).digest(), "big") % 2**bits
 
 
 def clockwise(points, position):
-    """Returns the nodes of `points` in the order in which you first meet them, going clockwise from `position`."""
+    """Returns a list of the nodes in the order in which you first meet them, going clockwise from `position`.
+
+    `points` lists the points on the ring as (position, node) pairs. Each node appears only once in the result.
+    """
     met = sorted(points, key=lambda point: (point[0] - position) % 2**BITS)
     return list(dict.fromkeys(node for _, node in met))
 
@@ -330,7 +336,10 @@ def _system(server, nodes, clients, always, code):
 
 
 def by_point(nodes=6, *, clients=1):
-    """Returns a hash table that places replicas on the next three nodes, even if they share a host."""
+    """Returns a distributed hash table that puts a key's replicas on the next servers clockwise, ignoring their hosts.
+
+    It has `nodes` servers and `clients` clients. With the default of six servers, each key has three replicas.
+    """
     return _system(SpreadsByPoint, nodes, clients, SPREAD, f"by_point({nodes}, clients={clients})")
 
 

@@ -61,7 +61,12 @@ class Server(Keeper):
     # ---- what moves when the members change
 
     def change(self, epoch, members, before):
-        """Switches from the servers in `before` to `members` in this `epoch`, and sends keys to their new replicas."""
+        """Adopts a new list of servers, and sends keys to the servers that have now become their replicas.
+
+        Args:
+            epoch: the version number of the new list.
+            members, before: the names of the servers after the change and before it.
+        """
         self.epoch, self.members, self.before = epoch, members, before
         now, old = self.ring(members), self.ring(before or members)
         self.new_ring, self.old_ring = now, old

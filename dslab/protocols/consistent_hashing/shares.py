@@ -70,7 +70,9 @@ SITUATIONS: tuple[tuple[Any, ...], ...] = (
 
 
 def measure(answer: Callable[..., Any], limit: int) -> str:
-    """Returns a report of how your function spreads the keys, first with one point per server and then with sixteen.
+    """Returns a text table of how 240 keys are spread over eight servers, both by your function and without a limit.
+
+    The keys are placed twice: first with one point on the ring per server, and then with sixteen.
 
     Args:
         answer: called as answer(points, positions, limit) with the ring's (position, server) pairs and the positions of

@@ -8,7 +8,7 @@ from . import protocol as consistent_hashing
 
 
 class Modulo(consistent_hashing.Server):
-    """A server that places keys by hash % n instead of on a ring."""
+    """A server that places each key by its hash modulo the number of servers, instead of using a ring."""
 
     catalogue = "S11"
 

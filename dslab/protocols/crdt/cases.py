@@ -17,9 +17,12 @@ GOSSIP = (10_000, 20_000)        # ms; long after what the schedules do
 
 
 def stage(nodes=2, *, gossip=GOSSIP, clients=2, **options):
-    """Returns a system of `nodes` replicas and `clients` clients on which the cases in this module can run.
+    """Returns a system of CRDT replicas for replaying the prepared runs in `crdt.cases`.
 
-    `gossip` is the range of ms between two gossip rounds, and `options` are passed to `crdt.cluster`.
+    Args:
+        nodes, clients: the number of replicas and the number of clients.
+        gossip: the time in ms between two gossip rounds, as a range (lowest, highest).
+        options: further options for `crdt.cluster`.
     """
     return crdt.cluster(nodes, latency=10, disk=0, gossip=gossip, clients=clients, **options)
 

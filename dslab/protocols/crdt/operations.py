@@ -114,7 +114,7 @@ class Replica(crdt.Requested):
     def update(self, do, argument, tag):
         """Applies the operation `do`, such as "add", with its `argument`, and broadcasts it to the other replicas.
 
-        `tag` identifies the operation uniquely. Returns False if the data type refuses it, and otherwise True.
+        `tag` identifies the operation uniquely. Returns True, or False if the data type refuses the operation.
         """
         effect = self.payload.prepare(self.state, do, argument, tag)
         if effect is None:

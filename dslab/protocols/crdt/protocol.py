@@ -117,7 +117,7 @@ class Replica(Requested):
     def update(self, do, argument, tag):
         """Applies the operation `do`, such as "add", with its `argument` to this replica's state.
 
-        `tag` identifies the operation uniquely. Returns False if the data type refuses it, and otherwise True.
+        `tag` identifies the operation uniquely. Returns True, or False if the data type refuses the operation.
         """
         state = getattr(self.payload, do)(self.state, argument, tag)
         if state is None:

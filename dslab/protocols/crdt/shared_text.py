@@ -71,9 +71,12 @@ class ByTag(operations.Replica):
         super().on_start()
 
     def update(self, do: str, argument: Any, tag: list[Any]) -> bool:
-        """Applies the edit `do` ("insert" or "delete") with its `argument`, and returns whether it succeeded.
+        """Applies an edit to this replica's text, broadcasts it, and returns whether it succeeded.
 
-        `tag` identifies a delete, whereas an insert gives each of its letters a new tag.
+        Args:
+            do: the kind of edit, which is "insert" or "delete".
+            argument: [position, letters] for an insert, or the position of the letter for a delete.
+            tag: the unique identifier of a delete. An insert ignores it and creates a new tag for each letter.
         """
         if do != "insert":
             return bool(super().update(do, argument, tag))
@@ -85,7 +88,7 @@ class ByTag(operations.Replica):
 
 
 class ByPosition(ByTag):
-    """A faulty editor whose edits name a letter by its position instead of its tag."""
+    """A faulty replica of a shared text whose edits refer to a letter by its position, instead of by a unique tag."""
 
     catalogue = "S20"
     payload = Positions()
@@ -117,7 +120,8 @@ def _typed(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
 def at_once(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
     """Returns a schedule in which n1 makes the edits in `first` while n2 concurrently makes those in `second`.
 
-    An edit is a command such as "insert 1 h" or "delete 0". No edit arrives until all have been typed.
+    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text. Neither replica
+    receives the other's edits until both have finished typing.
     """
     latency = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     slow = [at(0, "link", source=one, target=other, latency=latency) for one, other in (("n1", "n2"), ("n2", "n1"))]
@@ -127,7 +131,8 @@ def at_once(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]
 def offline(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
     """Returns a schedule in which n1 makes the edits in `first`, and n2 those in `second`, during a partition.
 
-    An edit is a command such as "insert 1 h" or "delete 0". The partition heals once all have been typed.
+    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text. The partition
+    heals once both replicas have finished typing.
     """
     healed = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     return [at(1, "partition", groups=[["n1"], ["n2"]]), *_typed(first, second), at(healed, "heal")]

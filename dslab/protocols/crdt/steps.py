@@ -17,7 +17,14 @@ from .sets import ORSet
 
 
 class Counter:
-    """The base class for your counter. You write inc(state, amount, replica), merge(state, other) and value(state)."""
+    """The base class for your replicated counter.
+
+    Each replica starts with the state that `initial` returns, which is an empty dict by default. You write:
+
+    - inc(state, amount, replica), which returns the state after the replica named `replica` has added `amount`;
+    - merge(state, other), which returns the state after another replica's state, `other`, has arrived;
+    - value(state), which returns the total that a reader sees.
+    """
 
     def initial(self):
         return {}
@@ -26,8 +33,12 @@ class Counter:
 class Set:
     """The base class for your replicated set.
 
-    You write add(state, element, tag), remove(state, element), merge(state, other) and value(state). Each add gets a
-    unique tag, which is a string such as "n2.7".
+    Each replica starts with the state that `initial` returns, which is an empty dict by default. You write:
+
+    - add(state, element, tag), which returns the state with `element` added (`tag` is a unique string such as "n2.7");
+    - remove(state, element), which returns the state with `element` removed;
+    - merge(state, other), which returns the state after another replica's state, `other`, has arrived;
+    - value(state), which returns a list of the elements in the set.
     """
 
     def initial(self):
@@ -35,7 +46,7 @@ class Set:
 
 
 class AnsweredCounter(GCounter):
-    """Wraps your subclass of `Counter`, so that a replica or a check can use it."""
+    """An adapter that turns `answer`, your subclass of `Counter`, into a data type that replicas and checks can run."""
 
     def __init__(self, answer):
         self.name, self.answer = answer.__name__, answer()
@@ -59,7 +70,7 @@ class AnsweredCounter(GCounter):
 
 
 class AnsweredSet(ORSet):
-    """Wraps your subclass of `Set`, so that a replica or a check can use it."""
+    """An adapter that turns `answer`, your subclass of `Set`, into a data type that replicas and checks can run."""
 
     def __init__(self, answer):
         self.name, self.answer = answer.__name__, answer()
@@ -113,7 +124,7 @@ def _state(name, method, state):
 def counting(answer, nodes=3, **options):
     """Returns a system of `nodes` replicas that run `answer`, your subclass of `Counter`.
 
-    It takes the options of `crdt.cluster`.
+    Any further `options` are passed to `crdt.cluster`.
     """
 
     class Counting(crdt.Replica):
@@ -129,7 +140,7 @@ def counting(answer, nodes=3, **options):
 def sets(answer, nodes=3, **options):
     """Returns a system of `nodes` replicas that run `answer`, your subclass of `Set`.
 
-    It takes the options of `crdt.cluster`.
+    Any further `options` are passed to `crdt.cluster`.
     """
 
     class Holding(crdt.Replica):
@@ -143,12 +154,18 @@ def sets(answer, nodes=3, **options):
 
 
 def counted(nodes=3, **options):
-    """Returns a system of replicas of the ready-made G-Counter. It takes the options of `crdt.cluster`."""
+    """Returns a system of `nodes` replicas that run the ready-made grow-only counter (G-Counter) instead of yours.
+
+    Any further `options` are passed to `crdt.cluster`.
+    """
     return crdt.cluster(nodes, crdt="g-counter", **options)
 
 
 def or_set(nodes=3, **options):
-    """Returns a system of replicas of the ready-made OR-Set. It takes the options of `crdt.cluster`."""
+    """Returns a system of `nodes` replicas that run the ready-made observed-remove set (OR-Set) instead of yours.
+
+    Any further `options` are passed to `crdt.cluster`.
+    """
     return crdt.cluster(nodes, crdt="or-set", **options)
 
 

@@ -217,7 +217,7 @@ SET = (ADDED_AGAIN, ADD_AND_REMOVE, STAYS_AWAY, REMOVED_UNSEEN, TWO_ADD_ONE_REMO
 
 
 def storms(seeds, payload: type[Payload] = GCounter, nodes=3):
-    """Returns random cases in which messages are lost, duplicated or delayed, links fail and replicas restart.
+    """Returns random test cases in which messages are lost, duplicated or delayed, links fail and replicas restart.
 
     All faults end after 1.5 seconds, and every replica is read 1.5 seconds later.
 

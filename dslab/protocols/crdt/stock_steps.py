@@ -63,11 +63,14 @@ def _shop(answer: Callable[..., Any]) -> type[protocol.Replica]:
 
 
 def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
-    """Returns a report on orders placed at n1 and n2, which share five bicycles and are cut off from each other.
+    """Simulates orders at two replicas that share a stock of five bicycles during a partition, and returns a report.
+
+    The report is a text with the outcome of each order and the stock after the partition has healed.
 
     Args:
-        answer: called as answer(replica, delivered, sold, given). It must return how many bicycles `replica` may still
-            sell.
+        answer: your function, called as answer(me, delivered, sold, given). It must return how many bicycles the
+            replica `me` may still sell. The three dicts record what each replica has received, sold and given to
+            others.
         orders: the replica that receives each order, such as ["n1", "n2", "n1"].
     """
     if not set(orders) <= {"n1", "n2"}:

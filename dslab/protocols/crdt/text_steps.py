@@ -83,9 +83,12 @@ def random_situation(seed: int) -> tuple[Any, ...]:
 
 
 def editors(answer: Callable[[list[Row]], Any], text: str = "cat") -> System:
-    """Returns a system of two editors that start with `text`, and call your function to display their state.
+    """Returns a system of two replicas of a shared text, which call your function to turn their state into a string.
 
-    `answer` gets one row (tag, tag of the letter it follows, letter, hidden) per letter, and must return the text.
+    Args:
+        answer: called with a list of one row per letter, and must return the visible text. A row holds the letter's
+            tag, the tag of the letter that it follows, the letter itself, and whether it is hidden (deleted).
+        text: the initial text of both replicas.
     """
 
     class Read(shared_text.Tags):

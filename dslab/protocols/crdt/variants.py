@@ -190,7 +190,7 @@ class OneSlotForBoth(crdt.Replica):
 
 
 class Sells(crdt.Replica):
-    """A faulty replica that sells an item whenever it sees one in stock, instead of needing the right to sell it."""
+    """A faulty replica that sells an item whenever it sees one in stock, instead of selling only its own share."""
 
     catalogue = "S18"
     payload = Stock()
@@ -232,7 +232,7 @@ class KeepsEverything(crdt.Replica):
 
 
 class TakesOut(crdt.Replica):
-    """A faulty replica that simply deletes an element, instead of remembering its removal."""
+    """A faulty replica of a set that simply deletes a removed element, instead of remembering the removal."""
 
     catalogue = "S19"
     payload = RemovedOnce()

@@ -83,7 +83,10 @@ class Replica(quorum.Coordinator):
         return (command, False, None) if isinstance(command, str) else (command["key"], True, command)
 
     def ask(self, name):
-        """Starts the operation `name`. A read queries the replicas, whereas a write sends them its value at once."""
+        """Starts the pending read or write that `name` identifies, with this replica as its coordinator.
+
+        A read asks the key's replicas for their values, whereas a write sends them the new value at once.
+        """
         if name in self.reads:
             return super().ask(name)
         write = self.writes[name]
@@ -189,8 +192,12 @@ def cluster(nodes=3, *, server=Replica, client=Customer, clients=1, latency=quor
             **options):
     """Returns a Dynamo-style store that keeps conflicting values as siblings, which its clients reconcile.
 
-    `nodes` replicas run the class `server`, and `clients` clients run the class `client`. `latency` and `disk` are the
-    ms that a message and a durable write take, and `options` are those of `quorum.cluster`.
+    Args:
+        nodes, clients: the number of replicas and the number of clients.
+        server, client: the classes that the replicas and the clients run.
+        latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
+            highest).
+        options: the same further options that `quorum.cluster` accepts.
     """
     return quorum.assembled("dynamo", {"server": Replica, "client": Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ALWAYS, eventually=EVENTUALLY,

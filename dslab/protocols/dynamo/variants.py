@@ -11,7 +11,7 @@ from .small_writes import small_writes
 
 
 class LastWriterWins(dynamo.Replica):
-    """A replica that keeps only the write with the latest clock time, instead of keeping siblings."""
+    """A replica that keeps only the write with the latest wall-clock timestamp, instead of keeping siblings."""
 
     catalogue = "S9"
 
@@ -98,5 +98,8 @@ def merging(answer, nodes=3, **options):
 
 
 def merged(nodes=3, **options):
-    """Returns a Dynamo-style store of `nodes` ready-made replicas. It takes the options of `dynamo.cluster`."""
+    """Returns a Dynamo-style store of `nodes` replicas that choose siblings with the ready-made code instead of yours.
+
+    Any further `options` are passed to `dynamo.cluster`.
+    """
     return dynamo.cluster(nodes, **options)

@@ -163,7 +163,7 @@ def nothing_lost(world: World) -> Violation | None:
 
 @checks_arguments
 def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> System:
-    """Returns a system with the primary n1, the backup n2 and two clients, whose commands are the names of orders.
+    """Returns a shop with the primary n1, the backup n2 and two clients. Each client command places one order.
 
     Args:
         timeout: how many ms n2 waits for a heartbeat before it takes over. It may also be a function that gets the list

@@ -83,7 +83,9 @@ def done_comes_last(world: World) -> Violation | None:
 @checks_arguments
 def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | None = None,
             latency: Latency = 10) -> System:
-    """Returns a system of servers that flood a graph. If your class handles `Echo`, its root must set `done`.
+    """Returns a system of servers that spread a message, the wave, from a root through the network `graph`.
+
+    If the class `server` defines `on_echo`, the system also checks that the root eventually sets its attribute `done`.
 
     Args:
         graph: the network, as a networkx graph or a dict that maps each server to its neighbours.

@@ -9,7 +9,7 @@ class PassesEveryWave(Server):
     """A faulty server that forwards every wave, instead of only the first one that it receives."""
 
     def on_wave(self, sender: str, m: Wave) -> None:
-        """Passes the wave on to every neighbour except `sender`, even if it is not the first."""
+        """Passes the wave on to every neighbour except `sender`, even if this server has received a wave before."""
         self.parent = self.parent or sender
         for peer in self.peers:
             if peer != sender:

@@ -105,10 +105,16 @@ def _findings(answer: Answer, nodes: int) -> Iterator[Finding]:
 
 
 def search(answer: Answer, nodes: int = 4) -> Finding:
-    """Searches for a lie by one of `nodes` generals that makes your function violate a property. Returns a `Finding`.
+    """Searches for a run in which one faulty general makes your decision function violate a property.
 
-    Each lieutenant calls answer(order, reports) with the commander's order and a dict of the other lieutenants'
-    reports, where None stands for a missing message. It must return the lieutenant's decision.
+    Args:
+        answer: your function, which each lieutenant calls as answer(order, reports) with the commander's order and a
+            dict of the other lieutenants' reports, where None stands for a missing message. It must return the
+            lieutenant's decision.
+        nodes: the number of generals, including the commander.
+
+    Returns:
+        A `Finding` that holds and describes the first such run, or a correct run if there is none.
     """
     for runs, found in enumerate(_findings(answer, nodes), start=1):
         if found.broken:

@@ -173,7 +173,8 @@ def cluster(nodes=4, *, server=General, clients=0, latency=LATENCY, **options):
         server: the class that the generals run, which is `General` or a variant of it.
         clients: leave this at 0, because the generals have no clients.
         latency: the one-way delay in ms, or a range (lowest, highest). It must be shorter than a round of 20 ms.
-        options: attributes of the class, such as order="attack", or m=1 to tolerate one faulty general.
+        options: attributes of the class, such as order="attack" for the commander's order, or m=1 to tolerate one
+            faulty general.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), options=options, always=ALWAYS,
                   eventually=EVENTUALLY, name="generals")

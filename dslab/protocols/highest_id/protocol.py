@@ -86,7 +86,8 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=0, **opt
         server: the class that the servers run, which is `Server` or a variant of it.
         latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
             highest).
-        options: attributes of the server class, such as timeout=40, or starters=("n1",), which is the default.
+        options: attributes of the server class, such as timeout=40 (in ms), or `starters`, which names the servers that
+            start the first election and is ("n1",) by default.
     """
     options = {"starters": ("n1",), **options}
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,

@@ -31,7 +31,7 @@ COMMANDS = Commands(*WRITE_AND_READ, "#<number 54>")
 
 
 class Server(Tasks):
-    """A Kademlia server, which keeps its contacts in k-buckets."""
+    """A Kademlia server, which answers lookups, stores keys, and keeps the servers that it knows in k-buckets."""
 
     shows = ("position", "bits", "metric", "k", "buckets", "keys", "lookups")
     shown_as = ("hash_ring",)
@@ -173,7 +173,8 @@ def cluster(nodes=8, *, absent=(), joined=True, bits=None, positions=None, serve
         server: the class that the servers run, which is `Server` or a variant of it.
         latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
             highest).
-        options: attributes of the server class, such as k=20, alpha=1 or refresh=None for no repairs at all.
+        options: attributes of the server class, such as k=20 (the size of a bucket), alpha=1 (the number of parallel
+            queries in a lookup), or refresh=None to turn off all periodic repairs.
 
     Raises:
         NodeError: two servers share a position, or the number of positions differs from the number of servers.

@@ -12,9 +12,10 @@ from .protocol import cluster
 
 
 def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which six orders go to three partitions while the consumer is paused.
+    """Returns a dict of `Lab` arguments for a run in which six orders go to three partitions.
 
-    With `pairs`, a customer places two orders in a row. `settings` are passed to `kafka.cluster`.
+    The only consumer is paused while the orders arrive. If `pairs` is True, a customer places two orders in a row.
+    `settings` are passed to `kafka.cluster`.
     """
     return {
         "system": cluster(**{"partitions": 3, "consumers": 1, **settings}),
@@ -26,7 +27,7 @@ def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
 
 
 def group(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which two slow consumers work through a backlog of orders.
+    """Returns a dict of `Lab` arguments for a run in which a group of two slow consumers processes a backlog of orders.
 
     `settings` are passed to `kafka.cluster`.
     """
@@ -40,7 +41,7 @@ def group(**settings: Any) -> dict[str, Any]:
 
 
 def leader(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which orders keep arriving at one partition, whose leader is b1.
+    """Returns a dict of `Lab` arguments for a run in which orders keep arriving at one partition, whose leader is b1.
 
     `settings` are passed to `kafka.cluster`.
     """
@@ -54,9 +55,9 @@ def leader(**settings: Any) -> dict[str, Any]:
 
 
 def cut_off_leader(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which the leader b1 is cut off from its followers, but not from an acks=1 producer.
+    """Returns a dict of `Lab` arguments for a run in which the leader b1 is cut off from the other brokers at 800 ms.
 
-    `settings` are passed to `kafka.cluster`.
+    The producer uses acks=1 and can still reach b1. `settings` are passed to `kafka.cluster`.
     """
     cut = at(800, "partition", groups=[["b1"]])
     return leader(**{"acks": 1, **settings}) | {"schedule": [*STEADY_ORDERS, cut]}

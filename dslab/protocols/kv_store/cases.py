@@ -44,13 +44,19 @@ def _two(name: str, shows: str, question: str, until: float, *actions: Action) -
 
 
 def stale_read(cut_off: str) -> list[Action]:
-    """Returns a schedule in which c1 writes x=1, `cut_off` is isolated, c2 writes x=2, and c1 reads x at n1."""
+    """Returns a schedule that isolates the server `cut_off`, such as "n1", between two writes to x.
+
+    First, c1 writes x=1 while n1 is leader. After the partition begins, c2 writes x=2 at n2, and then c1 reads x at n1.
+    """
     return _led(("n1",), [*ask(100, "c1", "x=1"), at(200, "partition", groups=[[cut_off]]),
                           *ask(600, "c2", "x=2", to="n2"), *ask(1_000, "c1", "x", to="n1")])
 
 
 def write_in_a_move(write_at: float) -> list[Action]:
-    """Returns a schedule in which shard x starts to move at 200 ms, c1 writes x1 at `write_at`, and c2 reads it."""
+    """Returns a schedule in which a client writes a key while the key's shard is due to move to the other group.
+
+    Shard x starts to move at 200 ms. c1 overwrites the key x1 at time `write_at` (in ms), and c2 reads x1 at 600 ms.
+    """
     return _led(("a1", "b1"), [*ask(50, "c1", "x1=old"), *move(200, "x"), *ask(write_at, "c1", "x1=new"),
                                *ask(600, "c2", "x1", to="b1")])
 

@@ -39,9 +39,10 @@ class Command(NamedTuple):
 
 
 def parse(command: str) -> Command:
-    """Parses the text `command` and returns it as a `Command`.
+    """Parses the text `command` and returns a `Command` with the fields `do`, `key`, `value` and `expected`.
 
-    "x=a" is a put, "x+=a" is an append, and "x:a>b" is a compare-and-set. Any other text is a get of that key.
+    "x=a" is a put, "x+=a" is an append, and "x:a>b" is a compare-and-set that changes x from a to b. Any other text,
+    such as "x", is a get of that key.
     """
     if found := re.fullmatch(r"([^=:+]+):([^>]*)>(.*)", command):
         return Command("cas", found[1], found[3], found[2] or None)
@@ -51,7 +52,11 @@ def parse(command: str) -> Command:
 
 
 class Service(Skeleton):
-    """The base class for a key-value service on Raft. `store` and `sessions` start empty unless they are durable."""
+    """The base class for a key-value service on top of Raft.
+
+    `store` maps each key to its value. `sessions` is the deduplication table, which maps each client to the number and
+    result of its latest executed request. Both are emptied on a restart unless they are listed in `durable`.
+    """
 
     shows = (*raft.Server.shows, "sessions", "replies")
     private = (*Skeleton.private, "replies")  # type: ignore[assignment]
@@ -71,7 +76,10 @@ class ReadyService(Service):
     """Sends every new request through the log, and answers a retry from its table."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
-        """Replies with the saved result if `m` repeats the client's last request, or else passes it to Raft."""
+        """Handles the request `m` from the client `sender` by passing it to Raft, unless it has already been executed.
+
+        If `m` repeats the client's last executed request, the server replies with the saved result instead.
+        """
         number, result = self.sessions.get(sender, (0, None))
         if m.number == number:                           # it is committed, so even a follower may say so
             self.send(sender, ClientReply(number, True, result))
@@ -79,13 +87,20 @@ class ReadyService(Service):
             super().on_client_request(sender, m)
 
     def run(self, entry: raft.Entry) -> Any:
-        """Executes a committed `entry` unless it is a duplicate, and returns the client's latest result."""
+        """Executes the committed log entry `entry` unless it is a duplicate, and returns the result for its client.
+
+        For a duplicate, it returns the saved result of that client's latest request.
+        """
         if entry.number > self.sessions.get(entry.client, (0, None))[0]:
             self.sessions[entry.client] = (entry.number, self.execute(entry))
         return self.sessions[entry.client][1]
 
     def execute(self, entry: raft.Entry) -> Any:
-        """Applies `entry` to the store. Returns the value for a get, True or False for a cas, and otherwise "ok"."""
+        """Applies the command in the log entry `entry` to the store, and returns its result.
+
+        A get returns the key's value, a compare-and-set returns whether it succeeded, and a put or an append returns
+        "ok".
+        """
         do, key, value, expected = parse(str(entry.command))
         old = self.store.get(key)
         if do == "get":

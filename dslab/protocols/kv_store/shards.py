@@ -45,7 +45,14 @@ def shard_of(command: Any) -> str | None:
 
 
 class ShardService(ReadyService):
-    """The base class for your sharded service. You write give(shard), take(parcel) and a `run` that checks `shards`."""
+    """The base class for your sharded key-value service. `shards` lists the shards that this server's group serves.
+
+    You write three methods:
+
+    - run(entry) returns the result of a committed entry, or `WRONG_GROUP` if the group does not serve its shard.
+    - give(shard) stops serving `shard`, and returns the `Parcel` that carries it to the other group.
+    - take(parcel) starts serving the shard that has arrived in `parcel`.
+    """
 
     shows = ("role", "serves", "store")
     shown_as = ("sharded_store",)  # type: ignore[assignment]  # the views of a log would count both groups as one
@@ -64,7 +71,10 @@ class ShardService(ReadyService):
         return " ".join(sorted(self.shards))
 
     def execute(self, entry: Entry) -> Any:
-        """Executes the command in `entry`, which may also hand over or take in a shard, and returns its result."""
+        """Executes the command in the log entry `entry`, and returns its result.
+
+        Besides reads and writes, it handles the two steps of moving a shard by calling `give` or `take`.
+        """
         if isinstance(entry.command, Parcel):
             self.take(entry.command)
             return "ok"
@@ -83,7 +93,10 @@ class ShardServer(ShardService, Restarted):
     """Serves the shards that its group has at this place in the log."""
 
     def run(self, entry: Entry) -> Any:
-        """Runs a committed `entry` and returns its result, or "wrong group" if this group does not serve its shard."""
+        """Executes the committed log entry `entry` and returns its result.
+
+        If this server's group does not serve the shard of the entry's key, it returns "wrong group" instead.
+        """
         return super().run(entry) if shard_of(entry.command) in (None, *self.shards) else WRONG_GROUP
 
     def give(self, shard: str) -> Parcel:

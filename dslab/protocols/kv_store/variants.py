@@ -24,7 +24,7 @@ class ReadsAlone(Server):
 
 
 class MovesOnlyKeys(ShardServer):
-    """A faulty server that hands over a shard's keys and values, but not the saved replies."""
+    """A faulty server that hands over a shard's keys and values, but not its deduplication table."""
 
     def give(self, shard: str) -> Parcel:
         return Parcel(shard, super().give(shard).store, {})
@@ -34,7 +34,7 @@ class ChecksOnArrival(ShardServer):
     """A server that, as leader, checks a request's shard when the request arrives instead of when it is committed."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
-        """Handles the request `m`, which the leader refuses at once if its group lacks the shard."""
+        """Handles the client request `m`. A leader refuses it at once if its group does not serve the key's shard."""
         if self.role == "leader" and shard_of(m.command) not in (None, *self.shards):
             self.send(sender, ClientReply(m.number, True, WRONG_GROUP))
         else:

@@ -45,10 +45,14 @@ def paused(storage: type[Node] = protocol.Storage, *, pause: float = PAUSE, anno
 
 
 def drifting(storage: type[Node] = protocol.Storage, *, rate: float = 0.7, announce: bool = False) -> Trace:
-    """Returns the trace of a run in which c1's clock runs at `rate` times the true speed.
+    """Returns the trace of a run in which the lease holder c1 has a clock that runs at the wrong speed.
 
-    c1 writes "c" just before it must stop using its lease. `storage` is the class that the storage server runs. With
-    `announce`, the lock service tells the storage about each new fencing token.
+    c1 writes the value "c" just before it must stop using its lease, according to its own clock.
+
+    Args:
+        storage: the class that the storage server runs.
+        rate: the speed of c1's clock relative to real time. A rate below 1 makes the clock slow.
+        announce: whether the lock service tells the storage server about each new fencing token.
     """
     schedule = with_drift({"c1": rate}, 2 * protocol.LATENCY + round(LAST_WRITE / rate))
     return _run(storage, schedule, announce, protocol.LEASE)

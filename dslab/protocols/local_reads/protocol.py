@@ -144,7 +144,9 @@ def result(values, command):
 
 @copyable()
 def cluster(nodes=3, *, server=Server, client=Client, clients=2, latency=LATENCY, **options):
-    """Returns replicas that agree on the order of writes. Commands are "x=1", "x" and the compare-and-set "x:1>2".
+    """Returns a system of replicas that apply writes in one agreed order and, by default, answer reads locally.
+
+    A client's command is a write such as "x=1", a read such as "x", or a compare-and-set such as "x:1>2".
 
     Args:
         nodes, clients: the number of servers and the number of clients.

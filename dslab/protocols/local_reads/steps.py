@@ -67,6 +67,8 @@ SITUATIONS = (
 def recorded(writes_at: Mapping[str, Sequence[str]], reads_at: Mapping[str, Sequence[str]], seed: int) -> History:
     """Returns the history of a run with 16 random operations on x, in which the link from n1 to n3 is slow.
 
+    The history is a list with one tuple (client, "read" or "write", key, value) per operation.
+
     Args:
         writes_at, reads_at: dicts that map c1 and c2 to the replicas at which that client may write, or read.
         seed: determines the random choice of operations and replicas.

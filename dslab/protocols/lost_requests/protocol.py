@@ -61,7 +61,10 @@ class Server(Node):
         self.send(sender, Reply(m.number, result))
 
     def run(self, command: object) -> int | str:
-        """Runs a command such as "add 5" and returns the new value of the counter."""
+        """Runs a `command` such as "add 5" and returns the counter's new value.
+
+        If the command is invalid, it returns "unknown command" instead.
+        """
         more = amount(command)
         if more is None:
             return UNKNOWN
@@ -76,7 +79,7 @@ class PatientClient(Client):
     shown_as = ("client", "counter_client")
 
     def on_start(self) -> None:
-        """Starts the client but keeps its request number, so that a new request does not look like a retry."""
+        """Starts or restarts the client. Its request number is kept, so a new request does not look like a retry."""
         saved = self.number
         super().on_start()
         self.number = saved  # R1

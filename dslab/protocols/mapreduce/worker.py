@@ -43,7 +43,7 @@ class Worker(Node):
 
     @property
     def task(self) -> str:
-        """The task that this worker is running, or "none"."""
+        """The name of the task that this worker is running, or "none" if the worker is idle."""
         return self.queue[0].task if self.queue else "none"
 
     @property

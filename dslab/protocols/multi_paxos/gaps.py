@@ -125,12 +125,15 @@ def taking_over(answer: Answer, nodes: int = 3, *, clients: int = 1) -> System:
 
 
 def at_work(answer: Answer | None) -> Finding | str:
-    """Runs your function in a new leader whose log has two gaps, and returns a `Finding` of what the servers execute.
+    """Simulates a new leader that uses your function to take over a log with two gaps.
 
     Args:
-        answer: called as answer(reports, first) with one {slot: (ballot, command)} dict per promise and the first slot
-            that the leader has not executed. It must return the proposals as {slot: command}. If `answer` is None, the
-            result is a sentence that asks you to answer the exercise first.
+        answer: called as answer(reports, first). `reports` holds one {slot: (ballot, command)} dict per promise, and
+            `first` is the first slot that the leader has not executed. It must return the proposals as {slot: command}.
+
+    Returns:
+        A `Finding` that holds the run and says which commands the servers executed and how many clients got a reply. If
+        `answer` is None, the result is a sentence that asks you to answer the exercise first.
     """
     if answer is None:
         return UNANSWERED

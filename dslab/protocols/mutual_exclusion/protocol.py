@@ -113,8 +113,10 @@ def cluster(nodes: int = 3, *, server: type[Server] = Server, latency: Any = 10,
 
     Args:
         latency: the one-way delay in ms, or a range (lowest, highest).
-        options: `starts` lists when each server first asks (in ms), and `orders` lists its locks, such as ("AB", "BA").
-            `turns` is how often each server enters the critical section, and `work` is how many ms it stays there.
+        options: attributes of the server class. `starts` lists the time in ms at which each server first requests a
+            lock. `orders` lists the locks that each server acquires, so ("AB", "BA") means that n1 acquires A and then
+            B, whereas n2 acquires B and then A. `turns` is how often each server enters the critical section, and
+            `work` is how many ms it stays there.
     """
     orders = options.get("orders", server.orders)
     if isinstance(orders, str) or not orders or not all(isinstance(order, str) and order.isalpha() for order in orders):
