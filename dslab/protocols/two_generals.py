@@ -89,9 +89,13 @@ def cluster(acknowledgements: int = 1, *, server: type[Node] = General) -> Syste
 
 
 def search(acknowledgements: int = 1, *, server: type[Node] = General) -> Finding:
-    """Searches for the fewest lost messages that make a general attack alone, and returns a `Finding`.
+    """Searches for a run in which one general attacks alone, with as few lost messages as possible.
 
-    The generals run the class `server`, and exchange `acknowledgements` acknowledgements after the plan.
+    It returns a `Finding` that describes the run, or says that the search found none.
+
+    Args:
+        acknowledgements: how many acknowledgements the generals exchange after the plan.
+        server: the class that both generals run.
     """
     system = cluster(acknowledgements, server=server)
 

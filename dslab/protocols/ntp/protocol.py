@@ -104,7 +104,10 @@ class Estimator(Node):
 
 
 class IntervalClient(Node):
-    """The base class for your client. It calls your `interval` five times a second and shows the result."""
+    """The base class for your time client. It calls your `interval` method five times a second and shows the result.
+
+    `interval()` must return the bounds (earliest, latest) on the true time in ms, or None before the first reply.
+    """
 
     shows: tuple[str, ...] = ("drift", "display")
     caption = ("interval {display.0} to {display.1}", "no interval")
@@ -157,8 +160,11 @@ def estimating(queries: int = 1) -> System:
 def bounding(client: type[Node], **options: Any) -> System:
     """Returns a system with a time server and a client that runs your class `client`.
 
-    The option `drift` bounds the error of the client's clock rate (0.05 means 5%), `clock_at_start` is that clock's
-    first reading, and `work_ms` is the longest time that a query waits at the server.
+    Args:
+        client: your class, derived from `IntervalClient`.
+        options: any of three settings. `drift` bounds the error of the client's clock rate (0.05 means 5%).
+            `clock_at_start` is the first reading of the client's clock in ms. `work_ms` is the longest time that a
+            query waits at the server.
     """
     if not 0 <= options.get("drift", DRIFT) < 1:
         raise ScheduleError("drift must be at least 0 and less than 1; 0.05 allows a clock to be 5% fast or slow")

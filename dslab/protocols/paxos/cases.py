@@ -23,7 +23,7 @@ def stage(acceptors=3, *, proposers=2, retry=RETRY, **options):
     Args:
         acceptors, proposers: how many of each there are. p1, p2 and p3 want the values v, w and x.
         retry: the range (lowest, highest) of the time between two ballots of one proposer, in ms.
-        options: other arguments of `paxos.cluster`, such as `proposer`, except `values`, `latency` and `disk`.
+        options: other arguments of `paxos.cluster`, such as `proposer`. You can't pass `values`, `latency` or `disk`.
     """
     system = paxos.cluster(proposers=proposers, acceptors=acceptors, values=("v", "w", "x")[:proposers], latency=10,
                            disk=0, retry=retry, **options)
@@ -185,7 +185,8 @@ def duel(rounds):
     """Returns a case in which two proposers keep pre-empting each other's ballots, so that no value is chosen.
 
     Args:
-        rounds: how many ballots each proposer starts, at least 1. The back-off has no effect on them.
+        rounds: how many ballots each proposer starts, at least 1. The case fixes their starting times, so a proposer's
+            own back-off does not delay them.
     """
     schedule = [_proposes(("p1", "p2")[turn % 2], 10 + TURN_MS * turn) for turn in range(2 * rounds)]
     return Case(

@@ -38,10 +38,10 @@ def pair() -> System:
 
 
 def decides_within(ballots: int) -> Callable[[Any], Any]:
-    """Returns the property that a value is accepted within `ballots` ballots, which a search of `pair()` refutes.
+    """Returns a property for `explore`, which claims that Paxos accepts a value within `ballots` ballots.
 
-    Args:
-        ballots: how many ballots, at least 1, must have had all their `Accept` messages delivered before it applies.
+    The property is violated if that many ballots have reached phase 2 and all their `Accept` messages have arrived, but
+    no acceptor has accepted a value. `ballots` must be at least 1.
     """
     @title(f"Decides within {ballots} ballot{'s' if ballots > 1 else ''}")
     def accepted_by_then(world: Any) -> Any:

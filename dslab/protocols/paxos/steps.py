@@ -73,7 +73,8 @@ def asked(nodes=5, *, acceptor=Acceptor, proposer=Asked, clients=1, **options):
         nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
         acceptor, proposer: the classes to run.
         clients: the number of clients.
-        options: attributes of the classes, such as retry=(100, 200).
+        options: attributes to set on the classes. For example, retry=(100, 200) makes a proposer wait 100 to 200 ms
+            between its ballots.
     """
     names = [f"a{i}" for i in range(1, nodes - 1)]
     classes = {"p1": proposer, "p2": proposer, **dict.fromkeys(names, acceptor)}
@@ -90,7 +91,8 @@ def accepting(answer, nodes=5, **options):
     Args:
         answer: your acceptor class, derived from `Voter`.
         nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
-        options: attributes to set on the classes, such as retry=(100, 200).
+        options: attributes to set on the classes. For example, retry=(100, 200) makes a proposer wait 100 to 200 ms
+            between its ballots.
     """
     return _named(asked(nodes, acceptor=answer, **options), "accepting", answer, nodes, options)
 
@@ -112,7 +114,8 @@ def proposing(answer, nodes=5, **options):
         answer: called as answer(promises, wish), and returns the value to propose. `wish` is the proposer's own value.
             `promises` lists each acceptor's accepted (ballot, value), or (None, None), in order of arrival.
         nodes: the number of servers, at least 3. Two are proposers, and the rest are acceptors.
-        options: attributes to set on the classes, such as retry=(100, 200).
+        options: attributes to set on the classes. For example, retry=(100, 200) makes a proposer wait 100 to 200 ms
+            between its ballots.
     """
 
     class Chooser(Asked):

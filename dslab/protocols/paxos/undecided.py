@@ -97,10 +97,13 @@ def attempt(answer: Answer, wait: float, *, chance: float = 0, seed: int = 1) ->
 
 
 def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding:
-    """Checks that your delays keep Paxos from choosing, and returns a `Finding` for the first failure or last run.
+    """Checks that your message delays keep Paxos from choosing a value, and returns the outcome as a `Finding`.
 
-    `answer(wait)` must return a list of actions that delay messages. It is tried with each of the `waits`, which are
-    the times in ms between two ballots of one proposer.
+    The `Finding` describes the first run in which your delays fail, or the last run if they never do.
+
+    Args:
+        answer: your function. `answer(wait)` must return a list of actions that delay messages.
+        waits: the values of `wait` to try, one per run. Each is the time in ms between two ballots of one proposer.
     """
     for wait in waits:
         found = attempt(answer, wait)
@@ -110,10 +113,13 @@ def attempts(answer: Answer, waits: Sequence[float] = (100, 300, 50)) -> Finding
 
 
 def at_work(answer: Answer | None, wait: float, chance: float = 0) -> Finding | str:
-    """Runs two proposers under your message delays, and returns the result for `show_finding`.
+    """Runs two Paxos proposers under your message delays, and returns the outcome for `show_finding` to display.
 
-    `answer(wait)` must return a list of actions that delay messages. If `answer` is None, the result is a reminder to
-    solve the exercise. A proposer waits `wait` ms between ballots, plus a random time of up to `chance` ms.
+    Args:
+        answer: your function. `answer(wait)` must return a list of actions that delay messages. If `answer` is None,
+            nothing runs, and the outcome is a reminder to solve the exercise.
+        wait: the time in ms between two ballots of one proposer, from 50 to 10,000.
+        chance: the longest random time in ms that is added to each wait.
     """
     if answer is None:
         return UNANSWERED

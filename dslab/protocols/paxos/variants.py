@@ -13,7 +13,7 @@ from . import protocol as paxos
 
 
 class OwnValueProposer(paxos.Proposer):
-    """A faulty proposer that proposes its own value, whatever the promises report."""
+    """A faulty proposer that always proposes its own value, instead of adopting a value that the promises report."""
 
     def pick(self, promises):
         return self.wish
@@ -26,7 +26,7 @@ class OwnValue(OwnValueProposer, paxos.Server):
 
 
 class CommonestValueProposer(paxos.Proposer):
-    """A faulty proposer that proposes the value which the promises report most often."""
+    """A faulty proposer that picks the value reported by the most promises, instead of comparing their ballots."""
 
     def pick(self, promises):
         values = [value for ballot, value in promises.values() if ballot is not None]
@@ -123,7 +123,7 @@ class WaitsForAll(WaitsForAllProposer, paxos.Server):
 
 
 class HastyAcceptor(paxos.Acceptor):
-    """A faulty acceptor that accepts every proposal, whatever it has promised."""
+    """A faulty acceptor that accepts every proposal, instead of first comparing its ballot with the promised one."""
 
     def on_accept(self, sender, m):
         self.promised = max(self.promised or m.ballot, m.ballot)

@@ -196,13 +196,20 @@ FALSE_ANSWER = _case(
 
 
 def four_servers() -> System:
-    """Returns a PBFT system with four replicas and two clients, whose lanes hide the first two phases."""
+    """Returns a PBFT system with four replicas and two clients.
+
+    To keep the picture readable, a lab's lanes omit the `PrePrepare` and `Prepare` messages.
+    """
     system = cluster(4, clients=2)
     system.staging = Staging(omitted=("PrePrepare", "Prepare"), hidden_notes=("pre-prepared", "prepared"))
     return system
 
 
 def lies_of(byzantine: list[str]) -> list[dict[str, Any]]:
-    """Returns a schedule with two competing requests, in which the servers listed in `byzantine` lie to n4."""
+    """Returns a schedule in which two clients send competing requests, and some servers lie to n4.
+
+    `byzantine` lists the names of the lying servers, such as ["n1"]. They tell n4 that sequence number 1 belongs to the
+    request y=2.
+    """
     lie, _, *requests = TWO_LIARS.schedule
     return [*({**lie, "node": name} for name in byzantine), *requests]

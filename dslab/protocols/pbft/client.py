@@ -8,7 +8,10 @@ from .messages import Request
 
 
 class Client(OrdinaryClient):
-    """A PBFT client, which asks the primary, retries with all replicas, and accepts a result that f+1 report."""
+    """A PBFT client, which accepts a result once f+1 replicas have reported it.
+
+    It sends each request to the primary first, and resends it to all replicas if no result is accepted in time.
+    """
 
     shows = ("number", "command", "contact", "answers", "accepted")
     faults = None

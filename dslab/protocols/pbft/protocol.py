@@ -34,7 +34,7 @@ def byzantine_quorum(n, f):
 
 
 class Replica(Checkpoints):
-    """A PBFT replica, with the rules for the normal case (section 4.2 of the paper)."""
+    """A correct PBFT replica, which agrees with the others on the order of the clients' requests and executes them."""
 
     durable = {"view": 0, "changing": False, "slots": {}, "prepared": {}, "last_executed": 0, "store": {},
                "replies": {}, "stable": Stable(0, ""), "snapshots": {}, "new_view": None}

@@ -10,7 +10,10 @@ from dslab.sim.case import at
 
 
 def one_minute(*, slowest: float = 60, loss: float = 0) -> Recording:
-    """Returns a recording of heartbeats that take 10 to `slowest` ms, and are lost with probability `loss`."""
+    """Returns a one-minute recording of heartbeats that are sent every 100 ms, for use with `show_detector`.
+
+    Each heartbeat takes between 10 and `slowest` ms, and is lost with probability `loss` (from 0 to 1).
+    """
     recording = record(every=100, latency=(10, slowest), loss=loss, seed=6)
     gaps = [(end - start, start) for start, end in pairwise(recording.arrivals[20:-20])]
     if not gaps:
@@ -20,7 +23,10 @@ def one_minute(*, slowest: float = 60, loss: float = 0) -> Recording:
 
 
 def busy_spell() -> Recording:
-    """Returns a recording of heartbeats on a calm network that grows steadily busier in the last 15 seconds."""
+    """Returns a one-minute recording of heartbeats, whose delays grow steadily during the last 15 seconds.
+
+    A heartbeat is sent every 100 ms. Pass the recording to `show_detector`.
+    """
     steps = [at(45_000 + 1_500 * step, "link", source="n1", target="n2", latency=[10, 30 + 12 * step])
              for step in range(9)]
     return record(every=100, latency=(10, 20), schedule=steps)

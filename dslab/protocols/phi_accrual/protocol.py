@@ -34,8 +34,11 @@ def timeout(gaps: Sequence[float], threshold: float) -> float:
 
 
 def detector(choose: Callable[[list[int], float], float] = timeout, *, threshold: int = 3) -> Rule:
-    """Returns the phi accrual detector for `show_detector`, with a slider from 1 to 12 that starts at `threshold`.
+    """Returns a phi accrual failure detector that you can pass to `show_detector`.
 
-    `choose(gaps, threshold)` gets the recent gaps between heartbeats in ms, and must return the timeout in ms.
+    Args:
+        choose: called as choose(gaps, threshold) with the recent gaps between heartbeats in ms. It must return how many
+            ms to wait for the next heartbeat.
+        threshold: the initial value of phi at which the sender is suspected. A slider varies it from 1 to 12.
     """
     return Rule(choose, Dial("Threshold", 1, 12, 1, threshold), memory=WINDOW)

@@ -240,7 +240,8 @@ def cluster(nodes=3, *, server=Server, service=ViewService, clients=1, latency=L
         nodes, clients: the numbers of servers and clients.
         server, service: the classes that the servers and the view service run.
         latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
-        options: attributes of the classes, such as ping=50 or dead=4.
+        options: attributes to set on the classes. For example, ping=50 makes the servers ping v every 50 ms, and dead=4
+            makes v consider a server dead once it has been silent for more than four such intervals.
     """
     classes = {f"n{i}": server for i in range(1, nodes + 1)}
     return System({**classes, "v": service}, clients=clients, network=Network(latency=latency), disk=disk,

@@ -17,7 +17,7 @@ Schedule = list[dict[str, Any]]
 
 
 class PromotesAnyone(protocol.ViewService):
-    """A view service that makes an idle server the primary when both primary and backup are silent."""
+    """A faulty view service that promotes an idle server, instead of waiting, if primary and backup are both silent."""
 
     catalogue = "T5"
 
@@ -48,7 +48,10 @@ def _in_order(*actions: dict[str, Any]) -> Schedule:
 
 
 def two_crashes(primary_at: float) -> Schedule:
-    """Returns a schedule in which c1 writes x=1, n2 crashes at 800 ms and n1 at `primary_at`, and c2 reads x."""
+    """Returns a schedule in which c1 writes x=1, the backup and the primary both crash, and c2 then reads x.
+
+    The backup n2 crashes at 800 ms, and the primary n1 at `primary_at` ms. c2 sends its read to n3 at 2,000 ms.
+    """
     return _in_order(_request(600, "c1", "x=1", "n1"), at(800, "crash", node="n2"), at(primary_at, "crash", node="n1"),
                      _request(2_000, "c2", "x", "n3"))
 
@@ -75,7 +78,8 @@ def write_and_crash(crashes: str, cut_links: Iterable[tuple[str, str]] = ()) -> 
 
     Args:
         crashes: the name of the server that crashes.
-        cut_links: (sender, receiver) of each link that loses all messages from before the write until the crash.
+        cut_links: the links that lose all messages from just before the write of x=2 until the crash, each given as a
+            pair (sender, receiver).
     """
     links = [at(ms, "link", source=source, target=target, loss=loss)
              for source, target in cut_links for ms, loss in ((800, 1), (900, 0))]

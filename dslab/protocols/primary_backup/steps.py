@@ -89,9 +89,13 @@ def service_with(rule: Rule) -> type[protocol.ViewService]:
 
 
 def last_read(service: type[protocol.ViewService], primary_at: float) -> str:
-    """Crashes the backup at 800 ms and the primary at `primary_at` ms, and returns what a later read of x gets.
+    """Simulates a run in which x=1 is written and two servers crash, and returns what a later read of x gets.
 
-    `service` is the class of the view service. x=1 is written first, and the result is "1", "None" or "no reply".
+    The result is one of the strings "1", "None" and "no reply".
+
+    Args:
+        service: the class that the view service runs.
+        primary_at: the time in ms at which the primary crashes. The backup crashes at 800 ms.
     """
     system = protocol.cluster(3, service=service, clients=2, latency=10, disk=0)
     read = simulate(system, seed=1, schedule=shortcuts.two_crashes(primary_at), until=2_200).history[-1]

@@ -33,7 +33,10 @@ class AnswersFirst(primary_backup.Server):
 
 
 class PromotesAtOnce(primary_backup.ViewService):
-    """A faulty view service that promotes the backup whenever the primary has been silent for too long."""
+    """A faulty view service that promotes the backup whenever the primary has been silent for too long.
+
+    Unlike the correct view service, it does not check whether the primary has confirmed the current view.
+    """
 
     catalogue = "T6"
 
@@ -43,7 +46,7 @@ class PromotesAtOnce(primary_backup.ViewService):
 
 
 class TrustsItself(chain.Server):
-    """A faulty server that answers reads from its own store, without making sure that it is still the tail."""
+    """A faulty chain server that, as the tail, answers reads without asking the master whether it is still the tail."""
 
     catalogue = "T4"
 
@@ -52,7 +55,7 @@ class TrustsItself(chain.Server):
 
 
 class HeadAnswers(chain.Server):
-    """A faulty server that, as the head, confirms a write before it has reached the tail."""
+    """A faulty chain server that, as the head, confirms a write at once, instead of leaving the reply to the tail."""
 
     catalogue = "T9"
 

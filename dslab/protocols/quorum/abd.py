@@ -50,10 +50,13 @@ class Server(quorum.Replica):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a store in which each key is an atomic register, using the ABD algorithm.
+    """Returns a key-value store that uses the ABD algorithm to make each key an atomic register.
 
-    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
-    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    Args:
+        nodes, clients: the numbers of servers and clients.
+        server, client: the classes that the servers and clients run.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the server class, such as the number of replicas per key (N=3).
     """
     return quorum.assembled("abd", {"server": Server, "client": quorum.Customer}, nodes, server=server, client=client,
                             clients=clients, latency=latency, disk=disk, always=ATOMIC, eventually=EVENTUALLY,

@@ -276,7 +276,7 @@ LAGGING_REPLICA = [  # x=5 reaches n3 late; c2 reads at n1, at n3, and at n1 aga
 def write_then_read(store: System) -> list[dict[str, Any]]:
     """Returns a schedule in which c1 writes x=5 over slow links, and c2 reads x at n3 just after the write ends.
 
-    It simulates the system `store` once to find out when the write ends.
+    `store` is the system that will run the schedule. It is simulated once to find out when the write ends.
     """
     finished_ms = simulate(store, seed=1, schedule=SLOW_WRITE, until=700).history[-1]["completed_us"] // 1000
     return [*SLOW_WRITE, _at(finished_ms + 2, "request", client="c2", command="x", to="n3")]

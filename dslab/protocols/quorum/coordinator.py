@@ -98,7 +98,7 @@ class Coordinator(Node):
         self.forget()
 
     def forget(self):
-        """Resets every attribute that a server may lose in a crash."""
+        """Clears this server's record of reads and writes in progress, by resetting `reads`, `writes` and `latest`."""
         self.reads, self.writes = {}, {}                 # the newest operation of each client
         self.latest = {}                                 # client -> its number
         self._started_empty = not getattr(self, "versions", None)
@@ -118,7 +118,12 @@ class Coordinator(Node):
         return self.versions.get(key, [[0, ""], None])   # a key that was never written: before all [counter, writer]
 
     def operation(self, name):
-        """Returns the dict that records the read or write called `name`, or None if there is no such operation."""
+        """Returns the dict that records the operation `name`, or None if there is no such operation.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. The
+        dict contains the operation's "key", "version" and "value", the "answers" that replicas have given, and the list
+        "acks" of the replicas that have stored the version.
+        """
         return self.writes.get(name) or self.reads.get(name.partition(" for ")[0])
 
     def _write_id(self, name):
@@ -192,7 +197,10 @@ class Coordinator(Node):
     # ---- first, both kinds ask what there is
 
     def ask(self, name):
-        """Asks the replicas that have not yet answered for their version of the key in the operation `name`."""
+        """Asks each replica that has not yet answered the operation `name` for its version and value of the key.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1.
+        """
         operation = self.operation(name)
         for replica in operation["asked"]:
             if replica != self.id and replica not in operation["answers"]:
@@ -228,7 +236,11 @@ class Coordinator(Node):
     # ---- then a write, and a read that repairs, has it stored
 
     def put(self, name, version=None):
-        """Sends the value of the operation `name` to its replicas. A given `version` replaces the operation's own."""
+        """Sends the version and value of the operation `name` to each replica that is not yet in its "acks" list.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. If
+        you pass a `version`, it first becomes the operation's version.
+        """
         operation = self.operation(name)
         if version is not None:
             operation["version"] = version
@@ -262,7 +274,10 @@ class Coordinator(Node):
             self.finish(name)
 
     def finish(self, name):
-        """Marks the operation `name` as done, and replies to its client."""
+        """Marks the operation `name` as done, and sends the result to the client that requested it.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1.
+        """
         self.operation(name)["state"] = "done"
         self.answer(name)
 

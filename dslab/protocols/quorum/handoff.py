@@ -124,7 +124,11 @@ class Handing(quorum.Replica):
 
 
 class Sloppy(Handing):
-    """A replica with Dynamo's sloppy quorums, in which a stand-in counts towards both write and read quorums."""
+    """A server that uses Dynamo's sloppy quorums, instead of counting only a key's own replicas.
+
+    A stand-in is a server that keeps a write on behalf of an unreachable replica. This variant counts stand-ins towards
+    both write and read quorums.
+    """
 
     catalogue = "S8"
     _breaks_rules = ("quorum R9",)
@@ -155,10 +159,14 @@ MUTANTS = (Sloppy,)
 @checks_arguments
 def cluster(nodes=4, *, server=Handing, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a quorum store with hinted handoff. It needs more than N servers, so that some can be stand-ins.
+    """Returns a quorum store with hinted handoff, in which a stand-in keeps writes for an unreachable replica.
 
-    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
-    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    Args:
+        nodes, clients: the numbers of servers and clients. There must be more than N servers, so that some can be
+            stand-ins.
+        server, client: the classes that the servers and clients run.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the server class, such as the number of replicas per key (N=3).
     """
     return quorum.assembled("quorum_handoff", {"server": Handing, "client": quorum.Customer}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk, always=ALWAYS,
@@ -166,7 +174,10 @@ def cluster(nodes=4, *, server=Handing, client=quorum.Customer, clients=1, laten
 
 
 def stage(server=Handing):
-    """Returns a store of four `server` nodes and three clients for hinted handoff, checked only for stale reads."""
+    """Returns a store with hinted handoff that has three clients and four servers of the class `server`.
+
+    Every message takes 10 ms. The only safety property that is checked is that no read returns a stale value.
+    """
     code = f"quorum.handoff.stage({'' if server is Handing else server.__name__})"
     system = cluster(server=server, clients=3, latency=10, disk=0).replace(code=code)
     system.always = (reads_are_fresh,)

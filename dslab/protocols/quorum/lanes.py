@@ -17,9 +17,10 @@ PLAIN_LANES = Staging(
 
 
 def with_plain_lanes(store: System, order: tuple[str, ...] | None = None) -> System:
-    """Simplifies the lanes of the system `store` by hiding versions, queries and redundant answers, and returns it.
+    """Simplifies how a lab draws the lanes of the system `store`, and returns that same system.
 
-    `order` lists the nodes in the order of their lanes, from left to right.
+    The lanes then hide versions, the queries to replicas, and redundant answers. `order` lists the node names in the
+    order of their lanes, from left to right.
     """
     store.staging = PLAIN_LANES._replace(order=order)
     return store

@@ -41,14 +41,18 @@ class Replica(Coordinator):
     def new_version(self, answers):
         """Returns a version newer than all in `answers`, or None if fewer than R replicas have answered.
 
-        The version is unique, because it contains this server's name and a counter that this server never reuses.
+        `answers` maps each replica that has answered to the `[version, value]` that it reported. The new version is
+        unique, because it contains this server's name and a counter that this server never reuses.
         """
         if len(answers) >= self.R:
             self.counter = max(self.counter, *(version[0] for version, _ in answers.values())) + 1
             return [self.counter, self.id]  # R5
 
     def newest(self, answers):
-        """Returns the `[version, value]` that a read with these `answers` yields, or None to wait for more."""
+        """Returns the `[version, value]` that a read should return, or None if it must wait for more answers.
+
+        `answers` maps each replica that has answered to the `[version, value]` that it reported.
+        """
         if len(answers) >= self.R:
             return max(answers.values(), key=lambda answer: answer[0])
 
@@ -57,7 +61,10 @@ class Replica(Coordinator):
         return len(acks) >= self.W
 
     def found(self, name):
-        """Completes the read `name`, with read repair for stale replicas (Dynamo, section 5)."""
+        """Completes the read `name` once its result is known, by replying to the client.
+
+        It then sends the newest version to each replica that answered with an older one, which is called read repair.
+        """
         self.finish(name)  # R10
         for replica in self.reads[name]["answers"]:
             self.late(name, replica)

@@ -79,7 +79,7 @@ class Server(quorum.Replica):
 
 
 class Forgetful(Traveller):
-    """A client that sends each request without saying which versions it has seen."""
+    """A faulty client that sends each request on its own, instead of including the versions that it has seen."""
 
     catalogue = "S10"
 
@@ -112,8 +112,11 @@ def cluster(nodes=3, *, server=Server, client=Traveller, clients=1, latency=quor
             **options):
     """Returns a store in which each replica answers on its own, and clients remember the versions they have seen.
 
-    It has `nodes` servers of the class `server` and `clients` clients of the class `client`. `latency` and `disk` are
-    the ms per message and per durable write, and `options` set server attributes such as N=3.
+    Args:
+        nodes, clients: the numbers of servers and clients.
+        server, client: the classes that the servers and clients run.
+        latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
+        options: attributes to set on the server class, such as the number of replicas per key (N=3).
     """
     return quorum.assembled("quorum_sessions", {"server": Server, "client": Traveller}, nodes, server=server,
                             client=client, clients=clients, latency=latency, disk=disk,

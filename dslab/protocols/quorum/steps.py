@@ -25,18 +25,20 @@ _UNSET: Any = None               # an attribute until on_start or a disk sets it
 
 
 class Skeleton(quorum.Coordinator):
-    """The base class for your quorum store. It exchanges the messages, and you write the methods that decide.
+    """The base class for your quorum server. It exchanges the messages and calls the methods that you write.
 
-    `self.operation(name)` returns an operation's record, a dict with its "key", "version" and "value". "answers" maps
-    each replica to the [version, value] that it reported. "asked", "acks" and "repairs" list the replicas that were
-    asked, that have stored the version, and that are being repaired.
+    You add `new_version`, `keep` and `is_stored` for writes, and `newest` and `found` for reads.
+
+    `self.operation(name)` returns a dict that describes a read or write, with its "key", "version" and "value". In this
+    dict, "answers" maps each replica to the [version, value] that it reported. "asked" lists the replicas that were
+    asked, "acks" those that have stored the version, and "repairs" those that are being repaired.
     """
 
     versions = requests = counter = reads = writes = latest = _UNSET
     named_in_task = ("versions", "counter", "requests", "ClientReply", "Write", "Stored")
 
     def on_start(self):
-        """Starts empty, except for the attributes that the class declares durable."""
+        """Runs at every start and restart, and resets all state except the attributes listed in `durable`."""
         for name, empty in (("versions", {}), ("requests", {}), ("counter", 0)):
             if name not in self.durable:
                 setattr(self, name, empty)
@@ -52,7 +54,11 @@ class Skeleton(quorum.Coordinator):
         super().on_client_request(sender, m)
 
     def held(self, key):
-        """Returns this server's `[version, value]` for `key`, and raises TypeError if it is stored in another form."""
+        """Returns this server's `[version, value]` for `key`, or `[[0, ""], None]` if it has stored nothing.
+
+        Raises:
+            TypeError: `self.versions[key]` does not have the form `[version, value]`.
+        """
         found = super().held(key)
         if not isinstance(found, (list, tuple)) or len(found) != 2 or not _is_version(found[0]):
             raise TypeError(f"{type(self).__name__} stores {found!r} under {key!r}; self.versions[key] must be "
@@ -79,7 +85,12 @@ class Skeleton(quorum.Coordinator):
             self.counter = int(self.counter)             # numpy's numbers can be neither stored nor sent
 
     def put(self, name, version=None):
-        """Sends the value of the operation `name` to its replicas, under `version` if a valid one is given."""
+        """Sends the version and value of the operation `name` to each replica that is not yet in its "acks" list.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. If
+        you pass a `version`, it first becomes the operation's version. It must have the form [counter, server name], or
+        a TypeError is raised.
+        """
         if version is not None:
             _must_be_a_version(self, version)
             version = [int(version[0]), version[1]]
@@ -129,13 +140,16 @@ class Written(Skeleton):
 
 
 class Read(Written):
-    """A ready-made quorum server that can write and read, but whose reads do not write back."""
+    """A ready-made quorum server that can write and read.
+
+    A read returns the newest value among its answers, without writing that value back to the replicas.
+    """
 
     newest = quorum.Replica.newest
 
 
 class Repaired(Read):
-    """A ready-made quorum server whose reads write back before they return."""
+    """A ready-made quorum server that writes a read's result back to the replicas before it replies to the client."""
 
     found = abd.Server.found
 
@@ -166,7 +180,7 @@ def writing(server, nodes=3, **options):
 
 
 def reading(server, nodes=3, **options):
-    """Returns a quorum store of `nodes` servers that run your class `server`, and checks that reads are fresh.
+    """Returns a quorum store of `nodes` servers that run your class `server`, and checks that no read is stale.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
@@ -198,7 +212,7 @@ def written(nodes=3, **options):
 
 
 def read(nodes=3, **options):
-    """Returns a quorum store of `nodes` ready-made servers that can write and read, but do not write back.
+    """Returns a quorum store of `nodes` ready-made servers whose reads do not write their result back.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
@@ -206,7 +220,7 @@ def read(nodes=3, **options):
 
 
 def repaired(nodes=3, **options):
-    """Returns a quorum store of `nodes` ready-made servers whose reads write back before they return.
+    """Returns a quorum store of `nodes` ready-made servers whose reads write their result back first.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """

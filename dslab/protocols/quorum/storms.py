@@ -20,14 +20,17 @@ EVERYTHING = (*RESTARTS, "pause", "twice", "skew", "deaf")
 
 
 def storm(seed, nodes=3, clients=4, faults=RESTARTS, latency=(10, 10), outside=()):
-    """Returns a case with random requests and faults, after which the network recovers.
+    """Returns a case with 900 ms of random requests and faults, after which the network and the servers recover.
 
     Args:
         seed: the integer that determines the random choices.
         nodes, clients: the numbers of servers and clients.
-        faults: the kinds of fault to draw from, such as "loss" or "crash". Repeating a kind makes it more likely.
+        faults: the kinds of fault to draw from. Repeating a kind makes it more likely. "slow", "loss" and "cut" affect
+            links, "part" partitions the network, and "reboot" is a "crash" with an immediate restart. "ambush" delays a
+            write halfway while other clients read.
         latency: the range (lowest, highest) of a healthy link's delay, in ms.
-        outside: the names of any other nodes. They never crash, but the fault "deaf" may cut them off.
+        outside: the names of nodes that are neither servers nor clients. They never crash, but if `faults` contains
+            "deaf", messages between them and a server may be lost.
     """
     weather = _Storm(Random(f"storm/{seed}"), nodes, clients, outside)
     weather.rage(faults)

@@ -65,7 +65,10 @@ class WallClock(abd.Server):
     catalogue = "F11"
 
     def new_version(self, answers):
-        """Returns a version taken from this server's clock, or None if `answers` has fewer than R replies."""
+        """Returns a version taken from this server's clock, or None if fewer than R replicas have answered.
+
+        `answers` maps each replica that has answered to the `[version, value]` that it reported.
+        """
         if len(answers) >= self.R:
             return [round(self.now * 1000) + 1, self.id]
 
@@ -100,7 +103,7 @@ class StoresWhatComes(abd.Server):
 
 
 class Volatile(abd.Server):
-    """A faulty server that keeps its values only in memory, and so loses them in a crash."""
+    """A faulty server that keeps its versions and values only in memory, instead of saving them on disk."""
 
     catalogue = "C28"
 
@@ -112,7 +115,7 @@ class Volatile(abd.Server):
 
 
 class EveryTryIsNew(abd.Server):
-    """A faulty server that forgets its requests in a crash, and so treats a client's retry as a new write."""
+    """A faulty server that keeps its table of clients' requests only in memory, instead of saving it on disk."""
 
     catalogue = "F4"
 

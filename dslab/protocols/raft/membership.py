@@ -65,7 +65,7 @@ class Server(reads.Opening, prevote.Attentive):
         return [e.command for e in self.after(self.last_applied) if isinstance(e.command, Configuration)]
 
     def append(self, m):
-        """Appends the new entries of the message `m`, and switches to the latest configuration in the log."""
+        """Appends the new entries of the message `m` to the log, and adopts the log's latest configuration."""
         super().append(m)
         self.reconfigure()
 
@@ -109,7 +109,7 @@ class Server(reads.Opening, prevote.Attentive):
             self.join()
 
     def join(self):
-        """Proposes the joint configuration once the joining servers have caught up with the committed entries."""
+        """Proposes the joint configuration if this server is leader and the new servers hold all committed entries."""
         if self.role != "leader" or self.change is None:
             return
         if all(self.match_index[peer] >= self.commit_index for peer in self.joining):

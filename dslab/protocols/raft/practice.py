@@ -28,21 +28,29 @@ def _named(system: System, maker: str, answer: Any, nodes: int, options: dict[st
 
 
 def ready_may_answer(term: int, applied_term: int, asked: int, confirmed: dict[str, int], size: int) -> bool:
-    """Returns whether a leader in `term` may answer, from its own store, the read that started the round `asked`.
+    """Returns whether a leader may now answer a pending read from its own store. This is the ready-made rule.
 
-    `applied_term` is the term of its last applied entry, `confirmed` maps each follower to the highest round that it
-    has confirmed, and `size` is the number of servers.
+    Args:
+        term: the leader's term.
+        applied_term: the term of the last entry that the leader has applied, or 0 if there is none.
+        asked: the number of the confirmation round that this read started.
+        confirmed: maps each follower that has replied to the highest round that it has confirmed.
+        size: the number of servers, including the leader.
     """
     behind = size - 1 - len([last for last in confirmed.values() if last >= asked])
     return applied_term == term and 2 * behind < size
 
 
 def reading(may_answer: Callable[..., bool], nodes: int = 3, **options: Any) -> System:
-    """Returns a Raft cluster of `nodes` servers whose leader answers a read as soon as your function allows it.
+    """Returns a Raft cluster whose leader answers a read as soon as your function allows it.
 
-    `may_answer(term, applied_term, asked, confirmed, size)` must return True or False. It gets the leader's term, the
-    term of its last applied entry, the round that the read started, the highest round that each follower has confirmed,
-    and the number of servers. `options` are passed to `raft.reads.cluster`.
+    Args:
+        may_answer: called as may_answer(term, applied_term, asked, confirmed, size), and must return True or False.
+            `term` is the leader's term, and `applied_term` is the term of its last applied entry. `asked` is the number
+            of the confirmation round that the read started, and `confirmed` maps each follower to the highest round
+            that it has confirmed. `size` is the number of servers.
+        nodes: the number of servers.
+        options: other arguments of `raft.reads.cluster`, such as clients=2.
     """
 
     class Server(reads.Server):
@@ -62,15 +70,21 @@ def reading(may_answer: Callable[..., bool], nodes: int = 3, **options: Any) -> 
 
 
 def ready_may_decide(agreed: list[str], old: list[str], new: list[str]) -> bool:
-    """Returns whether the servers in `agreed` can elect or commit while the members change from `old` to `new`."""
+    """Returns whether the servers in `agreed` are enough to elect a leader or commit an entry.
+
+    This is the ready-made rule. `old` and `new` list the members before and after a membership change.
+    """
     return bool(joint_vote(Configuration(new, old), dict.fromkeys(agreed, True)) == "won")
 
 
 def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) -> System:
-    """Returns a Raft cluster of `nodes` servers that call your function to decide elections and commits.
+    """Returns a Raft cluster whose servers call your function to decide whether an election or a commit has a quorum.
 
-    `may_decide(agreed, old, new)` gets lists of the servers that agree and of the members before and after a change. It
-    must return whether enough servers agree. `options` are passed to `raft.membership.cluster`.
+    Args:
+        may_decide: called as may_decide(agreed, old, new) with three lists of names: the servers that agree, the
+            members before a membership change, and the members after it. It must return whether enough servers agree.
+        nodes: the number of servers, including those that may join later.
+        options: other arguments of `raft.membership.cluster`, such as clients=2.
     """
 
     class Server(membership.Server):
@@ -94,10 +108,17 @@ def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) ->
 
 
 class Follower(snapshots.Server):
-    """A Raft server that takes snapshots and sends them, but can't receive one yet."""
+    """The base class for your server that installs snapshots. You write `on_install_snapshot`.
+
+    It is a Raft server that can already take snapshots and send them.
+    """
 
     def follow(self, sender: str, m: snapshots.InstallSnapshot) -> bool:
-        """Returns whether this server now follows `sender`. It refuses the message `m` if its term is stale."""
+        """Checks the term of the `InstallSnapshot` message `m`, and returns whether `sender` is accepted as leader.
+
+        If the term is stale, this server sends a refusal and returns False. Otherwise it becomes a follower of
+        `sender`, restarts its election timer and returns True.
+        """
         self.adopt(m.term)
         if m.term < self.term:
             self.send(sender, raft.Appended(self.term, False, 0))
@@ -198,7 +219,8 @@ def installing(server: type, nodes: int = 3, **options: Any) -> System:
     Args:
         server: a class derived from Follower or from raft.snapshots.Server.
         nodes: the number of servers.
-        options: other arguments of `raft.snapshots.cluster`, such as snapshot_after=4.
+        options: other arguments of `raft.snapshots.cluster`. For example, snapshot_after=4 takes a snapshot every four
+            entries.
     """
     system = snapshots.cluster(nodes, server=server, **options)
     system.always = (keeps_entries, continues_snapshot, includes_snapshot, *system.always)
@@ -206,7 +228,7 @@ def installing(server: type, nodes: int = 3, **options: Any) -> System:
 
 
 class Installed(snapshots.Server):
-    """The ready-made server that can install a snapshot."""
+    """A ready-made Raft server that takes snapshots, sends them, and installs those that it receives."""
 
     # Correct answers differ in what they keep, so a check does not compare their steps with this server's.
     named_in_task = ()
@@ -215,6 +237,6 @@ class Installed(snapshots.Server):
 def installed(nodes: int = 3, **options: Any) -> System:
     """Returns a Raft cluster of `nodes` ready-made servers, with properties that check how they install snapshots.
 
-    `options` are passed to `raft.snapshots.cluster`, such as snapshot_after=4.
+    `options` are passed to `raft.snapshots.cluster`. For example, snapshot_after=4 takes a snapshot every four entries.
     """
     return installing(Installed, nodes, **options)

@@ -210,7 +210,11 @@ class Server(Node):
         self.send(sender, Appended(self.term, True, match))
 
     def append(self, m):
-        """Appends the new entries of `m`. A conflicting entry is deleted with all that follow it (section 5.3)."""
+        """Appends to the log those entries of the `AppendEntries` message `m` that it does not yet contain.
+
+        If an existing entry has the same index as a new one but a different term, it is deleted with all that follow
+        it.
+        """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:
                 if index <= self.last_index:
@@ -232,9 +236,10 @@ class Server(Node):
             self.replicate(sender)
 
     def committable(self):
-        """Returns the new commit index: the highest that a majority holds, if its entry is from the current term.
+        """Returns the index up to which this leader may commit its log.
 
-        Otherwise it returns `commit_index`, which never decreases (section 5.4.2, Figure 8).
+        That is the highest index that a majority holds, provided that it exceeds `commit_index` and its entry is from
+        the current term. Otherwise the result is `commit_index` (section 5.4.2 of the Raft paper).
         """
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         index = held[self.quorum - 1]
@@ -263,7 +268,10 @@ class Server(Node):
             self.commit_up_to(self.committable())        # a cluster of one is its own majority
 
     def apply(self, entry):
-        """Runs the command of `entry` on the state machine, only once even if it appears in the log several times."""
+        """Runs the command of the committed `entry` on the state machine, unless that request has already run.
+
+        If this server is the leader, it also sends the result to the client.
+        """
         done, result = self.sessions.get(entry.client, (0, None))
         if entry.number > done or entry.client is None:
             key, is_write, value = str(entry.command).partition("=")
@@ -280,8 +288,8 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **
     """Returns a Raft cluster on a local network.
 
     Args:
-        nodes, clients: the numbers of servers and clients. A lone server commits an entry before it is on disk, but
-            replies only afterwards.
+        nodes, clients: the numbers of servers and clients. If there is only one server, it commits an entry before the
+            entry is on disk, but replies to the client only once it is.
         server: the class to run, Server or a variant of it.
         latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
         options: attributes of the server class, such as election_timeout=(150, 300).

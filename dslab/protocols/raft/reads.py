@@ -50,7 +50,10 @@ class Opening(raft.Server):
 
 
 class Server(Opening):
-    """A Raft server whose leader answers reads from its own store once that is known to be fresh."""
+    """A Raft server that, as leader, answers reads from its own store, instead of adding them to the log.
+
+    It delays each read until it knows that its store is up to date.
+    """
 
     shows = (*raft.Server.shows, "reads", "served")
 
@@ -88,7 +91,11 @@ class Server(Opening):
         self.send(sender, Confirmed(self.term, m.round))
 
     def on_confirmed(self, sender, m):
-        """Records that `sender` has confirmed this leader in a round, and answers the reads that are now safe."""
+        """Handles the `Confirmed` message `m`, in which `sender` says whether it still follows this leader.
+
+        If this server is the leader in `m.term`, it records that `sender` has confirmed the round `m.round`, and
+        answers the reads that no longer have to wait.
+        """
         self.adopt(m.term)
         if self.role == "leader" and m.term == self.term:
             self.confirmed[sender] = max(m.round, self.confirmed.get(sender, 0))

@@ -88,5 +88,9 @@ class Leasing(Attentive, reads.Server):
 
 
 def leasing(nodes=5, **options):
-    """Returns a Raft cluster of `nodes` servers whose leaders hold leases. `options` go to `raft.reads.cluster`."""
+    """Returns a Raft cluster of `nodes` servers whose leader answers reads on its own while it holds a lease.
+
+    A lease is a period after a majority's confirmation, during which no other leader can be elected as long as the
+    clocks run at nearly the same rate. `options` are passed to `raft.reads.cluster`, such as clients=2.
+    """
     return reads.cluster(nodes, server=Leasing, **options)

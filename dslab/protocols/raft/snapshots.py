@@ -41,7 +41,10 @@ class Server(raft.Server):
         self.load()
 
     def load(self):
-        """Restores the state machine from the snapshot, and sets `commit_index` and `last_applied` to its index."""
+        """Restores the state machine from the snapshot.
+
+        It sets `commit_index` and `last_applied` to the index of the last entry that the snapshot covers.
+        """
         for name, value in self.snapshot["state"].items():
             setattr(self, name, copied(value))
         self.commit_index = self.last_applied = self.snapshot_index
@@ -58,19 +61,29 @@ class Server(raft.Server):
         return self.snapshot_index + len(self.log)
 
     def term_at(self, index):
-        """Returns the term at `index`, which may be the snapshot's last index, or 0 if the log lacks that entry."""
+        """Returns the term of the log entry at `index`, or 0 if this server does not have that entry.
+
+        Of the entries that the snapshot has replaced, only the last one's term is still known.
+        """
         if index == self.snapshot_index:
             return self.snapshot["term"]                 # the check of the first entry behind it needs this term
         place = index - self.snapshot_index
         return self.log[place - 1].term if 0 < place <= len(self.log) else 0
 
     def after(self, index, to=None):
-        """Returns the entries after `index`, up to the index `to` or the end. Indexes count compacted entries too."""
+        """Returns the log entries after `index`, up to and including the index `to`, or else to the end of the log.
+
+        Both indexes also count the entries that the snapshot has replaced.
+        """
         base = self.snapshot_index
         return self.log[index - base:None if to is None else to - base]
 
     def append(self, m):
-        """Appends the new entries of the message `m`. A conflicting entry is deleted with all that follow it."""
+        """Appends to the log those entries of the `AppendEntries` message `m` that it does not yet contain.
+
+        If an existing entry has the same index as a new one but a different term, it is deleted with all that follow
+        it.
+        """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:
                 self.log[index - self.snapshot_index - 1:] = m.entries[index - m.prev_index - 1:]

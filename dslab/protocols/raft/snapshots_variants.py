@@ -6,9 +6,10 @@ from . import snapshots
 
 
 class TrimsAfterwards(snapshots.Server):
-    """A faulty server that saves its snapshot and shortens its log in two separate writes.
+    """A faulty server that saves its snapshot and shortens its log in two separate writes, instead of in one.
 
-    The log on disk does not record its first index. After a restart, the server takes that from the snapshot.
+    The log on disk does not record the index at which it begins. After a restart, the server assumes that the log
+    begins right after the snapshot.
     """
 
     catalogue = "C21"
@@ -24,7 +25,10 @@ class TrimsAfterwards(snapshots.Server):
         super().load()
 
     def term_at(self, index):
-        """Returns the term at `index`, which may be the index just before the log begins, or 0 if it is unknown."""
+        """Returns the term of the log entry at `index`, or 0 if this server does not have that entry.
+
+        The term of the last entry that was removed from the front of the log is also still known.
+        """
         return self.base_term if index == self.base else super().term_at(index)
 
     def on_snapshot_timeout(self):

@@ -77,7 +77,10 @@ class Skeleton(Node):
     _beat_is_empty = False
 
     def on_start(self):
-        """Starts as a follower with only the attributes declared `durable` restored, and sets the election timer."""
+        """Runs at every start and restart, makes this server a follower, and sets the election timer.
+
+        It resets the server's state, except for the attributes listed in `durable`.
+        """
         from_disk = {name: getattr(self, name) for name in self.durable}
         self.term, self.voted_for, self.log = 0, None, []
         self.forget()
@@ -137,7 +140,10 @@ class Skeleton(Node):
         self.set_timer("heartbeat", after=self.heartbeat)
 
     def on_append_entries(self, sender, m):
-        """Handles an `AppendEntries` by calling `follows` and then `append`, and replies with `Appended`."""
+        """Handles the `AppendEntries` message `m` from `sender`, and replies with `Appended`.
+
+        It calls `follows` and then `append`. If both return True, it advances the commit index and reports success.
+        """
         if m.prev_index < 0:
             raise ValueError(f"{sender} sent prev_index={m.prev_index}: its next_index must not fall below 1")
         followed = yes_or_no("follows", self.follows(sender, m.term))
@@ -154,7 +160,10 @@ class Skeleton(Node):
     # ---- step 2: replication. Until then a leader says yes to every client, and a log is handed to a server
 
     def on_client_request(self, sender, m):
-        """Handles a client's request `m`. In the skeleton, a leader replies with its name, and others redirect."""
+        """Handles the request `m` from the client `sender`.
+
+        In the skeleton's version, a leader only replies with its own name, and any other server redirects the client.
+        """
         if re.fullmatch(r"log( \d+)+", str(m.command)):  # "log 1 1 2": three entries, of these terms
             self.log = [raft.Entry(int(term), "x=1") for term in m.command.split()[1:]]
             self.adopt(self.term_at(self.last_index))
@@ -169,7 +178,10 @@ class Skeleton(Node):
         self.send(client, ClientReply(m.number, False, leader=self.leader))
 
     def append(self, m):
-        """Returns whether the follower accepts the entries of `m`. Your version must also add them to the log."""
+        """Returns whether this follower accepts the entries of the `AppendEntries` message `m`.
+
+        The skeleton's version always returns True and changes nothing. Yours must also add accepted entries to the log.
+        """
         return True
 
     def on_appended(self, sender, m):
@@ -178,7 +190,10 @@ class Skeleton(Node):
     # ---- step 3: commitment. Until then what a majority has stored counts, and followers apply as far as they can
 
     def committable(self):
-        """Returns the leader's new commit index. The skeleton's version only counts the servers that hold an entry."""
+        """Returns the index up to which this leader may commit its log.
+
+        The skeleton's version returns the highest index that a majority holds, but never less than `commit_index`.
+        """
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         return max(self.commit_index, held[self.quorum - 1])
 
@@ -249,7 +264,10 @@ class Replicated(Elected):
         return ("log", "AppendEntries", "ClientReply") if is_retry else ()
 
     def on_client_request(self, sender, m):
-        """Appends the client's command to the log and replicates it, or redirects the client if not the leader."""
+        """Handles the request `m` from the client `sender`.
+
+        A leader appends the command to its log and replicates it. Any other server redirects the client.
+        """
         if self.role != "leader":
             return self.redirect(sender, m)
         self.log.append(raft.Entry(self.term, m.command, sender, m.number))
@@ -263,7 +281,10 @@ class Replicated(Elected):
         self.send(peer, raft.AppendEntries(self.term, prev, self.term_at(prev), entries, self.commit_index))
 
     def append(self, m):
-        """Adds the entries of the message `m` to the log if they fit, and returns whether they did."""
+        """Adds the entries of the `AppendEntries` message `m` to the log if they fit, and returns whether they do.
+
+        They fit if the log matches the leader's at the position just before them.
+        """
         fits = m.prev_index <= self.last_index and self.term_at(m.prev_index) == m.prev_term
         if fits:
             self._add_entries(m)
@@ -283,7 +304,7 @@ class Replicated(Elected):
 
 
 class Committed(Replicated):
-    """A ready-made Raft server that elects, replicates and commits, but does not survive a restart."""
+    """A ready-made Raft server that elects a leader and replicates and commits entries, but saves nothing to disk."""
 
     committable = raft.Server.committable
 
@@ -307,7 +328,10 @@ class Restarted(Committed):
         self.reset_election_timer()
 
     def run(self, entry):
-        """Executes a committed `entry` unless it is a duplicate, and returns the client's latest result."""
+        """Executes the committed `entry` unless its request has already run, and returns the result for its client.
+
+        For a duplicate, it returns the saved result of that client's last executed request.
+        """
         number, result = self.done.get(entry.client, (0, None))
         if entry.number > number:
             result = self.execute(entry)

@@ -60,7 +60,10 @@ class EasilyCalmed(raft.Server):
 
 
 class Truncating(raft.Server):
-    """A faulty server that deletes everything after the entries it receives, even if nothing conflicts."""
+    """A faulty server that cuts off its log at `prev_index` whenever it accepts an `AppendEntries`.
+
+    It then appends the message's entries. A correct server instead deletes entries only if they conflict.
+    """
 
     catalogue = "C12"
 
@@ -70,7 +73,7 @@ class Truncating(raft.Server):
 
 
 class CommitsAnyTerm(raft.Server):
-    """A faulty server that commits any entry which a majority holds, even one from an earlier term (section 5.4.2)."""
+    """A faulty server that, as leader, commits an entry once a majority holds it, without checking the entry's term."""
 
     catalogue = "C14"
 
@@ -291,7 +294,11 @@ def serving(nodes=5, **options):
 
 
 def pipelining(nodes=5, **options):
-    """Returns a Raft cluster of `nodes` servers whose leaders pipeline entries. `options` go to `raft.cluster`."""
+    """Returns a Raft cluster of `nodes` servers whose leaders pipeline their entries.
+
+    A pipelining leader sends further entries without waiting for the earlier ones to be acknowledged. `options` are
+    passed to `raft.cluster`, such as clients=2.
+    """
     return raft.cluster(nodes, server=Pipelining, **options)
 
 
@@ -367,6 +374,8 @@ def voting(answer, nodes=5, **options):
 @small_inputs(small_states.commits, through=small_states.on_server)
 def committing(answer, nodes=5, **options):
     """Returns a Raft cluster whose leaders pipeline their entries, and call your function for the commit index.
+
+    A pipelining leader sends further entries without waiting for the earlier ones to be acknowledged.
 
     Args:
         answer: called as answer(server) with the leader, and returns its new commit index, which must lie between

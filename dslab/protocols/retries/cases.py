@@ -18,10 +18,15 @@ UNTIL_WITH_WAITS = 30_000       # retries that come later need longer to show wh
 
 def slow_disk(fault: float = 2_000, tries: int = 3, budget: bool = False, shedding: bool = False, *, seed: int = 1,
               until: float = UNTIL) -> Run:
-    """Returns a run in which the disk is slow for `fault` ms, and each user makes up to `tries` tries without waiting.
+    """Simulates a busy service whose disk is slow for a while, and returns the `Run` for `show_storm` to display.
 
-    `budget` limits the clients to one retry per ten new users, and `shedding` makes the server refuse requests while
-    its queue is full. The run lasts `until` ms, and `seed` determines when users arrive.
+    Args:
+        fault: how long the disk is slow, in ms. It becomes slow at 3,000 ms.
+        tries: the most tries that each user makes. Users retry without waiting.
+        budget: whether the clients are limited to one retry per ten new users.
+        shedding: whether the server refuses requests while its queue is full.
+        seed: determines the random times at which users arrive.
+        until: the length of the run in ms.
     """
     system = service(waits=((0,) * (tries - 1),), slow=(FAULT_AT, FAULT_AT + fault), budget=budget, shedding=shedding)
     return run(system, seed=seed, until=until)
@@ -30,7 +35,8 @@ def slow_disk(fault: float = 2_000, tries: int = 3, budget: bool = False, sheddi
 def slow_disk_with(function: Callable[[int], Any]) -> Callable[..., Run]:
     """Returns a function for `show_storm` that simulates a slow disk with your retry policy.
 
-    `function(tries)` gets the number of tries so far, and must return the wait in ms, or None to give up.
+    `function(tries)` gets the number of tries so far, and must return how many ms to wait before the next try, or None
+    to give up.
     """
 
     def own(fault: float = 2_000, budget: bool = False, shedding: bool = False) -> Run:

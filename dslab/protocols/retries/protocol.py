@@ -175,7 +175,8 @@ def service(*, users: float = USERS, crowd: int = 0, waits: tuple[Waits, ...] = 
     Args:
         users: the average number of new users per second.
         crowd: the number of additional users who all arrive at the start.
-        waits: tuples of the ms to wait before each retry, dealt to users in turn. The default is two immediate retries.
+        waits: the retry policies, which are assigned to the users in turn. Each is a tuple of the ms to wait before
+            each retry, so ((100, 200),) gives every user two retries. The default is two immediate retries.
         budget: whether the clients share a budget of one retry per ten new users, of which they can save up ten.
         slow: the start and end, in ms, of the period in which the disk is slow.
         shedding: whether the server refuses requests while its queue is full.

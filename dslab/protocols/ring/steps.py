@@ -24,7 +24,10 @@ RINGS: dict[int, dict] = {       # by the number of servers: their numbers, in r
 
 
 def right(nodes, **options):
-    """Returns a ring of `nodes` servers, 3 to 7, that use the correct election rule. `options` go to `ring.cluster`."""
+    """Returns a ring of `nodes` servers, from 3 to 7, that run the correct election algorithm.
+
+    `options` are passed to `ring.cluster`, such as latency=10.
+    """
     return ring.cluster(nodes, **RINGS[nodes], **options)
 
 

@@ -15,17 +15,23 @@ LOCAL = [at(0, "link", source=source, target=target, latency=0)
 
 
 def call(ms: float, command: str) -> dict[str, Any]:
-    """Returns the action that makes the caller issue `command` at `ms`, or as soon as its previous call has ended."""
+    """Returns a schedule action that makes the caller issue `command`, such as "print A", at the time `ms`.
+
+    If the caller's previous call has not ended by then, the command waits until it has.
+    """
     return at(ms, "request", command=command)
 
 
 def restart(ms: float, node: str) -> Schedule:
-    """Returns the actions that crash `node` at `ms` and restart it 10 ms later."""
+    """Returns a list of two schedule actions, which crash `node` at the time `ms` and restart it 10 ms later."""
     return [at(ms, "crash", node=node), at(ms + 10, "restart", node=node)]
 
 
 def slow(ms: float, source: str, target: str, latency: float) -> dict[str, Any]:
-    """Returns the action that makes the next message from `source` to `target` after `ms` take `latency` ms."""
+    """Returns a schedule action that delays one message from the node `source` to the node `target`.
+
+    The first such message that is sent after the time `ms` takes `latency` ms to arrive.
+    """
     return at(ms, "delay_next", source=source, target=target, latency=latency)
 
 

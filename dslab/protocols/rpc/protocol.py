@@ -146,7 +146,10 @@ class ReadyStub(Stub):
 
 
 class SavesFirst(Node):
-    """A server that handles a new request in three steps: it saves the id as started, prints, and saves it as done."""
+    """A print server that saves a request's id on disk before it prints the page.
+
+    It handles a new request in three steps: it saves the id as started, prints the page, and saves the id as done.
+    """
 
     durable = {"table": {}}
     shows = ("table",)
@@ -198,7 +201,7 @@ class SavesFirst(Node):
 
 
 class PrintsFirst(SavesFirst):
-    """A server that saves a request's id only after it has printed the page."""
+    """A print server that saves a request's id only after printing the page, instead of before as `SavesFirst` does."""
 
     def begin(self, request_id: str) -> None:
         pass

@@ -36,7 +36,10 @@ def add_with_lock(memory):
 
 
 def two_threads(function: Function) -> System:
-    """Returns a system whose threads t1 and t2 each run `function(memory)`, and should together raise x from 0 to 2."""
+    """Returns a system of two threads, t1 and t2, that each run `function(memory)` on a shared memory.
+
+    `memory["x"]` is initially 0, and the system checks that it is 2 once both threads have finished.
+    """
     return _written(Threads({"x": 0}, t1=function, t2=function, ends={"x": 2}, lines=True), "two_threads", function)
 
 
@@ -60,7 +63,10 @@ def only_reads_and_writes(world: World) -> str | None:
 def lock_users(enter: Function, leave: Function, rounds: Sequence[int] = (1, 1)) -> System:
     """Returns a system of two threads, t0 and t1, that protect a critical section with your lock.
 
-    Thread `me` acquires the lock with `enter(memory, me)` and releases it with `leave(memory, me)`, `rounds[me]` times.
+    Args:
+        enter, leave: your functions that acquire and release the lock. Each is called with (memory, me), where `memory`
+            is the shared memory and `me` is the thread's number, 0 or 1.
+        rounds: a pair that says how many times t0 and t1 each enter the critical section.
     """
     if not isinstance(rounds, Sequence) or len(rounds) != 2:
         raise NodeError(f"rounds needs one number for t0 and one for t1, such as (2, 1), not {rounds!r}")

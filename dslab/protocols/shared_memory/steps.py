@@ -40,9 +40,14 @@ TABLE_ALONE = {
 
 
 def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, int]] = ((1, 1), (2, 1))) -> Trials:
-    """Yields the trials of the lock made of `enter` and `leave`, each as (description, system, hints).
+    """Yields the trials with which `judge_threads` tests your lock.
 
-    Each thread first runs alone. Then both run, with each pair in `rounds` saying how often t0 and t1 take the lock.
+    Each trial is a tuple of a description, the system to explore, and the hints to show if it fails. Each thread is
+    first tested alone, and then both are tested together.
+
+    Args:
+        enter, leave: your functions that acquire and release the lock.
+        rounds: one pair per trial with both threads, which says how many times t0 and t1 take the lock.
     """
     for pair in [(1, 0), (0, 1), (2, 0), (0, 2), *rounds]:
         wishes = [f"t{me} wants the lock {'once' if count == 1 else 'twice' if count == 2 else f'{count} times'}"
@@ -51,9 +56,10 @@ def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, in
 
 
 def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials:
-    """Yields the trials of your `philosopher` function, each as (description, system, hints).
+    """Yields the trials with which `judge_threads` tests your `philosopher` function.
 
-    For each table size in `seats`, every philosopher first eats alone, and then all of them eat together.
+    Each trial is a tuple of a description, the system to explore, and the hints to show if it fails. For each table
+    size in `seats`, every philosopher first eats alone, and then all of them sit at the table.
     """
     for size in seats:
         for me in range(size):
@@ -65,7 +71,10 @@ def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials
 
 
 def without_one_write(function: Function) -> Iterator[tuple[str, Function]]:
-    """Yields each assignment to a cell in `function` as text, with a copy of the function that omits it."""
+    """Yields copies of `function`, each of which omits one of its writes to the shared memory.
+
+    Each item is a pair of the omitted assignment, as text, and the function without it.
+    """
     tree, lines = definition(function)
     text = "\n" * (min(lines) - 1) + "\n".join(lines.values()) + "\n"
     writes = [node for node in ast.walk(ast.parse(text))

@@ -27,7 +27,10 @@ def run(system: System, actions: list[dict[str, Any]], cut: Cut | None) -> Trace
 
 
 def two_stores() -> Callable[[Cut | None], Compared]:
-    """Returns the comparison, for `show_cut`, of Raft with a quorum store in which R = W = 1."""
+    """Returns a function with which `show_cut` compares two stores under the same network partition.
+
+    One store uses Raft, and the other is a quorum store with R = W = 1.
+    """
     return lambda cut: Compared([
         _store("Raft", "is never stale", run(stores.never_old(), [ELECT, *stores.REQUESTS], cut)),
         _store("The quorum store", "always answers", run(stores.always_answers(), stores.REQUESTS, cut)),
@@ -35,9 +38,10 @@ def two_stores() -> Callable[[Cut | None], Compared]:
 
 
 def two_shops(decide: protocol.Decide) -> Callable[[Cut | None], Compared]:
-    """Returns the comparison, for `show_cut`, of your shop with one that always asks a majority.
+    """Returns a function with which `show_cut` compares your shop with one that always asks a majority.
 
-    Your shop calls `decide(client, action, seat, owners, waited)`, which must return a reply, "ask" or "refuse".
+    `decide` is your function. Each of your servers calls `decide(client, action, seat, owners, waited)` for a request,
+    as described in `shop.cluster`. It must return a reply for the client, "ask" to consult a majority, or "refuse".
     """
     return lambda cut: Compared([
         _shop("Your shop", "", run(protocol.cluster(decide=decide), [ELECT, *SHOPPING], cut)),

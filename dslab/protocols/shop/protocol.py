@@ -171,9 +171,10 @@ def cluster(nodes: int = 3, *, decide: Decide = always_ask, clients: int = 3) ->
 
     Args:
         nodes, clients: the numbers of servers and clients.
-        decide: called as decide(client, action, seat, owners, waited), where `owners` is the server's own copy of who
-            owns each seat. It returns a reply, "refuse", or "ask" to consult a majority. If none answers within half a
-            second, it is called again with `waited` set to True.
+        decide: called as decide(client, action, seat, owners, waited) for each request. `action` is "buy", "who" or
+            "list", and `seat` is None for "list". `owners` is the server's own copy of who owns each seat. The function
+            returns a reply for the client, "refuse", or "ask" to consult a majority. If no majority answers within half
+            a second, it is called again with `waited` set to True.
     """
     return System(server_with(decide), nodes, clients=clients, client=Buyer, network=Network(latency=LATENCY),
                   always=(sold_once,), name="shop")

@@ -79,7 +79,10 @@ class Timed(Node):
     replicas = 1
 
     def true_time(self) -> Interval:
-        """Returns the interval from `earliest` to `latest`: this node's clock minus and plus the error bound."""
+        """Returns TrueTime's bounds on the current time in ms, as an `Interval` with `earliest` and `latest`.
+
+        They are this node's clock reading minus and plus the error bound `epsilon`.
+        """
         ends = (round(float(self.now + error), 3) for error in (-self.epsilon, self.epsilon))
         return Interval(*(int(end) if end.is_integer() else end for end in ends))
 

@@ -52,7 +52,10 @@ class Commit:
 
 
 class Shard(Timed, multi_paxos.Server):
-    """One replica of a shard. A subclass chooses commit timestamps, and says when a transaction may finish.
+    """The base class for a replica of a shard. You write `choose_timestamp` and `on_decided`.
+
+    `choose_timestamp(prepared)` returns a transaction's commit timestamp, given a list of its prepare timestamps.
+    `on_decided(name, timestamp)` runs at the leader once the decision is in the log.
 
     `ledger` records each transaction's progress: "locked", "decided" and "applied" in the coordinating group, or
     "prepared" and "applied" in the other group. A transaction keeps its keys locked until it is applied.
@@ -72,7 +75,10 @@ class Shard(Timed, multi_paxos.Server):
         raise NotImplementedError
 
     def finish(self, name: str) -> None:
-        """Lets the transaction `name` apply its writes, release its locks, and tell the client and the other group."""
+        """Finishes the decided transaction called `name`.
+
+        Its writes are then applied, its locks are released, and the client and the other group are told.
+        """
         if not isinstance(name, str) or name not in self.ledger:
             raise ValueError(f"finish needs the name of a transaction, not {name!r}")
         if name not in self.waited:
@@ -80,7 +86,10 @@ class Shard(Timed, multi_paxos.Server):
             self.set_timer("log", after=0)
 
     def on_start(self) -> None:
-        """Resets the versions and the ledger, which are rebuilt from the log, and starts Multi-Paxos."""
+        """Runs at every start and restart, and starts Multi-Paxos within this replica's group.
+
+        It resets the stored `versions` and the `ledger` of transactions, which are then rebuilt from the log.
+        """
         self.highest: float = 0                                   # these three follow from the log
         self.versions = {key: [[0, value]] for key, value in FIRST.items() if group_of(key) == self.group}
         self.ledger: dict[str, dict[str, Any]] = {}
@@ -281,7 +290,8 @@ def database(server: type[Node] = Server, *, replicas: int = 1, clients: int = 2
         replicas: the number of replicas in each group. They are called eu1, eu2 and so on.
         clients: the number of clients. "album=private photo=party" writes both keys, and "album photo" reads them.
         epsilon: the bound in ms that TrueTime claims for the error of every clock.
-        options: attributes to set on the class, such as `further_votes`, the prepare timestamps of unsimulated groups.
+        options: attributes to set on the server class. For example, further_votes=(700,) adds the prepare timestamp 700
+            to each commit, as if a third group had voted.
     """
     given = keywords({"server": server, "replicas": replicas, "clients": clients, "epsilon": epsilon, **options},
                      {"server": Server, "replicas": 1, "clients": 2, "epsilon": EPSILON})

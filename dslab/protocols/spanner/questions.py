@@ -18,7 +18,7 @@ def party(boss_reads_at: float = 500) -> list[Action]:
 
 
 def with_timestamps(database: System) -> System:
-    """Makes the lanes of the system `database` show each new version with its timestamp, and returns the system."""
+    """Makes a lab's lanes show each new version in the system `database` with its timestamp, and returns the system."""
     database.staging = Staging(
         order=("c1", "eu1", "c2", "us1"),
         tints={"Write": "{writes.-1}", "Value": "{value}"},

@@ -10,7 +10,10 @@ from dslab.sim.errors import ScheduleError
 
 
 def cut(links: Iterable[tuple[str, str]]) -> list[dict[str, Any]]:
-    """Returns a schedule that cuts each of the `links`. The link ("n2", "n1") carries the messages from n2 to n1."""
+    """Returns a schedule that cuts each of the `links` at the start of the run.
+
+    A link is a pair (sender, receiver), so ("n2", "n1") blocks the messages from n2 to n1, but not the reverse.
+    """
     schedule = []
     for link in links:
         if not isinstance(link, tuple | list) or len(link) != 2:

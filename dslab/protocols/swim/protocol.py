@@ -59,7 +59,10 @@ class DirectServer(Node):
     helpers = 2
 
     def on_start(self) -> None:
-        """Starts with no suspects and begins pinging, unless `watches` names only other servers as pingers."""
+        """Starts with no suspects, and begins to ping other servers.
+
+        If the cluster was created with `watches`, only the servers that are keys of that dict begin to ping.
+        """
         self.suspects: list[str] = []
         self.waits_for: str | None = None
         self.turns: list[str] = []
@@ -80,7 +83,7 @@ class DirectServer(Node):
         self.send(sender, Ack(self.id))
 
     def on_ack(self, sender: str, m: Ack) -> None:
-        """Stops suspecting the server that the ack `m` names, and stops waiting for it."""
+        """Handles the ack `m`, so that this server no longer suspects `m.server` or waits for an ack from it."""
         if m.server in self.suspects:
             self.suspects.remove(m.server)
         if m.server == self.waits_for:
@@ -91,7 +94,7 @@ class DirectServer(Node):
         """The ack is late. This server just goes on waiting."""
 
     def choose_helpers(self) -> list[str]:
-        """Returns up to `self.helpers` peers, chosen at random, other than the one whose ack is awaited."""
+        """Returns the names of up to `self.helpers` random peers, except the one whose ack this server is awaiting."""
         others = [peer for peer in self.peers if peer != self.waits_for]
         return self._draw(others, min(self.helpers, len(others)))
 
@@ -127,7 +130,7 @@ class Server(DirectServer):
         self.send(m.server, Ping())
 
     def on_ack(self, sender: str, m: Ack) -> None:
-        """Handles the ack `m`, and forwards it to each server that asked this one to ping on its behalf."""
+        """Handles the ack `m` like a `DirectServer`, and forwards it to each server that asked about `m.server`."""
         super().on_ack(sender, m)
         for asker, about in list(self.owed):
             if about == m.server:
@@ -182,7 +185,8 @@ def cluster(nodes: int = 4, *, server: type[Node] = Server, watches: dict[str, s
     Args:
         nodes: the number of servers.
         server: the class to run.
-        watches: with {"n1": "n2"}, only n1 pings, and always n2. Without it, each server chooses at random.
+        watches: who pings whom. With {"n1": "n2"}, only n1 pings, and its target is always n2. By default, every server
+            pings and chooses its targets at random.
         helpers: how many other servers are asked to ping the target when its ack is late.
         in_turns: whether a server pings all the others before it pings any of them again.
         loss: the chance that a message is lost, from 0 to 1.

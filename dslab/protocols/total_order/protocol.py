@@ -110,10 +110,13 @@ def same_order(world: World) -> Violation | None:
 
 @copyable()
 def cluster(nodes: int = 3, *, server: type[Node] = Server, clients: int = 0, **options: Any) -> System:
-    """Returns a system of `nodes` servers of the class `server` that broadcast in total order over FIFO links.
+    """Returns a system of servers that broadcast updates in total order over FIFO links.
 
-    It needs at least two servers, and has `clients` clients. `options` set attributes of the class, such as
-    plan=(("n1", 10, "+50"),), which makes n1 broadcast "+50" after 10 ms.
+    Args:
+        nodes, clients: the numbers of servers, at least two, and of clients.
+        server: the class that the servers run.
+        options: attributes to set on the server class. For example, plan=(("n1", 10, "+50"),) makes n1 broadcast the
+            update "+50" after 10 ms.
     """
     return System(server, nodes, clients=clients, network=Network(latency=10, fifo=True), options=options,
                   always=[same_order], name="total_order")

@@ -56,8 +56,8 @@ SITUATIONS = [
 def delivering(deliverable: Callable[[list[Entry], dict[str, int]], list[Entry]]) -> System:
     """Returns a system of three servers that call your function to decide which updates to deliver.
 
-    `deliverable(queue, heard)` gets the waiting [timestamp, sender, text] updates and the highest timestamp received
-    from each other server. It must return a list of the updates to deliver now, in order.
+    `deliverable(queue, heard)` must return a list of the updates to deliver now, in order. `queue` lists the waiting
+    updates as [timestamp, sender, text], and `heard` maps each other server to the highest timestamp received from it.
     """
     class YourServer(Server):
         def enqueue(self, entry: Entry) -> None:

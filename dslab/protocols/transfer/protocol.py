@@ -104,7 +104,10 @@ class Coordinator(Node):
 
 
 class Participant(Node):
-    """The base class for an account in two-phase commit. You handle the messages, the "wait" timer and restarts."""
+    """The base class for your account in two-phase commit, with a durable `balance` and `state`.
+
+    You write `on_prepare`, `on_decision`, `on_wait_timeout` and `on_start`, which may call `vote` and `ask`.
+    """
 
     durable = {"balance": BALANCE, "state": "new"}
     shows = ("state", "balance")
@@ -116,12 +119,15 @@ class Participant(Node):
     state: str
 
     def vote(self, yes: bool) -> None:
-        """Sends the coordinator a yes vote if `yes` is true and a no vote otherwise, and starts the "wait" timer."""
+        """Sends the coordinator a yes vote if `yes` is true, and a no vote otherwise.
+
+        It also starts the timer that calls `on_wait_timeout` 100 ms later.
+        """
         self.send(COORDINATOR, Vote(bool(yes)))
         self.set_timer("wait", after=WAIT)
 
     def ask(self) -> None:
-        """Asks the coordinator for its decision, and starts the "wait" timer."""
+        """Asks the coordinator for its decision, and starts the timer that calls `on_wait_timeout`."""
         self.send(COORDINATOR, Ask())
         self.set_timer("wait", after=WAIT)
 

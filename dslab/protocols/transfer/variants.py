@@ -6,7 +6,7 @@ from .protocol import Patient
 
 
 class Impatient(Patient):
-    """A faulty account that aborts on its own if the decision is late, even after it has voted yes."""
+    """A faulty account that aborts on its own if the decision is late after its yes vote, instead of waiting for it."""
 
     catalogue = "T17"
     # Lanes name only what changes, and here the unchanged balance is the point.

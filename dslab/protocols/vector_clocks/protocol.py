@@ -86,7 +86,9 @@ def cluster(peer: type[Peer] = Peer, *, before: Comparison = earlier, script: tu
     Args:
         before: called as before(a, b) with two events' clocks, and returns whether the first happened before the
             second.
-        peer, script: the class that the three peers run, and the messages that they write.
+        peer: the class that the three peers run.
+        script: the chat messages. Each `Cue` gives an author, a text, the ms needed to type it, and the text that the
+            author must have read first, if any.
         latency: the one-way delay in ms, as a number or a range (lowest, highest).
     """
     system = chat.cluster(peer, script=script, latency=latency)

@@ -21,10 +21,14 @@ GraphOf = Callable[[Trace], Any]
 
 
 def own_chat(tick: Callable[[Vector, int, Vector], Vector], before: Comparison) -> System:
-    """Returns a chat whose peers use your vector clock, with a property that checks the order which it reports.
+    """Returns a chat whose peers use your vector clock, and which checks that your clocks order its events correctly.
 
-    `tick(clock, me, stamp)` must return a peer's new clock, given its old one, its index and the incoming stamp (zeros
-    when it writes). `before(a, b)` must return whether the event with clock `a` happened before that with clock `b`.
+    Args:
+        tick: called as tick(clock, me, stamp) at each event, and must return the peer's new clock. `clock` is its old
+            clock, `me` is its index in the vector, and `stamp` is the clock on the message that it receives. If the
+            peer is writing a message, `stamp` is all zeros.
+        before: called as before(a, b) with two events' clocks, and must return whether the first event happened before
+            the second.
     """
 
     class Ticking(Peer):
@@ -104,9 +108,12 @@ def _events(trace: Trace, graph: Any) -> dict[int, _Event]:
 
 
 def ticks(graph_of: GraphOf, *seeds: int) -> list[tuple[Any, ...]]:
-    """Returns test cases for `judge_calls` that check `tick(clock, me, stamp)` on the events of chats.
+    """Returns the test cases with which `judge_calls` checks your `tick(clock, me, stamp)` on events from chats.
 
-    `graph_of(trace)` must return a happened-before graph. The chats are random, one per seed, or else fixed.
+    Args:
+        graph_of: a function that takes the trace of a chat and returns its happened-before graph, from which the
+            expected results are computed.
+        seeds: the random seeds, each of which produces one chat. Without seeds, a fixed set of chats is used.
     """
 
     def ambiguous(situation: tuple[Any, ...]) -> bool:
@@ -148,9 +155,12 @@ def _wrong_ticks(event: _Event, clock: Vector, me: int) -> list[tuple[Any, str]]
 
 
 def pairs(graph_of: GraphOf, *seeds: int) -> Iterator[tuple[Any, ...]]:
-    """Returns test cases for `judge_calls` that check `before(a, b)` on pairs of events in chats.
+    """Returns the test cases with which `judge_calls` checks your `before(a, b)` on pairs of events from chats.
 
-    `graph_of(trace)` must return a happened-before graph. The chats are random, one per seed, or else fixed.
+    Args:
+        graph_of: a function that takes the trace of a chat and returns its happened-before graph, from which the
+            expected results are computed.
+        seeds: the random seeds, each of which produces one chat. Without seeds, a fixed set of chats is used.
     """
     return _distinct(_pairs(graph_of, seeds))
 

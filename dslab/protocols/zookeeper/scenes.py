@@ -18,36 +18,40 @@ def _scene(title: str, system: System, schedule: list[Action], until: float = 1_
 
 
 def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which c1, connected to the server `at`, holds the lock until you interfere.
+    """Returns the arguments for a lab in which c1, connected to the server `at`, holds the lock until you interfere.
 
-    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    Use the result as in `Lab(**scenes.holder())`. `settings` are passed to `zookeeper.cluster`. For example,
+    fencing=True makes the lock holder send a fencing token with each write.
     """
     system = cluster(**{"lines": None, **settings})
     return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
 
 
 def crashed_holder(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which the lock holder c1 crashes and its session expires.
+    """Returns the arguments for a lab in which the lock holder c1 crashes and its session expires.
 
-    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    Use the result as in `Lab(**scenes.crashed_holder())`. `settings` are passed to `zookeeper.cluster`. For example,
+    fencing=True makes the lock holder send a fencing token with each write.
     """
     system = cluster(**{"lock": "simple", "lines": None, **settings})
     return _scene("The holder crashes", system, cases.CRASHED_HOLDER.schedule, cases.CRASHED_HOLDER.until)
 
 
 def herd(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which five clients compete for one lock, and those who wait watch its node.
+    """Returns the arguments for a lab in which five clients compete for a lock, and all who wait watch /lock.
 
-    `settings` are passed to `zookeeper.cluster`. With lock="line", the clients wait in a queue instead.
+    Use the result as in `Lab(**scenes.herd())`. `settings` are passed to `zookeeper.cluster`. For example, lock="line"
+    makes each waiting client watch only the node before its own.
     """
     system = cluster(**{"lock": "herd", "clients": 5, "lines": 4, **settings})
     return _scene("Many clients and one lock", system, cases.queue(len(system.clients)), until=1_400)
 
 
 def cut_off_follower(**settings: Any) -> dict[str, Any]:
-    """Returns `Lab` arguments in which c1 and a follower are cut off from the other servers.
+    """Returns the arguments for a lab in which c1 and the follower z1 are cut off from the other servers.
 
-    `settings` are passed to `zookeeper.cluster`, such as fencing=True.
+    Use the result as in `Lab(**scenes.cut_off_follower())`. `settings` are passed to `zookeeper.cluster`. For example,
+    fencing=True makes the lock holder send a fencing token with each write.
     """
     return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
 
