@@ -49,9 +49,10 @@ class Identity:
         return (key + self.certificate.public_bytes(_PEM)).decode()
 
     def save(self, path: str | Path, password: str | None = None) -> Path:
-        """Writes the key and the certificate to `path` for `load_cert_chain`, and returns the path.
+        """Writes the private key and the certificate to the file `path`, and returns the path.
 
-        Only the file's owner may read it. With a `password`, the key is encrypted.
+        `SSLContext.load_cert_chain` can load the file, which only its owner may read. With a `password`, the key is
+        encrypted.
         """
         Path(path).unlink(missing_ok=True)  # an old file would keep its rights
         with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
@@ -67,7 +68,7 @@ class Identity:
     def server_context(self, clients: Authority | None = None) -> ssl.SSLContext:
         """Returns an `SSLContext` for a TLS 1.3 server that presents this certificate.
 
-        If `clients` is an authority, every client must present a certificate that it has signed.
+        If you pass an `Authority` as `clients`, every client must present a certificate signed by that authority.
         """
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.minimum_version = ssl.TLSVersion.TLSv1_3
@@ -100,7 +101,7 @@ class Authority:
         Args:
             name, more_names: the host names or IP addresses for which the certificate is valid.
             use: who may present the certificate: "server", "client" or "both".
-            key: "ec" for the curve P-256, or "rsa" for 2048 bits.
+            key: the kind of key: "ec" for an elliptic-curve key (P-256), or "rsa" for an RSA key of 2048 bits.
             expired: True issues a certificate that expired yesterday.
 
         Raises:

@@ -81,22 +81,27 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
                 after_faults: Sequence[Callable[..., Any]] | None = None) -> list[Verdict]:
     """Checks each property in every state of a trace, and returns the verdicts.
 
-    A property that reads the time is also checked between events and at the end, where `world.changed` is None.
+    If you pass none of `always`, `eventually` and `after_faults`, the properties of the system that ran are checked. A
+    property that reads the time is also checked between events and at the end, where `world.changed` is None.
+
+    A goal in `after_faults` is judged by the system's `patience`, a time in ms:
+
+    - It is "held" if `patience` ms have passed since the last action, and the goal has been true for the last fifth
+      of that time. If the goal became false again after the faults, it must have been true for longer.
+    - It is "violated" if it has been false for the last `patience` ms, all of them after the last action, or if it
+      keeps becoming false.
+    - It is "not yet" otherwise, and while a fault lasts. A run in which nothing more can happen is judged at once.
 
     Args:
         trace: the run to check. For a run that ended with an error, pass `error.trace`.
         always: safety properties, which take a `World` and return None, or else a `Violation` or a sentence.
         eventually: goals, which take a `World` and return True once they are reached.
         to_first: True stops at the first event that violates a property.
-        after_faults: goals that must hold once the faults have ended. A goal is "held" if the system's `patience` has
-            passed since the last action and the goal has been true for the last fifth of that time, or for longer if it
-            became false again after the faults. It is "violated" if it has been false for the last `patience` ms, all
-            after that action, or if it keeps becoming false. A run in which nothing more can happen is judged at once.
-            Otherwise, and while a fault lasts, the goal is "not yet". If you pass none of the three lists, the
-            properties of the system that ran are checked.
+        after_faults: goals that must hold once the faults have ended.
 
     Returns:
-        One Verdict per property, in order; the first violation of each counts.
+        A list with one `Verdict` per property, in order. Its `status` is "held", "violated", "not yet", "reached" or
+        "not evaluable", and its `violation` describes the first violation, if there is one.
 
     Raises:
         ScheduleError: no property is given, and the trace knows of none.

@@ -48,13 +48,14 @@ class Mending:
 
 
 def can_mend(rules: type[chord.Server], *, states: int = 200_000) -> Mending:
-    """Searches for a way to repair a Chord ring after n2 joins between n1 and n3, and crashes once n3 knows of it.
+    """Searches for a way in which a Chord ring can repair itself after a new node has crashed.
 
-    After the crash, timers may expire any number of times, and messages may be reordered, duplicated or lost. The
-    result's `possible` says whether the ring can be repaired, and is None if the search did not finish.
+    n2 joins between n1 and n3, and crashes as soon as n3 knows of it. After the crash, timers may expire any number of
+    times, and messages may be reordered, duplicated or lost. The result's `possible` says whether the ring can be
+    repaired, and is None if the search did not finish.
 
     Args:
-        rules: the class of the servers.
+        rules: the Chord server class that every node runs.
         states: the maximum number of states to explore after the crash.
     """
     system = chord.cases.three(chord.cases.without_fingers(rules))
@@ -89,7 +90,10 @@ class Crowd:
 
 
 def crowd(nodes: int = 1_000, *, changes: int = 16, lookups: int = 100, seed: int = 1) -> Crowd:
-    """Simulates lookups in a large Chord ring while nodes join, leave or fail, and returns their success and hops.
+    """Simulates lookups in a large Chord ring while nodes join, leave or fail, and returns a summary to print.
+
+    In the summary, `found` counts the lookups that found a node, and `owners` counts those that found the key's final
+    owner. `hops` is the mean number of other nodes that a lookup asked.
 
     Args:
         nodes: the size of the ring, from 50 to 10,000. A thousand nodes take about five seconds.

@@ -179,7 +179,10 @@ def figure_hops(
 
 
 def figure_rumours(most: int = 5, *, trials: int = 50, seed: int = 1) -> Any:
-    """Returns a figure of how many sites a rumour misses, and what it costs, against how soon sites lose interest.
+    """Returns a figure of how many sites a rumour misses and how many messages it costs, for several values of k.
+
+    A site stops spreading the rumour either after k calls to sites that already knew it, or with probability 1/k after
+    any call. The figure has a curve for each of these rules.
 
     Args:
         most: the largest k to plot. The higher k is, the longer a site keeps spreading the rumour.

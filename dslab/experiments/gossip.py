@@ -45,6 +45,9 @@ def _others(rng: np.random.Generator, callers: np.ndarray, nodes: int) -> np.nda
 def spread(nodes: int, direction: Direction = "push", *, trials: int = 200, seed: int = 1) -> Spread:
     """Simulates anti-entropy until an update has spread from one site to all, and returns the measurements.
 
+    In the result, `rounds` holds the number of rounds that each trial took, and `mean` is their average. `knowing`
+    holds the mean fraction of sites that had the update after 0, 1, 2, ... rounds.
+
     Args:
         nodes: the number of sites, at least 2.
         direction: with "push", a caller sends the update; with "pull", it asks for it; "push-pull" does both.

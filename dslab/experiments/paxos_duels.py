@@ -40,6 +40,9 @@ class Duels(NamedTuple):
 def duels(retry: tuple[float, float], trials: int = 100, seed: int = 1) -> Duels:
     """Simulates two competing Paxos proposers, and returns how long they took to get a value chosen.
 
+    Print the result for a summary. Its `ended` lists the durations in ms of the runs that ended within two seconds, and
+    `ballots` is the mean number of ballots that a proposer began.
+
     Args:
         retry: the range (shortest, longest) of a proposer's wait before it retries, in ms. A ballot takes 40 ms.
         trials: the number of runs, at least 1.

@@ -110,7 +110,11 @@ class Staleness:
         return float(np.quantile(self.consistent_after, probability, method="inverted_cdf"))
 
     def summary(self) -> dict[str, float]:
-        """Returns a dict with the 99.9th percentile latencies, and the ms until 99.9% of reads see a write."""
+        """Returns the main results of the measurement as a dict.
+
+        "read_ms" and "write_ms" are the 99.9th percentile latencies. "t_visibility_ms" is the time after a commit from
+        which 99.9% of reads see the write. "consistent_at_once" is the probability that an immediate read sees it.
+        """
         return {
             "read_ms": round(float(np.quantile(self.reads, 0.999)), 3),
             "write_ms": round(float(np.quantile(self.writes, 0.999)), 3),

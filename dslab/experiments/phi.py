@@ -41,9 +41,10 @@ def learn(threshold: float, mean: float, sd: float, *, window: int = 1000, loss:
 
 
 def table(thresholds: Sequence[float], *, mean: float, sd: float) -> str:
-    """Returns a table of each threshold's timeout, and its predicted and measured false alarms per million.
+    """Returns a table of the timeout and the false alarms of a phi accrual detector for each of `thresholds`.
 
-    The gaps between heartbeats have the given `mean` and standard deviation `sd`, in ms.
+    The table shows both the predicted and the measured false alarms per million heartbeats. The gaps between heartbeats
+    have the given `mean` and standard deviation `sd`, in ms.
     """
     if not all(0 < threshold <= 100 for threshold in thresholds) or mean <= 0 or sd <= 0:
         raise ValueError("mean, sd and all thresholds must be positive, and no threshold may exceed 100")

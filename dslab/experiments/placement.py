@@ -48,7 +48,10 @@ class Moved(NamedTuple):
 def moved(
     nodes: int, keys: int = 20_000, *, points: int = 400, rings: int = 20, modulo: bool = False, seed: int = 1
 ) -> Moved:
-    """Adds a node to a hash ring, and returns the fractions of keys that move at all and that move between old nodes.
+    """Adds a node to a hash ring, and returns how many of the keys move.
+
+    In the result, `share` is the fraction of all keys that move, and `elsewhere` is the fraction that move from one old
+    node to another.
 
     Args:
         nodes: the number of nodes before the new one joins, at least 1.
@@ -100,6 +103,9 @@ def bounded_loads(
     nodes: int = 1000, keys: int = 100_000, *, c: float = 1.25, rings: int = 20, seed: int = 1
 ) -> Bounded:
     """Simulates consistent hashing in which keys skip full nodes, and returns the largest load and the extra hops.
+
+    In the result, `largest` is the number of keys on the fullest node, and `unbounded` is that number without the limit
+    `capacity`, averaged over the rings. `extra_hops` is the mean number of full nodes that a key skips.
 
     Args:
         nodes, keys: the numbers of nodes and keys, each at least 1.

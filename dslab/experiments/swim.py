@@ -86,7 +86,10 @@ def unrefuted(arrivals: np.ndarray) -> float:
 
 
 def table(sizes: Sequence[int]) -> str:
-    """Returns a table of the measured and predicted periods until a crashed server is first pinged, by group size."""
+    """Returns a table of how many SWIM protocol periods pass until a crashed server is first pinged.
+
+    `sizes` lists the numbers of servers to compare. Each row shows the measured mean beside the paper's prediction.
+    """
     if not all(isinstance(nodes, int) and 2 <= nodes <= 10**9 for nodes in sizes):
         raise ValueError(f"each size must be a whole number from 2 to 1,000,000,000, but the sizes are {sizes!r}")
     rows = [f"{nodes:>9,}{periods_to_first_probe(nodes):>19.2f}{expected_periods(nodes):>22.2f}" for nodes in sizes]

@@ -208,7 +208,8 @@ def compare_with_processes(system: System, *, kills: int = 20, trials: int = TRI
         progress: a function without arguments, which is called after each real kill.
 
     Returns:
-        The times without a leader, and the trace of the processes.
+        A pair of the measurements and the trace of the processes. The measurements print as a table, and their `times`
+        maps "processes" and "simulator" to the times without a leader in ms.
     """
     trace = kill_leaders(system, kills=kills, seed=seed, progress=progress)
     machine = measured(trace)

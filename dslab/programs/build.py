@@ -113,7 +113,10 @@ def build(source: Source, home: Path | None = None, run: Runner = run_here) -> B
 
 
 def folder(path: str | os.PathLike[str]) -> Built:
-    """Builds and returns the program in the folder `path`, without writing there. Call it again after each edit."""
+    """Builds the program whose source code is in the folder `path`, and returns it for use in a cluster or a check.
+
+    The folder itself is not changed. Call this function again after each edit.
+    """
     return replace(build(Source.from_folder(path)), code=f"folder({json.dumps(os.fspath(path), ensure_ascii=False)})")
 
 

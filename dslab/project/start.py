@@ -72,9 +72,10 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
 
 
 def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None) -> None:
-    """Runs the marking's safety tests until one fails, shortens that run, and prints the call that opens it in a lab.
+    """Searches your project for a run that breaks a safety guarantee, and prints a call that opens the run in a lab.
 
-    The code runs without a sandbox, which is several times as fast.
+    It runs the safety tests that are used for marking until one fails, and then shortens the failing run. Your code
+    runs without a sandbox, which is several times as fast.
 
     Args:
         folder: the project's folder.
@@ -157,8 +158,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
                   service_file: str | Path | None = None, report: str | Path | None = None) -> Lab:
     """Returns a lab that runs your service without a sandbox, and prints which of its guarantees are violated.
 
-    If one breaks, it also names the code that answered or failed, and the lab opens there on the tab *Code*.
-    The lab judges the guarantees again after every fault that you add.
+    If a guarantee is violated, the output names the code that answered or failed, and the lab opens at that moment on
+    the tab *Code*. The lab judges the guarantees again after every fault that you add.
 
     Args:
         folder: your project's folder. By default, the starter project runs.
@@ -166,7 +167,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
             "hidden 1" to "hidden 8", and with a `report`, a guarantee that it lists as broken, such as "fresh reads".
         seed: the seed from which the hidden runs are generated.
         service_file: the file of your lecturer's own service, such as "auction.py".
-        report: your own report, your lecturer's, or a file in failing-runs. Its short failing run is repeated.
+        report: the path of your own report, of your lecturer's, or of a file in the folder failing-runs. The lab
+            repeats the shortened failing run from that file.
 
     Raises:
         DslabError: the project can't be read or run.

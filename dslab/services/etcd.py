@@ -48,7 +48,11 @@ class Found(NamedTuple):
 
 
 def probe() -> Found:
-    """Looks for etcd on this machine, and returns its `path` and version, or the reason `why_not` if it is unusable."""
+    """Looks for the etcd program on this machine, and returns what it found.
+
+    The result has the program's `path` and `version`. If etcd is missing or unusable, `path` is None and `why_not`
+    gives the reason.
+    """
     path = shutil.which("etcd") or shutil.which("etcd", path=PLACES)
     if path is None:
         return Found(None, why_not=f"etcd is not installed; {GET}")

@@ -46,9 +46,10 @@ class Case(NamedTuple):
 
 
 def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any]:
-    """Returns one action of a schedule, which performs the verb `do` with these arguments at the simulated time `ms`.
+    """Returns one action for a schedule, as a dict. The action happens at the simulated time `ms`.
 
-    The verbs and their arguments are those of the methods of `Lab`, such as "crash", "partition" and "request".
+    `do` names the action, such as "crash", "partition" or "request". The remaining arguments are those of the `Lab`
+    method with that name, such as `node="n1"`.
 
     Example:
         >>> from dslab import at

@@ -117,7 +117,10 @@ class Harness:
         return self._run(handler)
 
     def restart(self) -> Effects:
-        """Crashes the server, keeping only its durable attributes, and returns the effects of its new `on_start`."""
+        """Crashes and restarts the server, and returns the effects of its new `on_start`.
+
+        Only the server's durable attributes survive the crash.
+        """
         self._simulation._settle(self._host)
         self._host.disk = self._host.latest
         self._host.stop()

@@ -164,9 +164,10 @@ class Node:
         """Starts or restarts a timer, which calls `on_<name>_timeout` once when it expires.
 
         Args:
-            name: which timer. With arguments, as in `("retry", peer)`, there is one timer for each value, and it calls
-                `on_retry_timeout(self, peer)`. An argument is text, a number, None or a tuple of these. Traces and
-                labs call that timer `retry('n2')`. That text identifies it, so 1, 1.0 and True give three timers.
+            name: the timer's name, such as "beat". A tuple such as `("retry", peer)` gives each peer its own timer,
+                which calls `on_retry_timeout(self, peer)` and appears in labs as `retry('n2')`. The values after the
+                name may be text, numbers, None or tuples of these. The values 1, 1.0 and True give three different
+                timers.
             after: the duration in ms on this node's own clock, at least 0.
             between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 
@@ -176,7 +177,10 @@ class Node:
         self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 
     def cancel_timer(self, name: Timer) -> None:
-        """Cancels the timer with this name and these arguments. If it is not running, nothing happens."""
+        """Cancels the timer `name`. If that timer is not running, nothing happens.
+
+        Pass the same `name` as to `set_timer`, such as "beat" or `("retry", peer)`.
+        """
         self._host.cancel_timer(name if type(name) is str else timer_name(name))
 
     def is_timer_set(self, name: Timer) -> bool:

@@ -20,10 +20,11 @@ class Staging(NamedTuple):
 
     Attributes:
         role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
-        picture: the picture on which a lab opens, unless it is told otherwise.
-        to_scale: whether lanes draw time to scale.
+        picture: "Lanes" or "Cluster", the picture that a lab shows first unless it is given another.
+        to_scale: whether distances in the *Lanes* picture, which has one lane per node, are proportional to time.
         order: nodes in the order of their lanes, from the left.
-        labels, tints: {type of message: its `label` or `tint` in this system}, for a shared type such as `ClientReply`.
+        labels, tints: dicts that give a shared message type, such as `ClientReply`, a label or a tint in this system.
+            The label is written on the message, and the tint is a text that determines its colour.
         values: tints that get the first colours in this order, so that each has the same colour in every run.
         captions: {node: its `caption` if its class declares none}, for a node whose class a student writes.
         hidden_notes: beginnings of notes that lanes do not draw, such as "heard" for the part "heard 2 of 3" of a

@@ -64,7 +64,10 @@ class Handshake(Node):
         raise NodeError("a handshake needs a first message: send it in `def on_call(self, partner):`")
 
     def decrypt(self, content: Any) -> list[Any]:
-        """Decrypts `content` with this node's private key, and returns the list of its parts."""
+        """Decrypts `content` with this node's private key, and returns the list of its parts.
+
+        It raises a `NodeError` unless `content` was created by `encrypt` for this node.
+        """
         if not isinstance(content, Encrypted) or content.owner != self.id:
             raise NodeError(f'{self.id} can decrypt only a value created with `encrypt("{self.id}", ...)`')
         return list(content.parts)

@@ -140,10 +140,11 @@ class HistoryChart(OnPage):
         self.placed = {}
 
     def judge(self) -> dict[str, Any]:
-        """Checks whether the points placed so far form a legal order, and returns the result as a dict.
+        """Checks whether the points placed on the operations so far form a legal order, and returns a dict.
 
-        It contains the operations' "order", the object's "values" along it, the first "wrong" operation, the number of
-        "missing" points, whether the puzzle is "done", and a "text" that explains the result.
+        In the dict, "order" lists the operations in the order of their points, and "values" holds the object's value
+        after each. "wrong" is the first operation that does not fit, and "missing" counts the points still to be
+        placed. "done" says whether the puzzle is solved, and "text" explains the result.
         """
         self._table()
         return judge_points(self.chart, self.placed)

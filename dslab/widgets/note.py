@@ -26,7 +26,7 @@ class Note(InCell, HTML):
 def show_note(text: str) -> None:
     """Shows `text` as a note below the running cell, or prints it outside a notebook.
 
-    The output is a widget without a text form, so the build does not save it and nbval does not compare it.
+    The note is a widget, so its text is not saved with the cell's output when the course's notebooks are built.
     """
     if notebook_shell() is None:
         print(text)

@@ -112,7 +112,12 @@ class Prediction:
         return {**self.feedback(choice), "answer_reason": self.option(self.right)[2], "count": count, "shown": shown}
 
     def record(self, choice: str, confidence: int | None) -> dict[str, Any]:
-        """Returns a dict for graders with the question, the `choice`, the `confidence` and whether it was right."""
+        """Returns a dict that records a student's answer for grading.
+
+        `choice` is the id of the chosen option, and `confidence` says how sure the student was, from 1 to 3, or is
+        None. The dict holds both, together with the "question", whether the choice is "right", and the "misconception"
+        behind it, if there is one.
+        """
         option = self.option(choice)
         return {
             "question": self.question,

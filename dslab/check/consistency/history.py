@@ -147,12 +147,15 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
                   **options: Any) -> HistoryVerdict:
     """Checks whether a history satisfies a consistency model, and returns a `HistoryVerdict`.
 
+    The result's `verdict` is "ok", "violation" or "unknown", and its `why` explains the verdict.
+
     Args:
         history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`. In a trace, "x=1" writes,
             "x" reads, "x:1>2" compares and sets, "x+=a" appends and "x|=a" adds to a set. "acquire x" and "release x"
             use the mutex x. Any other text reads the key of that name.
         model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
-        consistency: such as "linearizable", "sequential", "causal", "read your writes", "eventual" or "serializable".
+        consistency: the consistency model to check, such as "linearizable", "sequential", "causal", "read your writes",
+            "eventual" or "serializable".
         options: further arguments for this consistency model's checker. `initial` is each object's initial value.
             Without it, a register starts empty, or may also start at 0 if the history was read from a file.
 

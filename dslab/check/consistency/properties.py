@@ -50,8 +50,8 @@ def linearizable(model: str = "register", *, initial: Any = ..., consistency: st
         consistency: the consistency model to check, such as "sequential" or "causal".
 
     Returns:
-        A function of a World. It has the attributes `consistency`, `model`, `initial` and `title`, and `code`, the
-        expression that recreates it.
+        A property to pass to `System.expecting` or `explore`. Its attributes `consistency`, `model`, `initial` and
+        `title` describe it, and `code` is the Python expression that recreates it.
 
     Raises:
         HistoryError: there is no such model or consistency.

@@ -12,9 +12,10 @@ _GIVEN = "dslab_ready_made"  # the name under which a notebook keeps what has ta
 
 
 def yours_or(name: str, ready: Any) -> Any:
-    """Returns your class or function called `name` if you have completed and run its cell, and otherwise `ready`.
+    """Returns your own class or function called `name`, or the ready-made one, `ready`, if yours is not finished.
 
-    Write `Electing = dslab.yours_or("Electing", raft.steps.Elected)` in the first cell of a part.
+    Yours is used once you have completed it and run its cell. For example, `Electing = dslab.yours_or("Electing",
+    raft.steps.Elected)` lets you start a part without having solved the previous one.
     """
     names = sys._getframe(1).f_globals
     own = names.get(name)

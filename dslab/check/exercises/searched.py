@@ -22,13 +22,13 @@ from .silence import with_silence
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
     """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
 
-    `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
+    `search` is a function that returns a `Finding` or the result of `find_failure`. A failing run opens as a lab.
 
     Args:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
-        CheckFailed: there is such a run, or the answer raises. During grading, a missing answer fails too.
+        CheckFailed: the search finds a failing run, or the answer raises. During grading, a missing answer fails too.
         TypeError: `search` returns something else, as it does without its `return`.
 
     Example:

@@ -72,12 +72,12 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             depth: int | None = None, memory: int | None = None, seed: int = 1, symmetry: bool = False,
             copying: Literal["touched", "deepcopy"] = "touched",
             progress: Callable[[Exploration], None] | None = None) -> Exploration:
-    """Searches a system's reachable states for a safety violation, or for a dead end that `after_faults` forbids.
+    """Searches a system's states for a safety violation, or for a dead end where an `after_faults` goal is unmet.
 
     It tries every order of events within the given bounds. Properties must not depend on the order of a dict.
 
     Args:
-        system: what to explore; its times do not matter here. On a `fifo` network, links keep their order.
+        system: the system to explore. Its delays are ignored, but a `fifo` network still delivers messages in order.
         requests: dicts such as {"command": "x=1", "to": "n1", "client": "c1"}. Each client sends its own in this order.
         timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
         crashes, restarts, losses, duplicates: the maximum number of each of these faults in one run.
@@ -87,13 +87,13 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
         search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
-        start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. This
-            one is exhaustive only if that one was. Traitors stay traitors, but lie only as `traitors` allows.
+        start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The
+            new search is exhaustive only if the earlier one was. Its traitors remain, but lie as `traitors` allows.
         states, depth, memory: limits on the states (or steps, in a random walk), the steps from the start, and the
             bytes used for states. The default is 2 GB, or less if that much is not free; the grader always allows 2 GB.
         seed: the seed of a random walk.
         symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
-        copying: "deepcopy" copies every node at every step and remembers nothing, for comparison: same results, slowly.
+        copying: "deepcopy" copies every node at every step. This gives the same results as the default, but is slower.
         progress: a function that is called periodically with the result so far.
 
     Returns:

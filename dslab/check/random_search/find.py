@@ -55,14 +55,14 @@ def find_failure(
             `(random, number)` that returns a command. A dict such as {"command": "x", "client": "c2", "to": "n1"} also
             says who asks whom. By default, the protocol's standard requests, or else ["x={n}", "x"].
         cases: known runs, which are tried first.
-        events: limits the events of all runs together, and of each one. Shortening gets the same budget again.
+        events: the maximum number of events, in each run and in all runs together. Shortening may use as many again.
         shorten: False returns the failing run as it was found.
-        progress: False shows none. A function is called with each line of progress.
+        progress: False hides the progress reports. If you pass a function, it is called with each report's text.
 
     Returns:
-        A result with `passed`, `text`, `case`, `verdict` and `runs`, which is false unless it has passed. The case
-        fails on the result's `system`: the given one, with the standard properties added. A notebook shows the text and
-        `lab()`. Ctrl-C keeps what was found. An "undecided" result has the first run that could not be judged.
+        A result that is true only if the search passed. It has `passed`, `text`, `verdict`, `runs` and `lab()`.
+        Its `case` is the run that fails on its `system` (yours, with the standard properties added) or, if the result
+        is "undecided", the first run that could not be judged. Ctrl-C stops the search and keeps what was found.
 
     Raises:
         DslabError: an argument is wrong.

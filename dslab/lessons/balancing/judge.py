@@ -39,7 +39,8 @@ _unread: dict[tuple[str, bool, bool, Case], Failure | None] = {}
 def judge_balancer(name: str, configuration: str, fault: str, server: str, *, minutes: int = 20) -> None:
     """Checks an HAProxy configuration with real servers and clients while one server is faulty, and shows the verdict.
 
-    Without HAProxy, a stand-in is used. If that does not know a line, the verdict is "not checked here".
+    If HAProxy is not installed, a stand-in reads the configuration. If the stand-in does not understand one of its
+    lines, the verdict is "not checked here".
 
     Args:
         name: the exercise's id.

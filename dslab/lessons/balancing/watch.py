@@ -29,7 +29,7 @@ def try_out(configuration: str, *, crash: str = "", pause: str = "", drain: str 
         configuration: the text of an HAProxy configuration. If HAProxy is not installed, a stand-in reads it.
         crash: the server that is killed after one second.
         pause: the server that freezes after one second.
-        drain: the server whose /health page starts asking the balancer to stop sending requests after one second.
+        drain: the server that, after one second, asks the balancer through its /health page for no more requests.
         slow: the server that needs five times as long as the others.
         seconds: how long new clients keep arriving.
         predict: a question to answer before the run is shown.

@@ -33,7 +33,8 @@ def judge_decisions(name: str, answer: Any, exercise: Decisions, *, seeds: Itera
     Args:
         name: the exercise's id.
         answer: the student's function.
-        exercise: an object that supplies the direct calls to try, the cases to run and the judge of each run.
+        exercise: an object that describes the test: the arguments with which the function is first called on its own,
+            the scenarios to run, and how each run is judged.
         seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 

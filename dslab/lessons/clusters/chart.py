@@ -63,16 +63,18 @@ class LiveChart(LiveLab):
         self._show(self._view.play(data, keeps_up=bool(self.verbs)), live)
 
     def wait(self, words: str) -> None:
-        """Shows the chart without a run, with `words` as its caption."""
+        """Shows an empty chart with the text `words` as its caption, for use while there is no run to show."""
         self._show(self._view.replay(self._view.recording(note=words)), is_growing=False, is_new=True)
 
     def save(self, path: str | Path) -> None:
-        """Writes the run to a file, which `show_recording` opens."""
+        """Writes the run that this chart shows to the file `path`, which `show_recording` opens."""
         save_trace(self.trace, path)
 
 
 def show_recording(recording: str | Path | Trace) -> LiveChart:
-    """Returns a chart that replays a ZooKeeper or Kafka lab from `lab.trace` or from a file written by `lab.save`.
+    """Returns a chart that replays the run of a ZooKeeper or Kafka lab.
+
+    `recording` is the lab's `trace`, or the path of a file written by the lab's `save`.
 
     Raises:
         TraceError: there is no such file, or it holds something else.

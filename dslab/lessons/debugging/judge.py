@@ -20,7 +20,7 @@ class _Answering(Node):
 
 
 def judge_repair(name: str, answer: type[Node]) -> None:
-    """Runs the answer in the cases of the exercise `name`, and shows the verdict."""
+    """Checks your repaired node class `answer` in the scenarios of the exercise `name`, and shows the verdict."""
     protocol = PROTOCOLS[name]
 
     def answering(nodes: int, clients: int) -> System:

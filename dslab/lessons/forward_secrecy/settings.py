@@ -50,9 +50,10 @@ class Survey(NamedTuple):
 
 
 def try_out(configure: Callable[..., Any]) -> None:
-    """Starts the shop with the TLS settings that `configure(context)` applies to its `ssl.SSLContext`.
+    """Starts the shop with your TLS settings, and prints which customers can connect and which payments are exposed.
 
-    It prints which customers can connect, and which recorded payments the shop's stolen key decrypts.
+    `configure(context)` applies the settings to the shop's `ssl.SSLContext`. A payment is exposed if the shop's stolen
+    key decrypts a recording of it.
     """
     try:
         found = survey(configure)

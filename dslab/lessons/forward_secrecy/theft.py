@@ -71,10 +71,14 @@ def steal_key() -> Identity:
 
 
 def pay_and_steal(server: ssl.SSLContext, connection: str) -> str:
-    """Records a payment, and returns a sentence that says whether the shop accepted it and its stolen key decrypts it.
+    """Records a payment to the shop, and then tries to decrypt the recording with the shop's stolen key.
 
-    `server` holds the shop's TLS settings, and the shop's certificate is loaded into it. `connection` is what the
-    customer offers: "TLS 1.2 with RSA", "TLS 1.2 with ECDHE" or "TLS 1.3".
+    Args:
+        server: the shop's TLS settings. This function loads the shop's certificate into them.
+        connection: what the customer offers: "TLS 1.2 with RSA", "TLS 1.2 with ECDHE" or "TLS 1.3".
+
+    Returns:
+        A sentence that says whether the shop accepted the payment, and whether the key decrypts it.
     """
     context = customer(connection)
     certificates()[1].load_into(server)

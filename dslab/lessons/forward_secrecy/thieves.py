@@ -16,7 +16,11 @@ from .theft import steal_key
 
 
 def answer_as_the_shop(*, key_is_stolen: bool) -> str:
-    """Returns what an attacker reads by posing as the shop, with its stolen key or else with a forged certificate."""
+    """Lets an attacker pose as the shop while Ann pays, and returns a sentence that says what the attacker reads.
+
+    If `key_is_stolen` is True, the attacker uses the shop's own key and certificate. Otherwise, the attacker presents a
+    forged certificate.
+    """
     settings = (steal_key() if key_is_stolen else Authority().issue(SHOP)).server_context()
     settings.minimum_version = ssl.TLSVersion.TLSv1_2
     browser, attacker = End(customer(ECDHE), SHOP), End(settings)

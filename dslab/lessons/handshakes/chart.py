@@ -21,10 +21,14 @@ from dslab.widgets.predict import Prediction
 
 def show_attack(party: type[Node], *, callers: Sequence[str] = ("Alice",), answerers: Sequence[str] = ("Bob",),
                 may_call: Sequence[str] = NAMES, predict: Prediction | None = None) -> Chart:
-    """Returns a chart of a shortest attack on the `Handshake` subclass `party`, or of an honest run if there is none.
+    """Returns a chart of a shortest attack on a handshake protocol, or of an honest run if there is no attack.
 
-    `callers` start one handshake each with a partner from `may_call`, and `answerers` answer one each. `predict` is a
-    question to answer before the run is shown.
+    Args:
+        party: the subclass of `Handshake` that the honest parties run.
+        callers: the names of the parties that start one handshake each.
+        answerers: the names of the parties that answer one handshake each.
+        may_call: the names from which a caller's partner is chosen.
+        predict: a question to answer before the run is shown.
     """
     def run() -> Conversation:
         with held_back():

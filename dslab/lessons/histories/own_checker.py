@@ -150,12 +150,13 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
 
 
 def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> str:
-    """Checks that your rule for skipping alternatives keeps the checker correct and saves enough steps.
+    """Checks that your shortcut keeps the linearizability checker correct, and saves it enough search steps.
 
     Args:
         name: the exercise's id.
-        answer: `answer(operation, before, after)` is called when placing `operation` next has led to a dead end, with
-            the register's states before and after it. It returns True if no alternative needs to be tried.
+        answer: `answer(operation, before, after)` is called when placing `operation` next has led to a dead end.
+            `before` and `after` are the register's states before and after that operation. The function returns True
+            if no other operation needs to be tried in its place.
         seeds, minutes: the seeds of the random histories to test, and the expected time for the exercise.
     """
     def wrong(history: list[Operation]) -> bool:

@@ -17,9 +17,10 @@ _LINE = re.compile(r"(\w+) (write|read)s (\w+) ?= ?(\d+|None)(?: from (\d+) to (
 
 
 def history_from(text: str) -> list[Operation]:
-    """Returns the operations in `text`, one per line, such as "c1 writes x=1 from 0 to 5" or "c2 reads x=None".
+    """Turns a history written as `text` into a list of `Operation` objects, and returns the list.
 
-    A write that has no reply ends with "to ?". A line without times begins when all earlier replies have arrived.
+    Write one operation per line, such as "c1 writes x=1 from 0 to 5" or "c2 reads x=None". A write that has no reply
+    ends with "to ?". An operation without times begins when all earlier replies have arrived.
 
     Raises:
         DslabError: a line is not such an operation, or there is none.

@@ -59,10 +59,16 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
 @pointing
 def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                  minutes: int = 25) -> None:
-    """Checks the student's `function(kafka)`, which counts words, and shows the verdict for the exercise `name`.
+    """Checks a Kafka application that counts words while it or a broker crashes, and shows the verdict.
 
-    `trials` selects scenarios from "plain", "crash", "broker" and "both", and `seed` chooses a crash in "both". `then`
-    adds rounds, each a pair of input lines and crash points. `minutes` is the exercise's expected time.
+    Args:
+        name: the exercise's id.
+        function: the student's `function(kafka)`, which reads the topic "lines" and writes the topic "counts".
+        trials: the scenarios to run, from "plain", "crash", "broker" and "both". By default, all of them run.
+        then: further rounds for each trial. A round is a pair of new lines of text and a list that says after how many
+            steps the function crashes each time that it is started.
+        seed: chooses a crash in the trial "both".
+        minutes: expected time for the exercise.
     """
     _judge(name, function, words, trials, then, seed, minutes)
 

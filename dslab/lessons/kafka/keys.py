@@ -60,6 +60,7 @@ def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int 
 
     Args:
         name, minutes: the exercise's id and its expected time.
+        key_of: the student's function, which takes an event as a dict and returns its key.
         rules: what to check, by default everything. "order" and "customer" require one key for all events of an order
             or a customer, and "spread" limits how many events share a key. A constant key always fails.
         seed: chooses the events.

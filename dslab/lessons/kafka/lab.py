@@ -33,7 +33,7 @@ class KafkaLab(ClusterLab[Stage]):
 
     Args:
         chart: False leaves the chart out.
-        predict: a question that must be answered before the chart plays beyond your call of `ask`.
+        predict: a question about the run. The chart pauses where your code calls `lab.ask()` until it is answered.
 
     Attributes:
         trace: the recorded run, which remains available after the block ends.
@@ -128,10 +128,11 @@ class KafkaLab(ClusterLab[Stage]):
         return Producer({**(settings or {}), **self.settings(name)})
 
     def consumer(self, name: str, topic: str, settings: Mapping[str, Any] | None = None) -> LabConsumer:
-        """Returns a consumer of `topic` called `name` that has joined its group.
+        """Returns a consumer called `name` that has subscribed to `topic` and joined its consumer group.
 
-        Unless the confluent-kafka `settings` say otherwise, its group is "shop", it starts at the oldest message, and
-        auto-commit is off. Its `commit` waits for the broker, and its `poll` returns None only at the end.
+        `settings` is a dict of confluent-kafka options. By default, the group is "shop", the consumer starts at the
+        oldest message, and auto-commit is off. Its `commit` waits for the broker, and its `poll` returns None only once
+        every message has been read.
         """
         self.stage.topic(topic)
         return LabConsumer(self.stage, topic, {**(settings or {}), **self.settings(name)}, self._consumers,
@@ -156,7 +157,7 @@ class KafkaLab(ClusterLab[Stage]):
                                            "offset": message.offset()})
 
     def print_shipped(self) -> None:
-        """Prints the orders that were shipped."""
+        """Prints every order that has been passed to `ship` so far."""
         print("Shipped:", *self._shipped or ["nothing"])
 
     # ---- faults
@@ -171,7 +172,7 @@ class KafkaLab(ClusterLab[Stage]):
         self._clients[name].close()
 
     def delay(self, client: str, seconds: float) -> None:
-        """Makes this client's messages and commits take `seconds` to reach the brokers from now on."""
+        """From now on, delays the messages and commits of the client named `client` by `seconds` seconds."""
         check_wait(seconds)
         if client not in (running := self._running_clients()):
             raise LabError(f"the lab cannot delay {client!r}; choose from its clients: {', '.join(running) or 'none'}")
@@ -180,7 +181,10 @@ class KafkaLab(ClusterLab[Stage]):
 
     @contextmanager
     def hold_up(self, client: str) -> Iterator[None]:
-        """Delays the next batch that `client` sends until the `with` block ends, and breaks its connection."""
+        """Holds back the next batch of messages from the producer named `client` until the `with` block ends.
+
+        The producer's connection breaks when it sends the batch, but the batch still reaches the broker afterwards.
+        """
         if client not in (running := self._running_clients()):
             raise LabError(f"the lab cannot hold up {client!r}; choose from its clients: "
                            f"{', '.join(running) or 'none'}")

@@ -38,7 +38,10 @@ class LabConsumer:
         return message
 
     def commit(self, *arguments: Any, **more: Any) -> Any:
-        """Commits offsets like confluent-kafka's `commit`, but waits for the broker by default."""
+        """Commits this consumer's offsets, and by default waits until the broker has confirmed them.
+
+        The arguments and the result are those of confluent-kafka's `Consumer.commit`, as in `commit(message)`.
+        """
         return self._real.commit(*arguments, **{"asynchronous": False, **more})
 
     def close(self) -> None:

@@ -22,9 +22,10 @@ CUSTOMERS = ["ann", "ida", "lea"]  # librdkafka gives each of them another one o
 
 
 def send(producer: Producer, *orders: int, timeout: float | None = None) -> None:
-    """Sends each order number to the topic "orders" without a key, and waits for the acknowledgements.
+    """Makes `producer` send each number in `orders` to the topic "orders", and waits for the acknowledgements.
 
-    With a `timeout`, it waits at most that many seconds, and missing acknowledgements are not an error.
+    The messages have no key. With a `timeout`, the function waits at most that many seconds, and missing
+    acknowledgements are not an error.
     """
     for order in orders:
         producer.produce("orders", value=str(order))
@@ -33,7 +34,10 @@ def send(producer: Producer, *orders: int, timeout: float | None = None) -> None
 
 
 def ship_all(lab: KafkaLab, consumer: Consumer | LabConsumer) -> None:
-    """Ships each order that `consumer` reads and then commits its offset, until no order is left in `lab`."""
+    """Reads orders with `consumer` until none is left in the Kafka lab `lab`, and ships each of them.
+
+    It commits an order's offset after shipping the order.
+    """
     waiting = lab.stage.waiting("the next order")
     while any(max(one.saved.values(), default=0) < one.end_for(True) for one in lab.stage.partitions):
         if (message := consumer.poll(0.1)) is not None:

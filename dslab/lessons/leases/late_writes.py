@@ -51,7 +51,9 @@ def count_broken(runs: Iterator[Trace]) -> tuple[int, int, int]:
 
 
 def every_order(storage: type[Node]) -> str:
-    """Returns a table of the lost and late writes that the explorer finds without fencing and with `storage`.
+    """Tries every order of events, and returns a table that says whether a lost or a late write can happen.
+
+    The table compares a storage that checks no fencing tokens with your storage class `storage`.
 
     c1 and c2 write once each. The storage or the lock service may crash and restart once. Any message may be late or
     never arrive. To keep the search quick, messages are not duplicated and announcements are not repeated.
@@ -66,9 +68,10 @@ def every_order(storage: type[Node]) -> str:
 
 
 def drifting_clocks(storage: type[Node]) -> str:
-    """Returns a table of how many runs have lost or late writes, without fencing and with the class `storage`.
+    """Simulates leases with drifting clocks, and returns a table of how many runs have a lost or a late write.
 
-    No node pauses, but the clocks of c1 and the lock service are each exact, 30% slow or 30% fast.
+    The table compares a storage that checks no fencing tokens with your storage class `storage`. No node pauses, but
+    the clocks of c1 and the lock service are each exact, 30% slow or 30% fast.
     """
 
     def rows() -> Iterator[Row]:

@@ -50,7 +50,7 @@ def show_access(*answers: Function) -> Chart:
 
 
 def show_proof(*, predict: Prediction | None = None) -> Chart:
-    """Shows a chart in which Mallory presents the shop with a token that Ann gave to a quiz.
+    """Shows a chart in which Mallory presents the shop with a token that Ann gave to a quiz site.
 
     `predict` is a question to answer before the outcome is shown.
     """
@@ -83,7 +83,7 @@ def show_attacks() -> Chart:
 
 
 def show_own_shop(login: Function, callback: Function, logout: Function) -> Chart:
-    """Shows a chart of a login and of each attack, at a shop that uses your three functions."""
+    """Shows a chart of a login and of each attack at a shop that uses your `login`, `callback` and `logout`."""
     def run(attack: str, pkce: bool) -> Conversation:
         with _shop(PrintShop, [login, callback, logout]) as shop:
             return _played(attack, [] if pkce else ["PKCE"], shop)
@@ -94,7 +94,11 @@ def show_own_shop(login: Function, callback: Function, logout: Function) -> Char
 
 
 def show_verifiers() -> Chart:
-    """Shows a chart in which Mallory intercepts Ann's code, and either side can get its half of PKCE wrong."""
+    """Shows a chart in which Mallory intercepts Ann's code at a shop that uses PKCE.
+
+    Two switches decide whether the authorization server checks PKCE, and whether the shop creates a new verifier for
+    each login.
+    """
     def run(checked: bool, new: bool) -> Conversation:
         stage = Stage([] if checked else ["PKCE"], Logins(fixed_verifier="" if new else secrets.token_urlsafe(32)).shop)
         return conversation(stage, stolen_code(stage), "Ann is safe")

@@ -14,7 +14,9 @@ from .stage import CALLBACK, LOGIN, SHOP, Stage
 
 
 class LocalSites(Stage):
-    """Runs the sites login.test and photos.test in this process. To reach them, pass your session to `connect`.
+    """The lesson's sites login.test and photos.test, which run inside this process instead of on a network.
+
+    To reach them with a `requests.Session`, pass the session to `connect`.
 
     Attributes:
         secret: the shop's client secret at login.test.
@@ -33,7 +35,10 @@ class LocalSites(Stage):
         return connected(send, session)
 
     def host(self, app: Flask, provider: Any) -> None:
-        """Serves the Flask `app` as prints.test, and routes the requests of its Authlib `provider` to these sites."""
+        """Serves your Flask application `app` as the shop, prints.test.
+
+        `provider` is the shop's Authlib client, whose requests then go to these local sites instead of the network.
+        """
         session = provider.client_cls
         provider.client_cls = lambda **settings: self.connect(session(**settings))
         self.web.sites[SHOP] = app

@@ -123,7 +123,11 @@ class Stage:
         return visitor.address
 
     def log_in(self, visitor: Visitor, host: str = LOGIN, stop_at: str | None = None) -> str:
-        """Takes `visitor` through a login at `host`, or up to the address `stop_at`, and returns the last address."""
+        """Logs a user in to the shop through the authorization server `host`, and returns the browser's last address.
+
+        `visitor` is the user's browser, such as `sites.ann`. If you pass an address as `stop_at`, the browser stops
+        when it is redirected there, without opening the page.
+        """
         self.begin(visitor, host)
         return self.consent(visitor, stop_at=stop_at)
 

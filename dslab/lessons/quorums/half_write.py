@@ -16,8 +16,8 @@ SLOW = 200              # ms that a message of the coordinator takes: long enoug
 def kill_in_a_write(system: System, *, seed: int = 1) -> Trace:
     """Runs a store as real processes and kills the first server in the middle of a write.
 
-    After x=1 is written, that server is killed as soon as it alone has stored x=2. Clients then read x, and it
-    restarts.
+    A client writes x=1 and then x=2. The first server is killed while it is the only one that has stored x=2. Clients
+    then read x, and the server restarts.
 
     Args:
         system: a store with at least three servers and three clients, which accepts commands such as "x=1" and "x".

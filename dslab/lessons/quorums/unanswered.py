@@ -64,7 +64,11 @@ class Hasty(quorum.steps.Restarted):
 
 
 def hasty_run() -> Trace:
-    """Returns the trace of a crash during a write with `Hasty` servers, after which c3 and then c2 read."""
+    """Returns the trace of a run in which n1 crashes while it writes x=2, and clients then read x.
+
+    The servers are of the class `Hasty`, which answers a read without making sure that two replicas have the value. c2
+    reads at n2, c3 reads at the restarted n1, and c2 reads again after n1 has crashed once more.
+    """
     case = CRASH_IN_A_WRITE
     again = [at(410, "crash", node="n1"), at(415, "request", command="x", to="n2", client="c2")]
     return simulate(quorum.steps.restarting(Hasty, 3, clients=3, latency=10), seed=case.seed,
@@ -72,9 +76,10 @@ def hasty_run() -> Trace:
 
 
 def reads(trace: Trace) -> list[tuple[str, History, int]]:
-    """Returns a tuple (client, earlier operations, value read) for each completed read in `trace`.
+    """Returns a list with a tuple (client, earlier operations, value read) for each completed read in `trace`.
 
-    A write counts as confirmed only if its reply came before the next operation began. Reads must not overlap
+    Each earlier operation is a pair: ("read", value) for a read, and ("confirmed", value) or ("no reply", value) for a
+    write. A write counts as confirmed only if its reply came before the next operation began. Reads must not overlap
     each other or the beginning of a write.
     """
     operations = sorted(trace.history, key=lambda one: one["invoked_us"])

@@ -21,7 +21,13 @@ RIGHT = ("Your timeouts are long enough to keep a running leader in place and sh
 
 
 class Site(NamedTuple):
-    """Describes where three servers run: a story, the lowest and highest latency, and the heartbeat interval in ms."""
+    """Describes a place where three Raft servers run.
+
+    Attributes:
+        story: a sentence that describes the place.
+        fastest, slowest: the lowest and the highest latency of a message, in ms.
+        heartbeat: the time between the leader's heartbeats, in ms.
+    """
 
     story: str
     fastest: float
@@ -56,7 +62,8 @@ def is_range(value: Any) -> bool:
 def downtimes(site: Site, timeouts: Sequence[float], kills: int = KILLS) -> list[float]:
     """Simulates `kills` leader crashes at `site`, and returns the time without a leader after each, in ms.
 
-    `timeouts` is the range of election timeouts in ms, such as (150, 300). Times are capped at `3 * site.limit`.
+    `timeouts` is the range of election timeouts in ms, such as (150, 300). No result exceeds three times `site.limit`,
+    which is the longest mean time without a leader that the exercise accepts.
 
     Raises:
         ValueError: `timeouts` is not a range.
@@ -85,11 +92,14 @@ def _downtime(site: Site, shortest: float, longest: float, seed: int) -> float:
 
 
 def situations(sites: Sequence[tuple[str, float, float, float]] = SITES, *, slack: float = 1) -> list[Situation]:
-    """Returns the situations in which `judge_calls` tests the three goals for election timeouts at each site.
+    """Returns the list of situations in which `judge_calls` tests your choice of election timeouts.
+
+    At each site, the timeouts must be long enough to survive a lost heartbeat and to collect votes, and short enough to
+    replace a crashed leader quickly.
 
     Args:
         sites: one tuple (story, lowest latency, highest latency, heartbeat interval) per site, with times in ms.
-        slack: a factor on the permitted downtime, so that bad luck does not fail an answer at a hidden site.
+        slack: the factor by which the permitted time without a leader is multiplied. Values above 1 allow for bad luck.
     """
     places = [Site(*one) for one in sites]
     return [*(one for site in places for one in _long_enough(site)), *(_soon(site, slack) for site in places)]

@@ -27,7 +27,11 @@ N5_RETURNS = [
 
 
 def ready_vote(server: Any, candidate: str, request: Any) -> bool:
-    """Returns whether `server` grants `candidate` its vote. It stands in for your `grant_vote`."""
+    """Returns whether `server` grants `candidate` its vote, given the candidate's `RequestVote` message `request`.
+
+    This ready-made function stands in for your `grant_vote`. It also updates the server's term, vote and election
+    timer.
+    """
     server.adopt(request.term)
     granted = bool(raft.Server.grants(server, candidate, request))
     if granted:
@@ -72,8 +76,8 @@ class Killed:
 def kill_the_leader(system: System, kills: int = 1) -> Killed:
     """Runs Raft as real processes, writes x=1, and reads x after each kill of a leader. No server is restarted.
 
-    On a machine that can't start the processes, the simulator takes the same steps. The result contains the `story` of
-    the run and its `trace`.
+    It returns an object whose `story` tells what happened and whose `trace` records the run. On a machine that can't
+    start the processes, the same steps run in the simulator.
 
     Args:
         system: a Raft cluster with a client.

@@ -190,7 +190,10 @@ class Trial:
             return running.trace().history
 
     def kill_each(self, server: Any) -> str:
-        """Runs the class `server` as real processes, kills and restarts each in turn, and returns a short report."""
+        """Runs servers of the class `server` as real processes, and kills and restarts one after another.
+
+        It returns a short report that says whether every request was answered and the history is linearizable.
+        """
         from dslab.live import LiveError
 
         try:

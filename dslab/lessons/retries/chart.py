@@ -24,7 +24,7 @@ def show_storm(case: Callable[..., Run], *, fault: int = 2_000, predict: Predict
         case: the function that simulates the scenario, such as `retries.cases.slow_disk`. If it has an argument
             `tries`, a run without retries is drawn for comparison.
         fault: the initial setting for how long the disk is slow, in ms.
-        predict: a question to answer first; only the fault can then be changed.
+        predict: a question to answer first. With a question, the chart only lets you change how long the disk is slow.
     """
     takes = _parameters(case, "fault", "show_storm(retries.cases.slow_disk)")
 

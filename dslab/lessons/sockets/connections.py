@@ -28,7 +28,10 @@ class StreamError(DslabError):
 
 
 def listen(port: int) -> socket.socket:
-    """Returns a socket that listens on `port` of this computer. If the port is taken, a note names the one it uses."""
+    """Returns a TCP socket that listens on `port` of this computer.
+
+    If that port is taken, the socket listens on a free port instead, and a note tells you which.
+    """
     if type(port) is not int or not 0 <= port <= 65_535:
         raise StreamError(f"a port must be a whole number from 0 to 65535, such as 1234, not {port!r}")
     try:

@@ -23,14 +23,20 @@ def split_lines(kept: bytes, arrived: bytes) -> tuple[list[bytes], bytes]:
 
 
 class SharedCounter:
-    """A counter that starts at 10 and remembers its replies. It has no lock."""
+    """A counter that starts at 10, and answers a repeated request with the reply that it gave the first time.
+
+    It has no lock to protect it from threads that call `run` at the same time.
+    """
 
     def __init__(self) -> None:
         self.value = START
         self.replies: dict[tuple[bytes, int], bytes] = {}
 
     def run(self, line: bytes) -> bytes:
-        """Runs `b"get"` or a request such as `b"anna 1 add 5"`, and returns the reply without a line break.
+        """Executes the request `line`, and returns the reply as bytes without a line break.
+
+        `b"get"` returns the counter's value. `b"anna 1 add 5"` is request number 1 of the client anna, which adds 5 and
+        returns the new value.
 
         Raises:
             ValueError: the line is not a request.

@@ -51,7 +51,9 @@ def add_in_shared_memory() -> Count:
 
 
 def add_by_messages() -> Count:
-    """Lets two processes increment x by messages to its owner, and returns the number of `additions` and the final `x`.
+    """Lets two processes add to x by sending messages to the owner of x, and returns the result.
+
+    In the result, `additions` is how often the processes added 1, and `x` is the final value.
 
     Raises:
         DslabError: the processes cannot run on this machine.

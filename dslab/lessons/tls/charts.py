@@ -28,7 +28,10 @@ def show_unchecked(*, predict: Prediction | None = None) -> Chart:
 def show_handshake(attacker: str = READS, *, check_name: bool = True) -> Chart:
     """Returns a chart of a TLS payment by a client that trusts one authority, with a menu of attacks.
 
-    `attacker` is the initial menu choice, and `check_name` says whether the client checks the certificate's name.
+    Args:
+        attacker: what the attacker does when the chart opens: "reads", "repeats the order", "alters the order", "forges
+            a certificate" or "uses its own certificate".
+        check_name: whether the client checks the name in the server's certificate.
     """
     return Chart(pay, draw_sequence, [Choice("attacker", "The attacker", attacker, ATTACKS),
                                       Switch("check_name", "Check the name", check_name)])
@@ -37,8 +40,8 @@ def show_handshake(attacker: str = READS, *, check_name: bool = True) -> Chart:
 def show_client(client: Callable[..., Any], server: str = OTHER) -> Chart:
     """Returns a chart of what the shop or an impostor receives from your `client(connection, name, trusted, order)`.
 
-    `server` is initially at the other end: "the true shop", "forged certificate", "another name" or "expired
-    certificate".
+    `server` selects who answers the client when the chart opens: "the true shop", or an impostor with a "forged
+    certificate", a certificate for "another name" or an "expired certificate".
     """
     return Chart(partial(_visit, client), draw_sequence, [Choice("server", "Other end", server, SERVERS)])
 

@@ -35,7 +35,10 @@ class _Site(HTTPServer):
 
 @contextmanager
 def website(identity: Identity) -> Iterator[str]:
-    """Runs an HTTPS server that presents `identity` and replies "paid", and yields its URL to a `with` block."""
+    """Runs an HTTPS server on this computer for the duration of a block, as in `with website(identity) as url:`.
+
+    The server presents the certificate in `identity`, and replies "paid".
+    """
     with _Site((HOST, 0), _Till) as site:
         site.socket = identity.server_context().wrap_socket(site.socket, server_side=True,
                                                             do_handshake_on_connect=False)

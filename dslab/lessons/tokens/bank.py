@@ -20,9 +20,14 @@ PHOTOS = Receiver("the photo service", PUBLIC, "photos", "login", NOW)
 
 
 def log_in(user: str, *, audience: str | list[str] | None, minutes: int = 10, key: Key = LOGIN, **more: Any) -> str:
-    """Returns a token for `user` that is signed with `key` and expires after `minutes` minutes.
+    """Returns a token for `user`, as the login server would issue it.
 
-    `audience` names the server or servers that it is meant for, and `more` adds claims. Claims set to None are omitted.
+    Args:
+        user: the user's name, which becomes the claim `sub`.
+        audience: the name of the server that the token is meant for, or a list of such names.
+        minutes: the time until the token expires.
+        key: the key that signs the token. By default, it is the login server's private key.
+        more: further claims, such as `salary=5200`. A claim whose value is None is left out.
     """
     claims = {"iss": "login", "sub": user, "aud": audience, "exp": NOW + minutes * MINUTE, **more}
     return tokens.sign({name: value for name, value in claims.items() if value is not None}, key)

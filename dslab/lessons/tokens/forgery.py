@@ -87,7 +87,10 @@ MADE_BY_EVE = log_in("admin", audience="bank", key=as_secret(PUBLIC))
 
 
 def show_forged(forge: Callable[..., Any]) -> Chart | None:
-    """Shows a chart in which you can present each token from your `forge` to each bank, including a careful one."""
+    """Shows a chart in which you can present the tokens that your function `forge` makes to any of the banks.
+
+    `forge(bank, token, public_key)` is called once for each bank. The chart also offers a careful bank.
+    """
     made = {f"for bank {name}": call_answer(forge, (name, EVES_TOKEN, PUBLIC)) for name in CHECKS}
     if texts := {label: token for label, token in made.items() if isinstance(token, str)}:
         return show_token(texts, {**BANKS, "a careful bank": BANK})
@@ -99,10 +102,15 @@ def show_forged(forge: Callable[..., Any]) -> Chart | None:
 
 @pointing
 def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve",), minutes: int = 15) -> None:
-    """Checks that `forge(bank, token, public_key)` returns a token that opens the admin account at each bank.
+    """Checks that your function forges a token that opens the admin account at each bank, and shows the verdict.
 
-    Each of `users` gets a genuine token, signed with a new key so that the course's own key is of no use to an answer.
-    `name` is the exercise's id, and `minutes` is its expected time.
+    Args:
+        name: the exercise's id.
+        forge: `forge(bank, token, public_key)` takes a bank's letter, a genuine token and the login server's public
+            key, and returns the forged token.
+        users: the users whose genuine tokens are tried. The tokens are signed with a new key, so knowing the course's
+            own key does not help.
+        minutes: expected time for the exercise.
 
     Raises:
         CheckFailed: a bank does not open that account. During grading, a missing answer fails too.

@@ -22,7 +22,10 @@ ANNS_TOKEN = log_in("Ann", audience="bank", jti="t1")
 
 
 def bank_with(denied: Iterable[str], *, clock: float = 0) -> Receiver:
-    """Returns a bank that refuses the token ids in `denied`, with its clock `clock` seconds after Ann's login."""
+    """Returns a bank, as a `Receiver` for `show_token`, that refuses the tokens whose ids are in `denied`.
+
+    `clock` is the bank's current time, in seconds after Ann's login.
+    """
     return BANK._replace(revoked=tuple(denied), now=NOW + clock)
 
 
@@ -99,7 +102,10 @@ def random_cases(seeds: Iterable[int]) -> list[Situation]:
 
 
 def show_list(deny_list: Callable[..., Any]) -> Chart | None:
-    """Shows which tokens a bank with your `deny_list` accepts after Ann loses her phone, logs out and logs in again."""
+    """Shows a chart of which tokens the bank accepts after Ann loses her phone, logs out and logs in again.
+
+    `deny_list` is your function from the exercise, which returns the ids of the tokens that the bank must refuse.
+    """
     issued = {"Ann's lost phone": _token("t1", "Ann", NOW - 300), "Bob's laptop": _token("t2", "Bob", NOW - 200),
               "Ann's new login": _token("t3", "Ann", NOW - 50)}
     denied = call_answer(deny_list, (list(issued.values()), [(NOW - 100, "Ann", None)], NOW))

@@ -28,7 +28,11 @@ class Receiver(NamedTuple):
     revoked: Collection[str] | None = None
 
     def using(self, decide: Callable[..., Any]) -> Receiver:
-        """Returns a copy of this server that calls `decide(token, now)` for the user's name, or None to reject."""
+        """Returns a copy of this server that checks tokens with the function `decide`.
+
+        `decide(token, now)` gets the token and the server's time in seconds. It returns the user's name to accept the
+        token, or None to reject it.
+        """
         return self._replace(decide=decide)
 
 

@@ -42,8 +42,8 @@ def cluster(server: type[Node], nodes: int = 3, *, clients: int = CLIENTS, vote_
 
     Args:
         vote_rules: True also checks that voters compare logs and keep their vote for the whole term.
-        own_values: True also records the extra attributes in your `shows` that the Raft view cannot draw, such as
-            helper objects.
+        own_values: True records every attribute that your class lists in `shows`, even one that the Raft view cannot
+            draw, such as a helper object.
 
     Raises:
         NodeError: `server` is not a `Node` class, or its `shows` lacks a required attribute.

@@ -23,7 +23,11 @@ MOST = 200
 
 
 def count_wake_ups(clients: int = 100) -> None:
-    """Lets `clients` clients acquire a lock in turn, in two ways, and prints how often a watch woke a client."""
+    """Lets `clients` clients acquire a ZooKeeper lock in turn, and prints how often a watch woke a client.
+
+    It compares two locks. In the first, all clients watch the node /lock. In the second, each client watches only the
+    node of the client before it. `clients` must be from 2 to 200.
+    """
     if clients not in range(2, MOST + 1):
         raise DslabError(f"choose 2 to {MOST} clients, not {clients!r}")
     say_if_standin()

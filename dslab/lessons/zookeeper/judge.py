@@ -55,10 +55,15 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
 
 @pointing
 def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
-    """Checks the queueing lock in `function(zk, job)`, and shows the verdict for the exercise `name`.
+    """Checks a ZooKeeper lock whose clients wait in a queue, and shows the verdict.
 
-    `trials` selects scenarios from "turns", "watches", "crash", "missed" and "exception". Each uses at most `clients`
-    clients. `minutes` is the exercise's expected time.
+    Args:
+        name: the exercise's id.
+        function: the student's `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
+        trials: the scenarios to run, from "turns", "watches", "crash", "missed" and "exception". By default, all of
+            them run.
+        clients: the maximum number of clients in a trial, from 3 to 6.
+        minutes: expected time for the exercise.
     """
     _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
 
@@ -66,10 +71,15 @@ def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: 
 @pointing
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
-    """Checks the lock with fencing tokens in `function(zk, job)`, and shows the verdict for the exercise `name`.
+    """Checks a ZooKeeper lock that uses fencing tokens, and shows the verdict.
 
-    `trials` selects scenarios from "turns", "create", "delete", "leader", "pause", "session" and "both". Each uses at
-    most `clients` clients. `minutes` is the exercise's expected time.
+    Args:
+        name: the exercise's id.
+        function: the student's `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
+        trials: the scenarios to run, from "turns", "create", "delete", "leader", "pause", "session" and "both". By
+            default, all of them run.
+        clients: the maximum number of clients in a trial, from 3 to 6.
+        minutes: expected time for the exercise.
     """
     _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True,
            recipes=True)

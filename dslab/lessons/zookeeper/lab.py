@@ -38,7 +38,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     Args:
         chart: False leaves the chart out.
-        predict: a question that must be answered before the chart plays beyond your call of `ask`.
+        predict: a question about the run. The chart pauses where your code calls `lab.ask()` until it is answered.
 
     Attributes:
         trace: the recorded run, which remains available after the block ends.
@@ -75,9 +75,15 @@ class ZooKeeperLab(ClusterLab[Stage]):
         return self.stage.connect(name, session, server)
 
     def start(self, name: str, function: Callable[..., Any], *, lines: int = 3, session: float = 3) -> None:
-        """Runs `function(zk, job)` in a new process as client `name`, and returns once it is ready to write or waits.
+        """Starts a client called `name`, which runs `function(zk, job)` in a new process.
 
-        Its job is to write `lines` lines to the shared file, and its session timeout is `session` seconds.
+        The call returns once the client is ready to write its first line, or is waiting for its turn.
+
+        Args:
+            name: the client's name, such as "c1".
+            function: your function, which takes a connected kazoo client and a job.
+            lines: the number of lines that the job writes to the shared file.
+            session: the client's session timeout in seconds.
         """
         self._check_new(name, session)
         if lines not in range(1, MOST_LINES + 1):
@@ -95,7 +101,10 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self._breathe()
 
     def write(self, name: str) -> bool:
-        """Waits until client `name` is ready to write a line, lets it, and returns whether the file accepted it."""
+        """Lets the client `name` write its next line to the shared file, and returns whether the line was accepted.
+
+        If the client is not ready to write yet, the call waits for it.
+        """
         one = self._program(name)
         if one.fault:
             raise LabError(f"{name} cannot write because it {'is paused' if one.fault == 'paused' else 'has crashed'}")
@@ -168,9 +177,9 @@ class ZooKeeperLab(ClusterLab[Stage]):
         self.stage.heal()
 
     def cut_off(self, name: str) -> None:
-        """Separates a server from the other servers, or a client from all servers, until `heal`.
+        """Cuts the server `name` off from the other servers, or the client `name` from all servers.
 
-        A client's connection breaks at once, and `reconnect` also brings it back.
+        The cut lasts until you call `heal`. A client loses its connection at once, and `reconnect` also ends its cut.
         """
         if name in self.stage.ensemble.members:
             others = [[other for other in group if other != name] for group in self.stage.ensemble.wires.groups]

@@ -35,7 +35,8 @@ def wait_for_turn(zk: KazooClient, node: str, *, unique_name: bool = False) -> N
     Args:
         zk: a connected kazoo client.
         node: the node's full path, such as "/line/c1-0000000007".
-        unique_name: True declares that only this client uses the node's prefix, so other nodes with it are deleted.
+        unique_name: True promises that no other client's node has the same name before the sequence number. Other nodes
+            with that name are then deleted as this client's leftovers.
     """
     if not isinstance(node, str) or not node.startswith("/"):
         raise ValueError(f"wait_for_turn needs a node's full path, which begins with /line/, not {node!r:.40}")

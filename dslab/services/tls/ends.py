@@ -23,7 +23,7 @@ class End:
     `context` holds its TLS settings, and must not be shared with another end.
 
     Attributes:
-        messages: the handshake so far, without extensions and tickets.
+        messages: the handshake messages so far, without extensions and session tickets.
         transcript: the bytes of each of these messages, without encryption.
         established: whether the handshake was completed.
         received: the data that it has decrypted.
