@@ -22,7 +22,9 @@ RETRY_MS = 300.0     # longer than an election in most examples, so that a retry
 class ClientRequest:
     """{source} asks {target} to run {command} (request {number}).
 
-    A `Client` sends this message, and a server handles it in `on_client_request`. A retry has the same `number`.
+    A `Client` sends this message to ask a server to run `command`, and the server handles it in `on_client_request`.
+    The client numbers its requests and reuses the `number` when it retries, so a server can recognise a repeated
+    request.
 
     Example:
         >>> from dslab import ClientRequest, at, echo, simulate
@@ -45,6 +47,12 @@ class ClientReply:
     A server sends this message to a `Client`, with the `number` of its request. With `ok=True`, the operation ends with
     `result`. With `ok=False`, the client asks `leader` at once, or else the next server when its timer runs out.
 
+    Attributes:
+        number: the number of the request that is being answered.
+        ok: True if this reply ends the operation, and False if the client must ask again.
+        result: the result of the operation, if `ok` is True.
+        leader: the name of the server to ask instead if `ok` is False, or None to suggest no server.
+
     Example:
         >>> from dslab import ClientReply, Node, System, at, simulate
         >>> class Doubler(Node):
@@ -66,9 +74,14 @@ class ClientReply:
 class Client(Node):
     """Sends each command to one server, follows redirects, and tries the next server when no answer comes.
 
-    The action "request" of a schedule gives it a command. It sends a `ClientRequest`, and waits 300 ms for the
-    `ClientReply`. Its operations are the history of a run. `System(client=...)` takes a subclass in its place.
-    After a restart, it abandons its open operation and continues with the next `number`, even on an empty disk.
+    To give a client a command, put a "request" action into the schedule. The client sends the command in a
+    `ClientRequest` and waits 300 ms for the `ClientReply` before it tries the next server. Each command and its result
+    are recorded as one operation in `Trace.history`.
+
+    After a restart, the client abandons the operation that it was waiting for. Its next request gets the next `number`,
+    even if its disk was wiped.
+
+    To use a client of your own, write a subclass and pass it as `System(..., client=MyClient)`.
 
     Example:
         >>> from dslab import Client, System, at, echo, simulate

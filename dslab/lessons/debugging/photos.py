@@ -10,12 +10,21 @@ from dslab.sim.case import Case, at
 
 @message
 class Ready:
-    """{source} has started and is ready for a photo."""
+    """{source} has started and is ready for a photo.
+
+    The worker sends this message to the dispatcher when it has finished starting up.
+    """
 
 
 @message
 class Resize:
-    """{source} hands over the photo {photo}."""
+    """{source} hands over the photo {photo}.
+
+    The dispatcher sends this message to the worker to have one photo resized.
+
+    Attributes:
+        photo: the name of the photo, such as "cat".
+    """
     photo: str
 
 

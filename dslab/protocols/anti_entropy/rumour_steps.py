@@ -21,14 +21,23 @@ SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)
 
 @message
 class News:
-    """{source} tells {target} about the update."""
+    """{source} tells {target} about the update.
+
+    A peer that is spreading the update sends this message to call another peer, which replies with an `Answer`.
+    """
 
     tint = "knows"
 
 
 @message
 class Answer:
-    """{source} tells {target} whether it already knew: {knew}."""
+    """{source} tells {target} whether it already knew: {knew}.
+
+    A peer that receives `News` sends this message back to the caller.
+
+    Attributes:
+        knew: True if the answering peer already had the update before this call, and False otherwise.
+    """
 
     knew: bool
 

@@ -12,7 +12,10 @@ from .tables import Tables
 
 @message
 class Ping:
-    """{source} asks whether {target} is alive."""
+    """{source} asks whether {target} is alive.
+
+    A Chord server sends this message to check that another server is still responding, and expects a `Pong` in reply.
+    """
 
 
 @message

@@ -20,12 +20,19 @@ from .cases import CAMPUS
 
 @message
 class Wave:
-    """{source} passes the wave on to {target}."""
+    """{source} passes the wave on to {target}.
+
+    The root sends this message to its neighbours at the start, and every other server forwards the first wave that it
+    receives to its other neighbours.
+    """
 
 
 @message
 class Echo:
-    """{source} reports back to {target}."""
+    """{source} reports back to {target}.
+
+    A server sends this message to its parent as a report, so that the root can learn when every server has a parent.
+    """
 
 
 class Server(Node):

@@ -29,7 +29,17 @@ PAUSE_MS = 50                                            # before a client that 
 
 @message
 class Parcel:
-    """Shard {shard} is moving to another group."""
+    """Shard {shard} is moving to another group.
+
+    The group that gives up a shard returns a parcel from `give`, and a client carries it to the other group, whose
+    servers receive it in `take`.
+
+    Attributes:
+        shard: the name of the shard, such as "x". A key belongs to the shard that its first letter names.
+        store: a dictionary of the keys that the parcel carries, with their values.
+        replies: the rows of the deduplication table `sessions` that the parcel carries, as a dictionary that maps a
+            client's name to a pair (request number, result).
+    """
 
     shard: str
     store: dict[str, Any]

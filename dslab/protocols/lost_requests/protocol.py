@@ -24,7 +24,14 @@ BOUNDS = {"requests": ["add 5"]}     # of an exploration, unless told otherwise
 
 @message
 class Request:
-    """{source} sends {command} as its request {number}."""
+    """{source} sends {command} as its request {number}.
+
+    A client, or its stub, sends this message to ask the server to run a command, and may send it again as a retry.
+
+    Attributes:
+        number: the number that the sender has given this request. A retry has the same number as the original.
+        command: what the server is asked to do, such as "add 5" for the counter or "print A" for the print server.
+    """
 
     number: int
     command: object
@@ -33,7 +40,14 @@ class Request:
 
 @message
 class Reply:
-    """{source} replies to {target}'s request {number} with {result}."""
+    """{source} replies to {target}'s request {number} with {result}.
+
+    The server sends this message to a client to answer its `Request`.
+
+    Attributes:
+        number: the number of the request that is being answered.
+        result: the result of the request's command. For "add 5", that is the counter's value after the addition.
+    """
 
     number: int
     result: object

@@ -23,7 +23,15 @@ class Idle:
 
 @message
 class Run:
-    """{target} is asked to run {task}."""
+    """{target} is asked to run {task}.
+
+    The coordinator sends this message to a worker to give it a map task or a reduce task.
+
+    Attributes:
+        task: the name of the task, such as "m1".
+        sources: for a reduce task, a dictionary that says which worker holds each map task's pairs, such as {"m1":
+            "w2", "m2": "w1"}. Leave it out for a map task.
+    """
 
     task: str
     sources: dict[str, str] | None = None        # of a reduce task: {map task: the worker that has its pairs}
@@ -51,12 +59,19 @@ class Missing:
 
 @message
 class Finished:
-    """The coordinator tells {target} that the job is finished."""
+    """The coordinator tells {target} that the job is finished.
+
+    The coordinator sends this message to the client, c1, once all output files exist.
+    """
 
 
 @message
 class Ping:
-    """{source} asks whether {target} is alive."""
+    """{source} asks whether {target} is alive.
+
+    The coordinator may send this message to a worker at any time, and a running worker replies with `Pong` even if it
+    is busy or slow.
+    """
 
     label = ""
 

@@ -15,21 +15,40 @@ from ..as_code import code_and_imports
 
 @message
 class Hello:
-    """{source} begins a handshake with {target}."""
+    """{source} begins a handshake with {target}.
+
+    This is the first message of the handshake, which the caller (Alice) sends to the partner she has chosen (Bob).
+
+    Attributes:
+        content: Alice's nonce and her name, encrypted for Bob.
+    """
 
     content: Any
 
 
 @message
 class Reply:
-    """{source} returns {target}'s nonce and adds a new one."""
+    """{source} returns {target}'s nonce and adds a new one.
+
+    This is the second message of the handshake, with which the partner (Bob) answers a `Hello` from the caller (Alice).
+
+    Attributes:
+        content: in the original protocol, Alice's nonce and Bob's nonce, encrypted for Alice.
+    """
 
     content: Any
 
 
 @message
 class Confirm:
-    """{source} returns {target}'s nonce."""
+    """{source} returns {target}'s nonce.
+
+    This is the third and last message of the handshake, which the caller (Alice) sends to her partner (Bob) when a
+    `Reply` has returned her own nonce.
+
+    Attributes:
+        content: Bob's nonce, encrypted for Bob.
+    """
 
     content: Any
 

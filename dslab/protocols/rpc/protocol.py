@@ -38,7 +38,14 @@ class Call:
 
 @message
 class Return:
-    """The call ends with {status}."""
+    """The call ends with {status}.
+
+    The stub sends this message to the caller when it ends a call with `self.finish(status, result)`.
+
+    Attributes:
+        status: the status code of the call, such as "OK" or "DEADLINE_EXCEEDED".
+        result: the result of the call, or None if there is none.
+    """
 
     status: object
     result: object = None

@@ -22,14 +22,25 @@ PERIOD = 400     # ms; time enough for the timeout and four more messages
 
 @message
 class Ping:
-    """{source} asks whether {target} is running."""
+    """{source} asks whether {target} is running.
+
+    A server sends this message to check on another server, either for itself or as a helper, and expects an `Ack` in
+    reply.
+    """
 
     tint = "asks"
 
 
 @message
 class Ack:
-    """{source} tells {target} that {server} is running."""
+    """{source} tells {target} that {server} is running.
+
+    A server sends this message in reply to a `Ping`, and a helper passes it on to a server that has asked for help.
+
+    Attributes:
+        server: the name of the server that answered the ping. If the ack comes through a helper, this differs from the
+            sender.
+    """
 
     server: str
     label = "Ack of {server}"
@@ -38,7 +49,13 @@ class Ack:
 
 @message
 class PingRequest:
-    """{source} asks {target} to ping {server}."""
+    """{source} asks {target} to ping {server}.
+
+    A server sends this message to its helpers when the ack for its own ping is overdue.
+
+    Attributes:
+        server: the name of the silent server, which the helper is asked to ping.
+    """
 
     server: str
     label = "ping {server}?"
