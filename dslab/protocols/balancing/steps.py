@@ -158,9 +158,10 @@ class LostDatabase(NamedTuple):
 
 
 def lost_databases(seed: int = 1) -> list[LostDatabase]:
-    """Returns the test cases for your load-balancing policy in which servers crash or lose their database.
+    """Returns the test cases for your function that chooses the usable servers from their health checks.
 
-    At least three servers stay healthy in each case. `seed` determines which servers fail and which requests arrive.
+    In these cases, up to three of the six servers crash, and any number may lose their database. `seed` determines
+    which servers fail and which requests arrive.
     """
     draw, trials = stream("lost databases", seed).random, []
     for lose, crash in (0, 0), (1, 0), (0, 1), (6, 0), (5, 1), (4, 0), (3, 0), (5, 0), (2, 1), (2, 2), (1, 3):

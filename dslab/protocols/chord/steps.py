@@ -198,7 +198,9 @@ class Skeleton(chord.Server):
         super().on_predecessor_is(sender, m)
 
     def consider(self, name):
-        """Asks the server `name` for its predecessor and its successor list. If it replies, `reconcile` runs.
+        """Asks the server `name` for its predecessor and its successor list.
+
+        When the reply arrives, `reconcile` runs if `name` is the current successor or a closer one.
 
         Raises:
             TypeError: `name` is this server itself.

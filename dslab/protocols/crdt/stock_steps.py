@@ -69,8 +69,8 @@ def busy_day(answer: Callable[..., Any], orders: list[str]) -> str:
 
     Args:
         answer: your function, called as answer(me, delivered, sold, given). It must return how many bicycles the
-            replica `me` may still sell. The three dicts record what each replica has received, sold and given to
-            others.
+            replica `me` may still sell. The three dicts record how many bicycles were delivered to each replica,
+            how many it has sold, and how many it has given to each other replica.
         orders: the replica that receives each order, such as ["n1", "n2", "n1"].
     """
     if not set(orders) <= {"n1", "n2"}:

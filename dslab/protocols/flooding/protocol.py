@@ -92,7 +92,8 @@ def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | Non
             latency: Latency = 10) -> System:
     """Returns a system of servers that spread a message, the wave, from a root through the network `graph`.
 
-    If the class `server` defines `on_echo`, the system also checks that the root eventually sets its attribute `done`.
+    If the class `server` defines `on_echo`, the root must set its attribute `done`, but only once the wave has reached
+    every running server.
 
     Args:
         graph: the network, as a networkx graph or a dict that maps each server to its neighbours.

@@ -289,7 +289,7 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **
         server: the class that the servers run, which is `Server` or a variant of it.
         latency, disk: the time in ms that a message and a durable write take, each a number or a range (lowest,
             highest).
-        options: attributes of the server class, such as election_timeout=(150, 300) for a range in ms.
+        options: attributes of the server class, such as election_timeout=(150, 300), which is a range in ms.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,
                   always=ALWAYS, eventually=EVENTUALLY, name="multi-paxos")

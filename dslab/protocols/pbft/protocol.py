@@ -34,7 +34,10 @@ def byzantine_quorum(n, f):
 
 
 class Replica(Checkpoints):
-    """A correct PBFT replica, which agrees with the others on the order of the clients' requests and executes them."""
+    """A correct PBFT replica, which agrees with the others on the order of the clients' requests and executes them.
+
+    Section 4.2 of the PBFT paper describes its rules for the normal case.
+    """
 
     durable = {"view": 0, "changing": False, "slots": {}, "prepared": {}, "last_executed": 0, "store": {},
                "replies": {}, "stable": Stable(0, ""), "snapshots": {}, "new_view": None}

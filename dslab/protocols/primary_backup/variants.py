@@ -33,10 +33,7 @@ class AnswersFirst(primary_backup.Server):
 
 
 class PromotesAtOnce(primary_backup.ViewService):
-    """A faulty view service that promotes the backup whenever the primary has been silent for too long.
-
-    Unlike the correct view service, it does not check whether the primary has confirmed the current view.
-    """
+    """A faulty view service that promotes the backup whenever the primary has been silent for too long."""
 
     catalogue = "T6"
 

@@ -63,7 +63,8 @@ class Replica(Coordinator):
     def found(self, name):
         """Completes the read `name` once its result is known, by replying to the client.
 
-        It then sends the newest version to each replica that answered with an older one, which is called read repair.
+        It then sends the newest version to each replica that answered with an older one. This is called read repair
+        (section 5 of the Dynamo paper).
         """
         self.finish(name)  # R10
         for replica in self.reads[name]["answers"]:

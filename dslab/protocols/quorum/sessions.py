@@ -79,7 +79,7 @@ class Server(quorum.Replica):
 
 
 class Forgetful(Traveller):
-    """A faulty client that sends each request on its own, instead of including the versions that it has seen."""
+    """A faulty client that sends each request without saying which versions it has seen."""
 
     catalogue = "S10"
 

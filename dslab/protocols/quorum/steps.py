@@ -27,7 +27,7 @@ _UNSET: Any = None               # an attribute until on_start or a disk sets it
 class Skeleton(quorum.Coordinator):
     """The base class for your quorum server. It exchanges the messages and calls the methods that you write.
 
-    You add `new_version`, `keep` and `is_stored` for writes, and `newest` and `found` for reads.
+    Your subclass provides `new_version`, `keep` and `is_stored` for writes, and `newest` and `found` for reads.
 
     `self.operation(name)` returns a dict that describes a read or write, with its "key", "version" and "value". In this
     dict, "answers" maps each replica to the [version, value] that it reported. "asked" lists the replicas that were
@@ -212,7 +212,7 @@ def written(nodes=3, **options):
 
 
 def read(nodes=3, **options):
-    """Returns a quorum store of `nodes` ready-made servers whose reads do not write their result back.
+    """Returns a quorum store of `nodes` ready-made servers that can write and read, but whose reads don't write back.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
@@ -220,7 +220,7 @@ def read(nodes=3, **options):
 
 
 def repaired(nodes=3, **options):
-    """Returns a quorum store of `nodes` ready-made servers whose reads write their result back first.
+    """Returns a quorum store of `nodes` ready-made servers whose reads write their result back before they return.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """

@@ -254,10 +254,10 @@ class Server(Node):
         self.send(sender, Appended(self.term, True, match))
 
     def append(self, m):
-        """Appends to the log those entries of the `AppendEntries` message `m` that it does not yet contain.
+        """Appends those entries of the `AppendEntries` message `m` that are not yet in the log.
 
-        If an existing entry has the same index as a new one but a different term, it is deleted with all that follow
-        it.
+        If an existing entry has the same index as a new one but a different term, that entry and all later ones
+        are deleted (section 5.3 of the Raft paper).
         """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:
@@ -283,7 +283,7 @@ class Server(Node):
         """Returns the index up to which this leader may commit its log.
 
         That is the highest index that a majority holds, provided that it exceeds `commit_index` and its entry is from
-        the current term. Otherwise the result is `commit_index` (section 5.4.2 of the Raft paper).
+        the current term. Otherwise the result is `commit_index` (section 5.4.2 and Figure 8 of the Raft paper).
         """
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         index = held[self.quorum - 1]

@@ -79,10 +79,10 @@ class Server(raft.Server):
         return self.log[index - base:None if to is None else to - base]
 
     def append(self, m):
-        """Appends to the log those entries of the `AppendEntries` message `m` that it does not yet contain.
+        """Appends those entries of the `AppendEntries` message `m` that are not yet in the log.
 
-        If an existing entry has the same index as a new one but a different term, it is deleted with all that follow
-        it.
+        If an existing entry has the same index as a new one but a different term, that entry and all later ones
+        are deleted.
         """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
             if self.term_at(index) != entry.term:

@@ -60,7 +60,7 @@ class EasilyCalmed(raft.Server):
 
 
 class Truncating(raft.Server):
-    """A faulty server that cuts off its log at `prev_index` whenever it accepts an `AppendEntries`.
+    """A faulty server that cuts off its log after `prev_index` whenever it accepts an `AppendEntries`.
 
     It then appends the message's entries. A correct server instead deletes entries only if they conflict.
     """
@@ -73,7 +73,10 @@ class Truncating(raft.Server):
 
 
 class CommitsAnyTerm(raft.Server):
-    """A faulty server that, as leader, commits an entry once a majority holds it, without checking the entry's term."""
+    """A faulty server that, as leader, commits an entry once a majority holds it, without checking the entry's term.
+
+    Section 5.4.2 of the Raft paper discusses this mistake.
+    """
 
     catalogue = "C14"
 
