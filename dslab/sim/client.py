@@ -95,7 +95,7 @@ class Client(Node):
     shown_as: ClassVar[tuple[str, ...]] = ("client",)
 
     def on_start(self) -> None:
-        """Starts the client with no outstanding request. Unless told otherwise, it will ask the first server first."""
+        """Starts the client with no outstanding request. By default, its first request goes to the first server."""
         self.number = self._host.last_request  # of the newest operation, even if it began before a crash
         self.command: Any = None             # of the open operation
         self.contact = self.peers[0]         # the server to ask

@@ -60,7 +60,7 @@ class Node:
         durable: the attributes that survive a crash, with their initial values, such as `{"term": 0}`. A crash erases
             all others. A subclass's `durable` replaces its parent's, so to add to it, write
             `{**Parent.durable, "extra": 0}`. If you use a type checker, also declare `term: int` in the class.
-        shows: the names of the attributes that traces record and labs draw. By default, every public attribute is.
+        shows: the names of the attributes that traces record and labs draw. By default, all public attributes.
         private: the names of attributes and message fields that a check must not compare, because their values may
             differ between correct answers.
         shown_as: words that tell a lab how to draw and describe the protocol. For example, ("election", "log") gives
@@ -165,9 +165,9 @@ class Node:
 
         Args:
             name: the timer's name, such as "beat". A tuple such as `("retry", peer)` gives each peer its own timer,
-                which calls `on_retry_timeout(self, peer)` and appears in labs as `retry('n2')`. The values after the
-                name may be text, numbers, None or tuples of these. The values 1, 1.0 and True give three different
-                timers.
+                which calls `on_retry_timeout(self, peer)` and appears in traces and labs as `retry('n2')`. That text
+                identifies the timer, so the values 1, 1.0 and True give three different timers. The values after the
+                name may be text, numbers, None or tuples of these.
             after: the duration in ms on this node's own clock, at least 0.
             between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 

@@ -26,7 +26,8 @@ class Note(InCell, HTML):
 def show_note(text: str) -> None:
     """Shows `text` as a note below the running cell, or prints it outside a notebook.
 
-    The note is a widget, so its text is not saved with the cell's output when the course's notebooks are built.
+    The note is a widget, so its text is not saved with the cell's output when the course's notebooks are built, and
+    nbval does not compare it.
     """
     if notebook_shell() is None:
         print(text)

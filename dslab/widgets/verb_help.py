@@ -14,22 +14,27 @@ _ARGUMENTS = {
     "message": "the message's number, which is its `id` in `lab.trace().messages`.",
     "type": 'the name of a message class, such as "Vote". By default, messages of every type count.',
     "rank": "which of the matching messages is meant: 1 is the next, 2 the one after it, and so on.",
-    "hold": "if True, the message survives a cut or partition, and later messages on its link may overtake it.",
+    "delay_next.hold": "if True, the message survives a cut or partition that begins while it is on its way. Later "
+    "messages may overtake it, even on a FIFO link.",
+    "duplicate_next.hold": "if True, the copy survives a cut or partition that begins while it is on its way.",
     "disk": "if False, the node starts with an empty disk, and so loses its durable attributes too.",
     "join.to": "the name of the server that the new server contacts first.",
     "offset": "how many ms the clock is ahead of the true time. A negative number puts it behind.",
     "rate": "the clock's speed, where 1.0 is the true speed.",
     "timer": 'the name of the timer, such as "election".',
-    "outcomes": "the index of the outcome of each draw. For example, [1, 0] makes `random.choice` pick the second "
-    "item and then the first.",
+    "outcomes": "the index of the outcome of each draw. For example, [1, 0] makes `self.random.choice` pick the "
+    "second item and then the first.",
     "behaviour": '"silent" withholds messages, "delay" sends them late, "corrupt" falsifies them for every receiver, '
     'and "equivocate" falsifies them only for the nodes in `to`.',
     "fields": 'the false values that "corrupt" and "equivocate" send, such as {"term": 9}.',
-    "turn_traitor.to": 'the receivers that are affected, such as ["n3"]. By default, all are.',
+    "turn_traitor.to": 'the receivers that are affected, such as ["n3"]. By default, all are. "equivocate" '
+    'requires this argument, and "corrupt" does not accept it.',
     "turn_traitor.by": 'how many ms late "delay" sends each message.',
     "groups": 'a list of groups, such as [["n1", "n2"], ["n3"]]. Clients that you do not list can reach every group.',
-    "in_flight": 'what happens to messages on their way between groups: "lost" drops them, and "held" delivers them '
-    "once the network heals.",
+    "in_flight": 'what happens to messages that are already on their way between groups: "lost" drops them, and '
+    '"held" delivers them after the network heals.',
+    "link.source": 'the name of the sender, such as "n1", or "*" for every node.',
+    "link.target": 'the name of the receiver, such as "n2", or "*" for every node.',
     "link.latency": "how many ms a message takes, as a number or a range [lowest, highest]. None changes nothing.",
     "loss": "the probability that a message is lost. None changes nothing.",
     "duplicate": "the probability that a message arrives twice. None changes nothing.",
@@ -45,9 +50,12 @@ _ARGUMENTS = {
     "at": "when the action happens, in simulated ms. By default, it happens at the time that the lab is showing.",
 }
 _CLOSING = """
-If you have already watched the run beyond the time `at`, or have added a later action, the lab
-keeps that run and continues in a new branch. The new branch includes your later actions only if the
-lab has not yet been displayed or moved with `seek`.
+If you have already watched the run beyond the time `at`, or the run has a later action, the lab
+keeps that run and continues in a new branch.
+
+Until the lab is displayed or moved with `seek`, the new branch keeps your later actions. After
+that, it keeps only the later actions of the scenario, except those that name a message by its
+number. When the lab is first displayed, all its actions so far become part of the scenario.
 
 Raises:
     ScheduleError: an argument is invalid, or this lab does not allow the action.

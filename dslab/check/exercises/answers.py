@@ -91,7 +91,7 @@ def verify(
             answer.
         like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
             can read it, so leave it out unless it is public anyway.
-        cases: prepared runs as `Case` objects, which are tried in order before the random runs.
+        cases: prepared runs as `Case` objects, which are tried first and in order, because each has its own question.
         seeds: the seeds of further runs with random faults.
         faults: the kinds of action that `random_schedule` may use in the random runs.
         properties: further safety properties to check, such as `linearizable()`.

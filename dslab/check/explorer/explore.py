@@ -87,13 +87,13 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
         search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
-        start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The
-            new search is exhaustive only if the earlier one was. Its traitors remain, but lie as `traitors` allows.
+        start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The new
+            search is exhaustive only if the earlier one was. Traitors stay traitors, but lie only as `traitors` allows.
         states, depth, memory: limits on the states (or steps, in a random walk), the steps from the start, and the
             bytes used for states. The default is 2 GB, or less if that much is not free; the grader always allows 2 GB.
         seed: the seed of a random walk.
         symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
-        copying: "deepcopy" copies every node at every step. This gives the same results as the default, but is slower.
+        copying: "deepcopy" copies every node at every step and caches nothing. It gives the same results, but slowly.
         progress: a function that is called periodically with the result so far.
 
     Returns:

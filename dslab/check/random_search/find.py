@@ -60,9 +60,9 @@ def find_failure(
         progress: False hides the progress reports. If you pass a function, it is called with each report's text.
 
     Returns:
-        A result that is true only if the search passed. It has `passed`, `text`, `verdict`, `runs` and `lab()`.
-        Its `case` is the run that fails on its `system` (yours, with the standard properties added) or, if the result
-        is "undecided", the first run that could not be judged. Ctrl-C stops the search and keeps what was found.
+        A result that is true only if the search passed. It has `passed`, `verdict` and `runs`, and a notebook shows its
+        `text` and `lab()`. Its `case` is the run that fails on its `system` (yours, with the standard properties added)
+        or, if the result is "undecided", the first run that could not be judged. Ctrl-C keeps what was found so far.
 
     Raises:
         DslabError: an argument is wrong.

@@ -65,8 +65,8 @@ def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Ro
         name: the exercise's id.
         function: the student's `function(kafka)`, which reads the topic "lines" and writes the topic "counts".
         trials: the scenarios to run, from "plain", "crash", "broker" and "both". By default, all of them run.
-        then: further rounds for each trial. A round is a pair of new lines of text and a list that says after how many
-            steps the function crashes each time that it is started.
+        then: further rounds for each trial. In `(["to be"], [2, 1])`, the line "to be" arrives. The function crashes
+            after two steps, then after one, and then runs to its end.
         seed: chooses a crash in the trial "both".
         minutes: expected time for the exercise.
     """

@@ -53,7 +53,8 @@ def count_broken(runs: Iterator[Trace]) -> tuple[int, int, int]:
 def every_order(storage: type[Node]) -> str:
     """Tries every order of events, and returns a table that says whether a lost or a late write can happen.
 
-    The table compares a storage that checks no fencing tokens with your storage class `storage`.
+    The table compares a storage that checks no fencing tokens with your storage class `storage`. Its last row runs your
+    class with a lock service that announces its tokens.
 
     c1 and c2 write once each. The storage or the lock service may crash and restart once. Any message may be late or
     never arrive. To keep the search quick, messages are not duplicated and announcements are not repeated.

@@ -21,7 +21,7 @@ PROTO, JOB, OUTCOME = "shop.proto", "job.pickle", "outcome: "
 def run_grpc(interface: str, server: type, client: Callable[[Any], object]) -> None:
     """Compiles an interface definition, starts a server on a free port of this computer, and runs a client.
 
-    The server and the client run in one new process, so they work on copies of your notebook's variables.
+    The server and the client run once, in one new process, so they work on copies of your notebook's variables.
 
     Args:
         interface: the text of the file shop.proto, with one service. Code can import its messages from `shop_pb2`.

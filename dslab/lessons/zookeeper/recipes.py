@@ -36,7 +36,7 @@ def wait_for_turn(zk: KazooClient, node: str, *, unique_name: bool = False) -> N
         zk: a connected kazoo client.
         node: the node's full path, such as "/line/c1-0000000007".
         unique_name: True promises that no other client's node has the same name before the sequence number. Other nodes
-            with that name are then deleted as this client's leftovers.
+            with that name are then deleted.
     """
     if not isinstance(node, str) or not node.startswith("/"):
         raise ValueError(f"wait_for_turn needs a node's full path, which begins with /line/, not {node!r:.40}")
