@@ -23,10 +23,11 @@ INTRODUCTION = """\
 # Commands
 
 Every command begins with `python -m dslab`. To see a command's arguments in the terminal, add `--help`, as in
-`python -m dslab run --help`. Asking for help never installs anything, so the help may be shorter than this page
-until the course has been set up.
+`python -m dslab run --help`. Until the course's packages are installed, some commands show less help than this page
+does, because `--help` never installs them.
 
-To find out which edition you have, run `python -m dslab --version`, or read `dslab.__version__` in Python.
+To find out which edition of the course you have, run `python -m dslab --version`. In Python, read
+`dslab.__version__`.
 
 [Files and limits](files-and-limits.md) says which files a command overwrites, and how large its input may be."""
 
@@ -73,9 +74,11 @@ def section(heading: str, parser: argparse.ArgumentParser, summary: str = "") ->
     if rows:
         yield _table("argument", rows)
     for group in parser._mutually_exclusive_groups:
-        names = [f"`{_spelling(action, action.option_strings[-1:])}`" for action in group._group_actions]
-        if len(names) > 1:
-            yield f"Pass {'exactly' if group.required else 'at most'} one of {', '.join(names)}."
+        *others, last = [f"`{''.join(action.option_strings[-1:]) or action.metavar}`"
+                         for action in group._group_actions]
+        if others:
+            rule = "must pass exactly" if group.required else "may pass at most"
+            yield f"You {rule} one of the options {', '.join(others)} and {last}."
     if parser.epilog:
         yield _escape(parser.epilog)
     for name, child_summary, child in subcommands(parser):

@@ -66,33 +66,42 @@ MADE = "Made by `python -m tests.reference`; do not edit."
 INTRODUCTION = """\
 # Reference
 
-These names are the library: all that you need to write, run, check and teach a protocol of your own. Import each
-from `dslab`. The workshop `your-own-protocol` introduces them step by step.
+This page describes the classes and functions that you need to write, run, check and teach a protocol of your own.
+Import each from `dslab`, as in `from dslab import Node`. The workshop `your-own-protocol` introduces them step by step.
+[What is public](#what-is-public) lists the other names that your programs can rely on.
 
-A run is a pure function of a system, a seed and a schedule. Times are simulated milliseconds in arguments, and whole
-microseconds in traces. Each example runs by itself, and a test runs them all. Many use one of the course's protocols,
-such as `raft` or `echo`, which `dslab` offers by their names too.
-[More names are public](#what-is-public) than this page explains.
+Three things determine a simulated run: the *system* (the nodes and their network), the *seed* of its random choices,
+and the *schedule* (a list of timed actions, such as requests and crashes). The same three always give the same run.
+The record of a run is called its *trace*.
+
+Pass times in simulated milliseconds, as in `until=500`. A trace records them in whole microseconds, so 500 ms appears
+there as `500000`.
+
+Each example is complete, so you can run it on its own. Many examples use one of the course's protocols, which you
+import in the same way as the other names: `from dslab import raft`.
 """
 PUBLIC = """\
 ## What is public
 
-A program that uses only the following keeps working in later editions, with the same import paths and arguments.
+A program that uses only the public parts of dslab keeps working in later editions, with the same import paths and
+arguments. The old import path of a public name works even after its module has moved. These parts are public:
 
-- The names on this page, and all others in `__all__` of `dslab`, `dslab.sim`, `dslab.live`, `dslab.widgets` and
-  `dslab.programs`.
-- Whatever a notebook of any edition imports from the package or reaches with dots, in solutions and hidden checks too.
-  That includes parts of `dslab.lessons`.
-- The methods of all these classes.
+- The names on this page, and all other names in the `__all__` lists of `dslab`, `dslab.sim`, `dslab.live`,
+  `dslab.widgets` and `dslab.programs`.
+- Every name that a course notebook of any edition imports from dslab or uses as an attribute, such as `raft.cluster`.
+  This includes the names in solutions and hidden checks, and some of the names in `dslab.lessons`.
+- The methods of all the classes above.
 - [The commands and their flags](commands.md).
-- What these defined in edition 2026.12 or earlier, with the methods of that time: `dslab.protocols`,
-  `dslab.experiments`, `dslab.services`, the modules and packages directly in them, `dslab.live.downtime` and
-  `dslab.lessons.quorums.half_write`.
+- The names that the following had in edition 2026.12 or earlier, including the methods that their classes had then:
+  - `dslab.protocols`, `dslab.experiments` and `dslab.services`;
+  - the modules and packages directly inside those three;
+  - `dslab.live.downtime` and `dslab.lessons.quorums.half_write`.
 
-From edition 2027.1 on, a new name becomes public only through this page, one of those lists `__all__`, or a notebook.
-What was public in one edition stays public when its module moves, and the old import path keeps working.
-Other names, and those that begin with an underscore, are internal and may change in any edition.
-[The changelog](changelog.md) says what to do when you take a new one.
+From edition 2027.1 on, a new name is public only if it appears on this page, in one of the `__all__` lists above, or in
+a course notebook. All other names, and all names that begin with an underscore, are internal and may change in any
+edition.
+
+Before you move to a new edition, read [the changelog](changelog.md) for the steps that you need to take.
 """
 
 
@@ -133,7 +142,9 @@ def _entry(name: str, thing: Any) -> Iterator[str]:
     yield from _members(thing)
     if name == "Lab":
         yield "#### The verbs"
-        yield "Each is a method of a lab, which also takes `at` in ms, and an action of a schedule: see [at](#at)."
+        yield ('A verb names an action, such as a crash. To crash n1 at 500 ms in a lab, call the verb as a method: '
+               '`lab.crash("n1", at=500)`. To put the same action into a schedule, pass the verb to [at](#at): '
+               '`at(500, "crash", node="n1")`.')
         rows = [f"| `{verb}({', '.join(_arguments(getattr(thing, verb))[:-2])})` | {about.does} |"
                 for verb, about in VERB_TABLE.items()]
         yield "\n".join(["| verb | what it does |", "|---|---|", *rows])

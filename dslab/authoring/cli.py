@@ -1,4 +1,4 @@
-"""Build the notebooks from their sources, or verify the committed ones."""
+"""Build the notebooks from their sources. With --check, verify the committed notebooks instead of writing them."""
 
 from __future__ import annotations
 

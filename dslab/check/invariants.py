@@ -27,11 +27,14 @@ class Verdict(NamedTuple):
     """The result of checking one property.
 
     Attributes:
-        name: the function's name. title: a few words. sentence: what it demands.
+        name: the name of the property's function.
+        title, sentence: the property's short title, and a sentence that says what it demands.
         kind: "always", "eventually" or "after faults".
         status: "held", "violated", "not yet", "reached" or "not evaluable".
-        event: id of the event that decided it, or None. time_us: its time, or the later one of a missed deadline.
-        violation: what was found, or None; for "not evaluable", and "not yet" after faults, its text says why.
+        event: the id of the event that decided the status, or None.
+        time_us: the time of that event in microseconds. If a deadline was missed, it is that later time instead.
+        violation: what went wrong, or None. Its `text` also explains why a property is "not evaluable", or why an
+            "after faults" goal is "not yet" decided.
     """
 
     name: str
@@ -81,8 +84,10 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
                 after_faults: Sequence[Callable[..., Any]] | None = None) -> list[Verdict]:
     """Checks each property in every state of a trace, and returns the verdicts.
 
-    If you pass none of `always`, `eventually` and `after_faults`, the properties of the system that ran are checked. A
-    property that reads the time is also checked between events and at the end, where `world.changed` is None.
+    If you pass none of `always`, `eventually` and `after_faults`, the properties of the system that ran are checked.
+
+    Time passes even when nothing happens, so a property that reads `world.time_us` is also checked between events and
+    at the end of the run. In those extra checks, `world.changed` is None.
 
     A goal in `after_faults` is judged by the system's `patience`, a time in ms:
 

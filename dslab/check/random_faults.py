@@ -27,14 +27,16 @@ WEIGHTS = {"request": 3}     # the others have 1
 def random_schedule(system: System, seed: int, until: float, kinds: Sequence[Kind] = KINDS) -> list[Action]:
     """Returns a schedule of random requests and faults for a system.
 
+    The requests are the writes "x=1", "x=2" and so on. They occur only if the system has a client.
+
     Args:
         system: the system whose nodes the actions refer to.
         seed: any integer; equal seeds give equal schedules.
         until: the time in ms before which all actions happen.
         kinds: the kinds of action that may occur. The default is "request", "crash", "restart", "partition", "heal",
-            "loss" and "duplicate". There are also "reboot" (a crash with a restart at once), "timeout" (a timer runs
-            out), "pause", "cut" (of a link, one way), "slow" (a link's latency changes), "skew" (of a clock), "join"
-            and "leave". Requests are the writes "x=1", "x=2" and so on, and occur only if the system has a client.
+            "loss" and "duplicate". You can also choose "reboot" (a crash with an immediate restart), "timeout" (a timer
+            expires early), "pause", "cut" (a link fails in one direction), "slow" (a link's latency changes), "skew" (a
+            clock goes wrong), "join" and "leave".
 
     Returns:
         The actions in order of time. Servers may still be down and links may still be cut at the end.

@@ -25,8 +25,10 @@ def build_parser() -> Parser:
     from dslab.check.consistency.formats import FORMATS, USUAL
     from dslab.check.consistency.objects import MODELS
 
-    parser = Parser(prog="python -m dslab check", description="Check a recorded history for consistency. The verdict "
-                                                              "is ok, violation or unknown.")
+    parser = Parser(prog="python -m dslab check",
+                    description="Check whether a recorded history of client operations satisfies a consistency model, "
+                                "such as linearizability. The verdict is `ok` if it does, `violation` if it does not, "
+                                "and `unknown` if the checker cannot decide.")
     parser.add_argument("model", metavar="MODEL", help=f"the kind of object: {', '.join([*MODELS, *USUAL])}; for "
                                                        "transactions, the isolation level, such as serializable")
     parser.add_argument("file", metavar="FILE", help="the history file, or a Jepsen folder such as `store`")

@@ -41,11 +41,12 @@ def build_parser() -> Parser:
     """The parser of this command."""
     parser = Parser(
         prog="python -m dslab explore",
-        description="Search every ordering of events within the given bounds. The result is `exhausted` if the search "
-        "visited every state, `violated` if it found a violation, or `budget spent` if it had to stop early.",
-        epilog="The exit status is 0 if the search was exhausted, every property held and every goal was reached, "
-        "and 1 otherwise. An invalid argument gives status 2, and Ctrl-C gives 130. An exhaustive search is often "
-        "feasible with three servers, but hardly ever with five.")
+        description="Search every ordering of events for one that violates a property. Options such as --crashes "
+                    "limit what may happen in a run. The result is `exhausted` if the search visited every state "
+                    "within those limits, `violated` if it found a violation, or `budget spent` if it had to stop "
+                    "early. Visiting every state is often feasible with three servers, but hardly ever with five.",
+        epilog="The exit status is 0 if the search visited every state, every property held and every goal was "
+               "reached, and 1 otherwise. An invalid argument gives status 2, and Ctrl-C gives 130.")
     parser.add_argument("system", metavar="SYSTEM", help=SYSTEM_HELP)
     for name in SIZES:
         parser.add_argument(f"--{name}", type=whole_number(0, 1000, separator=""), metavar="N",

@@ -14,7 +14,9 @@ from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 def main(argv: Sequence[str]) -> int:
     """Returns the exit status: 0 if all that was named can run now."""
     choices = ["all", *PRODUCTS, *extras.EXTRAS]
-    parser = Parser(prog="python -m dslab fetch", description="Download components now instead of on first use.")
+    parser = Parser(prog="python -m dslab fetch",
+                    description="Download optional components, such as Kafka, so that you can use them offline later. "
+                                "Otherwise, each is downloaded when you first use it.")
     parser.add_argument("names", nargs="+", choices=choices, metavar="NAME", help=", ".join(choices))
     status = 0
     named = parser.parse_args(argv).names

@@ -17,11 +17,12 @@ def build_parser() -> Parser:
     """The parser of this command."""
     parser = Parser(
         prog="python -m dslab find-failure",
-        description="Search random runs for one that violates a property, and shorten that run. A protocol that is in "
-        "the playground starts from the playground's default settings. To search a program written in any language, "
-        "see dslab/docs/testing-programs.md.",
-        epilog="The exit status is 0 if the search passed, and 1 otherwise. An invalid argument gives status 2, and "
-        "Ctrl-C gives 130.",
+        description="Run a protocol many times with random faults until a run violates a property, then shorten that "
+                    "run. If the playground offers the protocol, the search uses the playground's default settings, "
+                    "which you can change with --set. To test a program written in another language, see "
+                    "dslab/docs/testing-programs.md.",
+        epilog="The exit status is 0 if the search passed, and 1 if it found a failure, missed a goal or could not "
+               "decide. An invalid argument gives status 2, and Ctrl-C gives 130.",
     )
     add_system_arguments(parser, nodes="as in the playground, otherwise 5")
     parser.add_argument(

@@ -89,11 +89,12 @@ def _add_quiz(quiz: argparse.ArgumentParser) -> None:
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab exam", description="Generate an individual exam for each student, or a "
-                                                             "common paper.")
+    parser = Parser(prog="python -m dslab exam",
+                    description="Generate an exam. By default, each student gets different questions. For a paper "
+                                "that many students share, pass --versions to `exam midterm` or `exam final`.")
     kinds = parser.add_subparsers(dest="kind", required=True, metavar="KIND")
     for kind, plan in PLANS.items():
-        exam = kinds.add_parser(kind, help=f"generate the {kind} from the sections that it covers")
+        exam = kinds.add_parser(kind, help=f"generate the {kind} exam, with questions on the sections it covers")
         exam.add_argument("--students", type=Path, metavar="CLASS.csv",
                           help="the class list from your learning platform; optional with --versions")
         exam.add_argument("--seed", metavar="S", help="a secret phrase (default: a random one, kept in the folder)")
@@ -112,18 +113,22 @@ def _parser() -> Parser:
             exam.add_argument("--midterm", action="append", type=Path, metavar="FOLDER",
                               help="like --avoid, but accepts only a midterm")
         exam.set_defaults(run=_write, midterm=[])
-    _add_quiz(kinds.add_parser("quiz", help="generate a quiz on the code that each student handed in for the builds"))
+    _add_quiz(kinds.add_parser("quiz", help="generate a quiz that asks each student about the code that they handed in "
+                                            "for the assignment whole-raft or whole-quorum"))
     kinds.add_parser("topics", help="list the topics with their learning outcomes").set_defaults(run=_list_topics)
-    problems = kinds.add_parser("problems", help="list the written problems reserved for exams, or show selected ones")
+    problems = kinds.add_parser("problems", help="list the written problems that are reserved for exams, or show the "
+                                                 "ones that you name")
     problems.add_argument("names", nargs="*", metavar="WHICH", help="midterm, final, parts such as 2.4, or your files")
     problems.set_defaults(run=_list_problems)
-    practice = kinds.add_parser("practice", help="generate a practice page that explains each answer immediately")
+    practice = kinds.add_parser("practice", help="generate a web page of practice questions, which explains each "
+                                                 "solution as soon as you have answered")
     practice.add_argument("on", nargs="?", metavar="ON", help="midterm, final, workshops or a topic; for the quiz on "
                                                               "your own code, whole-raft or whole-quorum")
     practice.add_argument("--seed", metavar="S", help="reuse a seed to get the same questions (default: new questions)")
     practice.add_argument("--out", type=Path, metavar="FILE.html", help="the output file (default: a new file here)")
     practice.set_defaults(run=_practise)
-    check = kinds.add_parser("check", help="for authors: analyse templates and report what to fix")
+    check = kinds.add_parser("check", help="analyse the templates from which exam questions are generated, and report "
+                                           "what their author should fix")
     check.add_argument("topics", nargs="*", metavar="TOPIC", help="the topics to check (default: all in the course)")
     check.add_argument("--variants", type=_whole, default=100, metavar="N", help="variants per template (default: 100)")
     check.add_argument("--show", metavar="SEED", help="only print one variant per template, with its solution")

@@ -312,7 +312,9 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
 
 def _arguments(argv: Sequence[str]) -> argparse.Namespace:
-    parser = Parser(prog="python -m dslab grade", description="Mark exam notebooks and answers typed in from paper.")
+    parser = Parser(prog="python -m dslab grade",
+                    description="Mark an exam. You can pass the notebooks that students handed in, or a table into "
+                                "which you have typed their answers from paper.")
     parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER",
                         help="the hand-ins, or a table of answers")
     parser.add_argument("--assignment", required=True, type=Path, metavar="FOLDER",

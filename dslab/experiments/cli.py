@@ -38,9 +38,9 @@ def build_parser() -> Parser:
     """The parser of all experiments."""
     parser = Parser(prog="python -m dslab experiment", description="Reproduce a measurement from a paper.")
     experiments = parser.add_subparsers(dest="experiment", metavar="NAME", required=True)
-    about = "Raft paper, Figure 16: time without a leader"
-    raft = experiments.add_parser("raft-elections", help=about,
-                                  description=f"{about}. Prints a table and saves a plot.")
+    about = "how long Raft is without a leader after a crash (Raft paper, Figure 16)"
+    raft = experiments.add_parser("raft-elections", help=f"measure {about}",
+                                  description=f"Measure {about}. The command prints a table and saves a plot.")
     raft.add_argument(
         "--preset",
         choices=("figure-16", "wan"),
@@ -73,8 +73,8 @@ def build_parser() -> Parser:
                         help="where to save the plot (default: raft-elections.png)")
     raft.set_defaults(run=raft_elections, parser=raft)
 
-    about = "time without a leader on real processes, compared with the simulator's prediction"
-    live = experiments.add_parser("live-elections", help=about, description=f"Measure {about}.")
+    about = "how long Raft is without a leader on real processes, and compare that time with the simulator's prediction"
+    live = experiments.add_parser("live-elections", help=f"measure {about}", description=f"Measure {about}.")
     live.add_argument("--kills", type=whole_number(1, 1000), default=20, metavar="N",
                       help="number of times to kill the leader with SIGKILL (default: 20)")
     live.add_argument("--servers", type=whole_number(3, 9), default=5, metavar="N",

@@ -26,7 +26,7 @@ class Experiment(NamedTuple):
     """One experiment.
 
     Attributes:
-        what: a line of help, with the source.
+        what: what is measured, with the source. The help puts "Measure" before it.
         options: those that take several values; one row is measured for each combination of them.
         measure: called as measure(seed=..., trials=..., **one value of each option); gives a row's numbers.
         trials: how many by default, and what they are.
@@ -235,7 +235,8 @@ KEYS = Option(whole_number(1, 10 * MILLION), (500_000,), "total number of keys")
 LOSS = Option(number(0, 0.9), (0.0,), "probability that a message is lost")
 EXPERIMENTS = {
     "pbs": Experiment(
-        "Bailis et al. 2012, table 4: staleness of partial quorums",
+        "how often a read returns stale data when read and write quorums need not overlap (Bailis et al. 2012, table "
+        "4)",
         {
             "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",),
                              about="latency distribution: "),
@@ -248,14 +249,15 @@ EXPERIMENTS = {
         "figure_pbs",
     ),
     "chord-paths": Experiment(
-        "Stoica et al. 2001, Figure 10: hops per lookup",
+        "how many hops a lookup takes in Chord (Stoica et al. 2001, Figure 10)",
         {"nodes": NODES._replace(usual=tuple(2**k for k in range(3, 15)))},
         _chord_paths,
         (100, "lookups per node"),
         "figure_paths",
     ),
     "chord-load": Experiment(
-        "Stoica et al. 2001, Figures 8 and 9: keys per node, with virtual nodes",
+        "how evenly Chord spreads keys over its nodes, with and without virtual nodes (Stoica et al. 2001, Figures 8 "
+        "and 9)",
         {
             "nodes": NODES,
             "keys": KEYS._replace(usual=(MILLION,)),
@@ -266,7 +268,8 @@ EXPERIMENTS = {
         "figure_virtual_nodes",
     ),
     "chord-failures": Experiment(
-        "Stoica et al. 2001, section 6.3, and 2003, table II: many nodes fail at once",
+        "how lookups in Chord are affected when many nodes fail at once (Stoica et al. 2001, section 6.3, and 2003, "
+        "table II)",
         {
             "failed": Option(number(0, 0.9), (0.0, 0.1, 0.2, 0.3, 0.4, 0.5), "fraction of nodes that fail"),
             "nodes": NODES,
@@ -276,7 +279,8 @@ EXPERIMENTS = {
         "figure_failures",
     ),
     "chord-churn": Experiment(
-        "Stoica et al. 2001, Figure 12, and 2003, table III: nodes join and fail continuously",
+        "how many lookups in Chord fail while nodes keep joining and crashing (Stoica et al. 2001, Figure 12, and "
+        "2003, table III)",
         {
             "rules": Option(_one_of("2001", "2003"), ("2003",), "protocol version: 2001 (no successor lists) or 2003"),
             "rate": Option(number(0, 1), (0.05, 0.2, 0.4), "joins per second, and failures per second"),
@@ -285,7 +289,7 @@ EXPERIMENTS = {
         (120, "simulated minutes"),
     ),
     "kademlia-hops": Experiment(
-        "Cai and Devroye 2013: hops per lookup, by bucket size",
+        "how many hops a lookup takes in Kademlia for different bucket sizes (Cai and Devroye 2013)",
         {
             "nodes": NODES._replace(usual=(256, 1024, 4096, 16_384)),
             "k": Option(whole_number(1, 100), (1, 8, 20), "bucket size"),
@@ -295,13 +299,15 @@ EXPERIMENTS = {
         "figure_hops",
     ),
     "consistent-hashing": Experiment(
-        "Karger et al. 1997: the largest arc of the ring, and the share of keys that move when a node joins",
+        "how large the largest arc of a consistent-hashing ring is, and what share of the keys moves when a node "
+        "joins (Karger et al. 1997)",
         {"nodes": NODES._replace(usual=(10, 100, 1000))},
         _arcs,
         (100, "number of rings"),
     ),
     "bounded-loads": Experiment(
-        "Mirrokni et al. 2018: consistent hashing in which no node holds more than c times the mean load",
+        "how many extra hops consistent hashing needs if no node may hold more than c times the mean load (Mirrokni "
+        "et al. 2018)",
         {
             "nodes": NODES._replace(usual=(1000,)),
             "keys": KEYS._replace(usual=(100_000,)),
@@ -311,8 +317,8 @@ EXPERIMENTS = {
         (20, "number of rings"),
     ),
     "two-choices": Experiment(
-        "Mitzenmacher 2001: mean response time (in units of service time) when requests join the shortest of a few "
-        "randomly chosen queues",
+        "the mean response time, as a multiple of the service time, when each request joins the shortest of a few "
+        "randomly chosen queues (Mitzenmacher 2001)",
         {
             "load": Option(number(0.001, 0.999), (0.9,), "fraction of time that a server is busy"),
             "choices": Option(whole_number(1, MILLION), (2,), "number of distinct servers compared per request"),
@@ -324,8 +330,8 @@ EXPERIMENTS = {
         check=_check_two_choices,
     ),
     "balls-into-bins": Experiment(
-        "Azar et al. 1994: the load of the fullest of n bins, when each of n balls goes into the emptiest of a few "
-        "randomly chosen bins",
+        "how many balls end up in the fullest of n bins when each of n balls goes into the emptiest of a few randomly "
+        "chosen bins (Azar et al. 1994)",
         {
             "bins": Option(whole_number(1, 10 * MILLION), (256, 4096, 65_536), "number of bins, and of balls"),
             "choices": Option(whole_number(1, 100), (1, 2, 3), "number of bins compared per ball"),
@@ -335,7 +341,7 @@ EXPERIMENTS = {
         check=_check_bins,
     ),
     "gossip": Experiment(
-        "Pittel 1987, Karp et al. 2000: rounds until every node has the update",
+        "how many rounds of gossip it takes for an update to reach every node (Pittel 1987, Karp et al. 2000)",
         {
             "nodes": NODES._replace(usual=(100, 1000, 10_000)),
             "direction": _choice("push", "pull", "push-pull", usual=("push", "push-pull")),
@@ -344,7 +350,7 @@ EXPERIMENTS = {
         (200, "number of trials"),
     ),
     "rumours": Experiment(
-        "Demers et al. 1987, tables 1 to 3: how many of 1000 sites a rumour misses",
+        "how many of 1000 sites never hear a rumour before it dies out (Demers et al. 1987, tables 1 to 3)",
         {
             "k": Option(whole_number(1, 50), (1, 2, 3, 4, 5), "the larger k is, the longer a site spreads a rumour"),
             "direction": _choice("push", "pull", usual=("push",)),
@@ -356,7 +362,8 @@ EXPERIMENTS = {
         "figure_rumours",
     ),
     "phi": Experiment(
-        "Hayashibara et al. 2004: the time until phi reaches a threshold, and the false alarms per heartbeat",
+        "how long the phi accrual failure detector waits before it suspects a silent server, and how many false "
+        "alarms it raises per heartbeat (Hayashibara et al. 2004)",
         {
             "threshold": Option(number(0.001, 300), (1.0, 2.0, 3.0, 5.0, 8.0, 12.0), "threshold for phi"),
             "mean": Option(number(0.001, 100 * MILLION), (100.0,), "mean gap between heartbeats, in ms"),
@@ -369,8 +376,8 @@ EXPERIMENTS = {
         (MILLION, "number of heartbeats"),
     ),
     "swim": Experiment(
-        "Das et al. 2002: the number of periods until a crashed server is pinged, and the number of false alarms about "
-        "a running server in that time",
+        "how many protocol periods pass before SWIM first pings a crashed server, and how often a running server is "
+        "wrongly suspected in the same time (Das et al. 2002)",
         {
             "nodes": Option(whole_number(2, 1000 * MILLION), (10, 50, 500), "group size"),
             "live": Option(number(0.01, 1), (1.0,), "fraction of the other servers that are running"),
@@ -381,7 +388,8 @@ EXPERIMENTS = {
         (200_000, "number of crashes; false alarms are measured over ten times as many periods"),
     ),
     "swim-news": Experiment(
-        "Das et al. 2002: servers that miss piggybacked updates, and false alarms that are not refuted in time",
+        "how many servers miss an update that SWIM piggybacks on its pings, and how often a wrongly suspected server "
+        "fails to refute the suspicion in time (Das et al. 2002)",
         {
             "nodes": Option(whole_number(2, 10_000), (50, 500), "group size"),
             "factor": Option(number(0.5, 10), (0.75, 1.0, 1.25), "each update is spread for VALUE * ln(nodes) periods"),

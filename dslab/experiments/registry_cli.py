@@ -18,9 +18,10 @@ from .registry import EXPERIMENTS, MILLION, Experiment, Row
 def add_parsers(experiments: Any) -> None:
     """Adds the listed experiments to the parsers of all experiments."""
     for name, experiment in EXPERIMENTS.items():
-        about = (f"{experiment.what}. If you pass several values for an option, each is measured and shown in its own "
-                 "row.")
-        parser = experiments.add_parser(name, help=experiment.what, description=about)
+        parser = experiments.add_parser(
+            name, help=f"measure {experiment.what}", description=f"Measure {experiment.what}.",
+            epilog="An option that takes a VALUE also accepts several, separated by spaces. The command measures every "
+                   "combination of the values and prints one row for each.")
         for option, (kind, usual, what) in experiment.options.items():
             shown = " ".join(str(value) for value in usual)
             parser.add_argument(

@@ -84,7 +84,8 @@ def add_timeout(parser: Parser) -> None:
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab grade",
-        description="Check your own notebook or, with --assignment, grade hand-ins and write reports.",
+        description="Run the checks in your own notebook. Lecturers add --assignment to grade their students' "
+                    "hand-ins and write reports.",
     )
     parser.add_argument("hand_ins", nargs="+", type=Path, metavar="HAND_IN_OR_FOLDER",
                         help="notebooks, folders or zip files")

@@ -251,8 +251,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     """Releases assignments; returns 0, or 1 if one of them could not be, or 2 after a mistake in the arguments."""
     parser = Parser(prog="python -m dslab release",
                     description="Create the student version of a dslab or nbgrader assignment.")
-    parser.epilog = ("`release --course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]` creates the "
-                     "whole course as students receive it.")
+    parser.epilog = ("To create the student version of the whole course instead of one assignment, use `release "
+                     "--course FOLDER [--notebooks-only] [--solutions NAME] [--withdraw NAME]`.")
     parser.add_argument("notebooks", nargs="+", type=Path, metavar="INSTRUCTOR.ipynb",
                         help="the notebooks with the solutions")
     parser.add_argument("--out", required=True, type=Path, metavar="FOLDER", help="the folder for the student version")

@@ -155,7 +155,8 @@ def _parser(files_per_option: int | str = "+") -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
         description="Enter the points for graded hand-ins into a gradebook exported from a learning platform.",
-        epilog="The rules for an export are saved with the reports, so next time you need to pass only what is new.",
+        epilog="Grading rules that you pass, such as --due and --late-penalty, are saved with the reports. When you "
+               "run the command again, pass only the rules that are new or have changed.",
     )
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv",

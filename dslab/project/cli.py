@@ -47,8 +47,9 @@ _IS_A_REPORT = marked(f"<title>{NAME}: ".encode(), b"Content-Security-Policy")
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab project", description="Run a design project and report which guarantees it "
-                                                                "violates.")
+    parser = Parser(prog="python -m dslab project",
+                    description="Run the service that a team has built for the design project, inject faults, and "
+                                "report which of the team's stated guarantees are violated.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="one team's project, or all projects with --teams")
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--new", metavar="SERVICE", help="create a skeleton for a service: `tickets`, `stock`, `list`, "

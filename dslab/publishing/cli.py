@@ -46,8 +46,8 @@ def _name(text: str) -> str:
 
 def _parser() -> Parser:
     parser = Parser(prog="python -m dslab publish", epilog="For details, see dslab/docs/publishing.md.",
-                    description="Generate a site with the notes (as a book and as web pages), the slides, and "
-                                "notebooks that run in a browser.")
+                    description="Generate a website for the course. It contains the lecture notes, both as a book and "
+                                "as web pages, the slides, and notebooks that run in a browser.")
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="the output folder for the site")
     parser.add_argument("--parts", nargs="+", default=[], metavar="PART",
                         help="publish only these parts or sections, such as 2.4 3 (default: all those in course.toml)")

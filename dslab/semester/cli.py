@@ -31,7 +31,8 @@ MARKS, BOOK, SUMMARY, RECORD = "marks.csv", "gradebook.csv", "summary.html", LAS
 
 
 def _parser() -> Parser:
-    parser = Parser(prog="python -m dslab semester", epilog="dslab/docs/final-marks.md explains the semester file.",
+    parser = Parser(prog="python -m dslab semester",
+                    epilog="For the format of the semester file, see dslab/docs/final-marks.md.",
                     description="Combine all of a semester's reports into one mark per student.")
     parser.add_argument("file", type=Path, nargs="?", default=Path("semester.toml"), metavar="FILE.toml",
                         help="the file that defines the class, the work and its weights (default: semester.toml)")

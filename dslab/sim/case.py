@@ -14,7 +14,8 @@ class Case(NamedTuple):
 
     Attributes:
         name: a name in lower case with hyphens, such as "early-crash".
-        shows: a description of what happens. Checks do not shorten a case that has a description or a question.
+        shows: a description of what happens in the run. If a case has a description or a `question`, a check shows a
+            failure in the run as you wrote it, instead of shortening the run first.
         schedule: the list of actions, such as requests and faults.
         until: the simulated time at which the run ends, in ms.
         nodes: how many servers.

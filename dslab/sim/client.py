@@ -44,8 +44,9 @@ class ClientRequest:
 class ClientReply:
     """{source} answers request {number}.
 
-    A server sends this message to a `Client`, with the `number` of its request. With `ok=True`, the operation ends with
-    `result`. With `ok=False`, the client asks `leader` at once, or else the next server when its timer runs out.
+    A server sends this message to answer the `ClientRequest` with the same `number`. Pass `ok=True` to complete the
+    client's operation with `result`. Pass `ok=False` to refuse the request: if `leader` names another server, the
+    client asks that server at once, and otherwise it waits for its timeout and then tries the next server.
 
     Attributes:
         number: the number of the request that is being answered.

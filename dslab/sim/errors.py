@@ -11,8 +11,10 @@ class DslabError(Exception):
     """The base class for errors that a user of dslab can cause. A notebook shows the message without a traceback.
 
     Attributes:
-        trace: if the error ended a run, the trace up to that point, which `check_trace` accepts. Otherwise it is None.
-        place: for such an error, the node, handler, time and message with which the error's text begins.
+        trace: the trace up to the error, if the error ended a run, and otherwise None. You can pass this trace to
+            `check_trace`.
+        place: where in the run the error happened: the node, the handler, the time and the message being handled. The
+            error's text begins with these words.
 
     Example:
         >>> from dslab import DslabError, at, raft, simulate

@@ -12,9 +12,9 @@ class Finding(NamedTuple):
     """The result of a search: a run that fails or, if none was found, one that succeeds.
 
     Attributes:
-        broken: whether the run goes wrong.
-        text: what happens in it, in whole sentences.
-        system, case: the run; the case's name is a title for it.
+        broken: True if the run fails.
+        text: what happens in the run, in whole sentences.
+        system, case: the system and the scenario that reproduce the run. The name of the case serves as its title.
         runs: how many runs were tried.
 
     Example:

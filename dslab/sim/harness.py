@@ -35,11 +35,13 @@ class Effects:
 class Harness:
     """Starts one server alone, so that a test can give it a state and a message, and see what it sends.
 
-    Nothing happens on its own: no message arrives, and no timer expires. A handler's exception reaches the test.
-    Each method returns the effects of one handler:
+    No message arrives and no timer expires until your test calls a method, such as `deliver` or `request`. If the
+    server's handler raises an exception, the call passes it on to your test.
+
+    Each method runs one handler and returns its effects, as an object with these attributes:
 
     - `sent` has a pair (receiver, message) for each message, in order.
-    - `replies` has the messages to the sender of the message that was handled.
+    - `replies` has only the messages that the handler sent back to the sender.
     - `timers` has the duration in ms of each timer that was set, under a key such as "beat" or ("retry", "n2").
     - `cancelled` names the timers that were stopped.
 

@@ -206,9 +206,11 @@ def _listed(part: Any) -> Any:
 def message(cls: type[T]) -> type[T]:
     """Turns a class with annotated fields into a message type.
 
-    The docstring is the sentence that views show for a message; `{source}`, `{target}` and field names in braces are
-    filled in. A default is written as in a dataclass. A line such as `label = "vote for {candidate}"` says what a lab
-    writes on the message instead of its type; see `dslab.view.captions`.
+    Declare the fields and their defaults as in a dataclass. The class's docstring is the sentence with which a lab
+    describes the message, after filling in `{source}`, `{target}` and any field names in braces.
+
+    A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
+    {candidate}"` to the class; `dslab.view.captions` explains the format.
 
     Args:
         cls: a class whose annotations are the fields, in order.

@@ -118,11 +118,12 @@ class Network:
     """Describes how every link behaves until a schedule changes it.
 
     Args:
-        latency: ms; a number, a pair (lowest, highest) drawn uniformly, Exponential or LogNormal.
+        latency: how long a message takes, in ms. Pass a number, a pair (lowest, highest) from which each latency is
+            drawn uniformly, an `Exponential` or a `LogNormal`.
         loss: the probability, from 0 to 1, that a message is lost.
         duplicate: the probability, from 0 to 1, that a message arrives twice.
-        fifo: True keeps the order of messages on each link; otherwise different latencies reorder them.
-            An action on one message, such as `delay`, moves that message alone and so can break the order.
+        fifo: if True, each link delivers messages in the order in which they were sent, unless an action such as
+            `delay` moves a single message. If False, a fast message can overtake a slow one.
 
     Example:
         >>> from dslab import Network, System, at, echo, simulate

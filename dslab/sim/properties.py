@@ -30,7 +30,9 @@ class Violation(NamedTuple):
 
 def violation(text: str, *, nodes: Any = (), index: int | None = None, expected: str | None = None,
               found: str | None = None) -> Violation:
-    """Creates the value that a safety property returns when it is violated. With it, a lab can point at nodes.
+    """Creates the value that a safety property returns when it is violated.
+
+    Return this value instead of a plain sentence if you want a lab to point out the nodes involved.
 
     Args:
         text: one sentence that says what is wrong.
@@ -154,20 +156,26 @@ def not_recorded(node: NodeState, field: str, kind: str, saved: bool = False) ->
 class World:
     """The state of a run after one event, as a property sees it.
 
-    A property is a function of a World. A safety property (`always`) returns None, or else a sentence or a `violation`.
-    True also means that it holds, and False or a failed `assert` that it is broken.
-    A goal (`eventually`, `after_faults`) returns True where it holds, and else False or a sentence that says why not.
-    If a node has a `status` or `traitor` of its own, use `status_of`, `is_traitor` and `own` to say which you mean.
+    A property is a function that takes a World. A safety property (`always`) returns None or True if it holds. To
+    report that it is broken, it returns a sentence, a `violation` or False, or it fails an `assert`.
+
+    A goal (`eventually` or `after_faults`) is a property that should become true. It returns True if it holds in this
+    state. Otherwise it returns False, or a sentence that says what is missing.
+
+    The simulator gives every node the attributes `status` and `traitor`. If your class uses one of these names too,
+    read your own value with `world.own(node, "status")` or `world.own(node, "traitor")`, and the simulator's with
+    `world.status_of(node)` or `world.is_traitor(node)`.
 
     Attributes:
-        nodes: {id: node}; a node has its shown attributes, `id`, `status` ("up", "crashed", "paused", "absent") and
-            `traitor`: whether it has ever been Byzantine, because nothing is promised about those.
+        nodes: maps each name to the node's state. The state has the attributes in `Node.shows`, the node's `id`, its
+            `status` ("up", "crashed", "paused" or "absent") and `traitor`, which is True if the node has ever been
+            Byzantine.
         servers: the server nodes, in order.
         clients: the client nodes, in order.
-        event: id of the event that was applied last.
-        time_us: its time, microseconds; 0 in the explorer, which has no clock.
+        event: the id of the latest event.
+        time_us: the time of that event in microseconds. It is always 0 in `explore`, which has no clock.
         changed: the node whose state that event changed, or None.
-        memory: a dict for the property's own notes, empty when the run starts.
+        memory: a dict in which a property can remember values from one event to the next. It starts empty in each run.
         recorded: the client operations that began or ended in this event, in order, as ("invoke", client, number,
             command) and ("complete", client, number, result). It is usually empty.
         history: the clients' operations so far, in the form of `Trace.history`.

@@ -15,8 +15,9 @@ LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected")
 class Staging(NamedTuple):
     """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-    A subclass adds to what its parents declare. Every attribute except `role` applies to the whole system. To add to
-    those attributes for the labs of one system only, write `system.staging = Staging(...)`.
+    A subclass's `staging` is merged with that of its parents. Only `role` is specific to the class's own nodes; the
+    other attributes affect the whole picture. To extend these attributes for one system without changing the class,
+    write `system.staging = Staging(...)`.
 
     Attributes:
         role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
@@ -25,14 +26,16 @@ class Staging(NamedTuple):
         order: nodes in the order of their lanes, from the left.
         labels, tints: dicts that give a shared message type, such as `ClientReply`, a label or a tint in this system.
             The label is written on the message, and the tint is a text that determines its colour.
-        values: tints that get the first colours in this order, so that each has the same colour in every run.
-        captions: {node: its `caption` if its class declares none}, for a node whose class a student writes.
-        hidden_notes: beginnings of notes that lanes do not draw, such as "heard" for the part "heard 2 of 3" of a
-            caption, or "timer: look".
-        unlabelled: types of messages whose arrows on lanes have no label, unless a fault hits them.
-        omitted: types of messages that lanes only count, with their replies, as they do with heartbeats. One is still
-            drawn if it causes a note or a fault hits it.
-        rejected: types of messages that a node rejects in silence. Lanes write "rejects" where one has no effect.
+        values: a list of tints. They get the first colours in this order, so each keeps its colour from run to run.
+        captions: maps a node to the caption to use if its class has none. This is useful when a student writes the
+            class.
+        hidden_notes: the opening words of notes that should not appear on the lanes. For example, "heard" hides the
+            note "heard 2 of 3" from a caption, and "timer: look" hides the note about that timer.
+        unlabelled: the message types whose arrows have no label on the lanes, unless a fault affects the message.
+        omitted: the message types that the lanes count instead of drawing, like heartbeats. Their replies are omitted
+            too. Such a message is still drawn if it causes a note or a fault affects it.
+        rejected: the message types that a node may reject without replying. If such a message has no effect, the lane
+            shows "rejects".
 
     Example:
         >>> from dslab import Node, Staging

@@ -40,7 +40,9 @@ _OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final":
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab week",
-        description="Grade a class and fill in the gradebook. Run it again after a late hand-in and after marking.",
+        description="Grade a class's hand-ins for one assignment and enter the points in the gradebook. To bring the "
+                    "gradebook up to date, run the command again whenever a late hand-in arrives or you have marked "
+                    "answers by hand.",
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, or a workshop")

@@ -45,8 +45,8 @@ class HistoryChart(OnPage):
         model: the kind of object, such as "register".
         consistency: the consistency model to check, such as "linearizable".
         initial: the object's initial value. By default, the model decides.
-        puzzle: True lets the reader find the order, by giving each operation a point with the mouse, the keyboard or
-            `place`.
+        puzzle: True asks the reader to find a valid order, by marking the moment at which each operation takes effect.
+            The reader can use the mouse, the keyboard or the method `place`.
         title: a heading.
 
     Raises:

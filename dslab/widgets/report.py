@@ -87,7 +87,10 @@ def _keep(failed: CheckFailed) -> None:
 
 
 def failed_lab() -> CheckLab:
-    """Returns the lab of the most recent failed check, as in `failed_lab().debug(183)` or `failed_lab().try_again()`.
+    """Returns the lab that shows the most recent failed check.
+
+    For example, `failed_lab().debug(183)` opens the debugger in the handler of event 183, and
+    `failed_lab().try_again()` repeats the failing scenario with your edited answer.
 
     Raises:
         DslabError: no check has failed, or the last failure has no run.

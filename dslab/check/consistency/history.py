@@ -61,16 +61,17 @@ class Operation:
 
     Attributes:
         process: the client that issued it. Each client issues one operation at a time.
-        do: "read", "write", "cas", "get", "put", "append", "acquire", "release", "add", "remove", "txn", "enqueue",
-            or what else a model knows.
+        do: the kind of operation: "read", "write", "cas" (compare-and-set), "get", "put", "append", "acquire",
+            "release", "add", "remove", "txn" (transaction), "enqueue", or another that the model supports.
         key: the object that it acts on, or None if there is only one. Objects with different keys are independent.
-        argument: what to write, (from, to) of a cas, a list of [do, key, value] of a txn; None for a read.
-        result: the reply. For a cas, it is True, or False if the register did not hold `from`.
-        invoked, completed: when it began and ended, as integers in real-time order. `completed` is None if it has not
-            ended.
-        status: "ok"; "failed": it certainly never took effect; "unknown": it may take effect at any time after
-            `invoked`, or never.
-        line: its line in the file from which it was read.
+        argument: the value to write, or None for a read. A "cas" takes the pair (expected value, new value), and a
+            "txn" takes a list of steps [do, key, value].
+        result: the reply. For a "cas", it is True if the register held the expected value, and False otherwise.
+        invoked, completed: when the operation began and ended, as integers that increase with real time. `completed` is
+            None if the operation has not ended.
+        status: "ok" if the operation completed, "failed" if it certainly never took effect, or "unknown" if it may take
+            effect at any time after `invoked`, or never.
+        line: the operation's line number, if the history was read from a file.
 
     Example:
         >>> from dslab import Operation, check_history
@@ -116,12 +117,17 @@ class HistoryVerdict(NamedTuple):
     Attributes:
         verdict: "ok", "violation" or "unknown".
         consistency, model: the consistency model and the kind of object that were checked.
-        witness: for "ok": indices of operations in an order that the model allows; those left out never took effect.
-        stuck: for "violation": the index of an operation that cannot be placed; all that ended before it can.
-        smallest: for "violation": indices of a smallest failing part, in order of invocation.
-        why: a sentence that explains the verdict. For registers from a file, further sentences state the assumptions.
+        witness: if the verdict is "ok", the indices of the operations in an order that the model allows. Operations
+            that are missing from this order never took effect.
+        stuck: after a "violation", the index of an operation that fits into no valid order, although all operations
+            that ended before it do.
+        smallest: after a "violation", the indices of a minimal set of operations that violates the model, in the order
+            of their invocation.
+        why: a sentence that explains the verdict. If a register's history was read from a file, further sentences say
+            what the checker assumed about it.
         tried: how much was searched, such as {"steps": 120, "keys": 3}.
-        details: what a judge has to add, such as {"views": {"c1": [0, 2]}} or {"anomalies": ["G-single"]}.
+        details: further results that depend on the consistency model, such as {"anomalies": ["G-single"]} for
+            transactions, or {"views": {"c1": [0, 2]}}.
     """
 
     verdict: str
@@ -149,15 +155,17 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
 
     The result's `verdict` is "ok", "violation" or "unknown", and its `why` explains the verdict.
 
+    In a trace, the text of each command says what it does. "x=1" writes 1 to x, "x" reads x, and "x:1>2" sets x to 2
+    if it is 1. "x+=a" appends a to x, and "x|=a" adds a to the set x. "acquire x" and "release x" lock and unlock the
+    mutex x. Any other text is taken as a read of the key with that name.
+
     Args:
-        history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`. In a trace, "x=1" writes,
-            "x" reads, "x:1>2" compares and sets, "x+=a" appends and "x|=a" adds to a set. "acquire x" and "release x"
-            use the mutex x. Any other text reads the key of that name.
+        history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`.
         model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
         consistency: the consistency model to check, such as "linearizable", "sequential", "causal", "read your writes",
             "eventual" or "serializable".
-        options: further arguments for this consistency model's checker. `initial` is each object's initial value.
-            Without it, a register starts empty, or may also start at 0 if the history was read from a file.
+        options: further keyword arguments for the checker, such as `initial=0` for each object's initial value. Without
+            `initial`, a register starts empty; if the history came from a file, it may also start at 0.
 
     Raises:
         HistoryError: there is no such model or consistency, or the history is malformed.

@@ -101,8 +101,8 @@ def verify(
         A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer breaks a property, keeps one from being judged, or raises. During grading, a missing
-            answer fails too.
+        CheckFailed: the answer violates a property, makes a property impossible to check, or raises an exception.
+            During grading, a missing answer fails too.
 
     The answer's printed output is shown only for the failing run, or else for the last one.
 

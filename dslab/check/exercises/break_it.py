@@ -31,8 +31,8 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the most actions that earn full points, or None for no limit. Put a check with `par` after one without,
-            which then explains any other mistake.
+        par: the maximum number of actions, or None for no limit. Run a check without `par` first, so that the student
+            hears about other mistakes before the schedule's length.
         minutes: expected time for the exercise.
         question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
@@ -46,8 +46,8 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         One line that says what was violated, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound
-            system too, or is longer than par.
+        CheckFailed: the answer is not a schedule, contains a forbidden action, violates no property of `broken`, also
+            violates a property of `sound`, or has more than `par` actions.
 
     Example:
         >>> from dslab import at, judge_schedule, linearizable, local_reads, raft

@@ -46,11 +46,11 @@ class Situation(NamedTuple):
     """One test of a student's function: a call, its expected result and the story behind it.
 
     Attributes:
-        story: what has happened before the call.
+        story: a description of what has happened before the call, which a student sees if the result is wrong.
         arguments: the arguments of the call. The function receives a copy of them.
         expected: the right result as plain data, or the class of the exception that the function must raise.
         questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
-            If a wrong result can't be a key, such as a list, write pairs instead of a dictionary.
+            A list cannot be a dictionary key, so for such results pass pairs instead, as in `[([1, 2], "Why 2?")]`.
 
     Example:
         >>> from dslab import Situation, judge_calls

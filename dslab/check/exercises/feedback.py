@@ -54,16 +54,18 @@ class CheckFailed(AssertionError):
     """The error that a check raises when an answer fails. Its text is the full report.
 
     Attributes:
-        name: the exercise's id. Unless a judge sets it, it is the word with which the report begins.
+        name: the exercise's id. By default, it is the part of the report before the first colon.
         observed, expected: what the answer did or failed to do, in one sentence, and what it should have done.
-        setting, question: the story of the case, and a question that leads towards the mistake.
-        details: further facts that are shown after the setting, outside the folded report.
-        call: a function that repeats the direct call that failed, or None.
-        pointer: the student's lines to look at first, or None.
+        setting, question: a description of the failing scenario, and a question that helps the student find the
+            mistake.
+        details: further facts, which the student sees below `setting` without having to expand the full report.
+        call: if the check called the student's function directly, a function that repeats the failing call, else None.
+        pointer: the lines of the answer that the student should look at first, or None.
         system, case, verdict: the failing run and the property that it breaks, or None.
         start: the simulated time just before the failure, in ms.
-        answer_line: (number, text) of the line of the answer that raised, where only that is known.
-        error: the exception that has stopped the answer, or None.
+        answer_line: the number and text of the line in the answer that raised an exception, if no more than that line
+            is known.
+        error: the exception that stopped the answer, or None.
 
     Example:
         >>> from dslab import CheckFailed, echo, verify

@@ -236,10 +236,10 @@ def _show(printed: Printed, error: Any) -> None:
 
 
 def show_printed(node: str | None = None) -> None:
-    """Prints all that your code has printed or logged in the latest check or lab, with server, time and event.
+    """Shows what your code printed or logged in the latest check or lab, with each line's server, time and event.
 
-    For a check, it shows the run that failed, or else the last run. The last 50,000 lines of a run are kept, each with
-    up to 1,000 characters.
+    After a check, you see the output of the run that failed, or of the last run if none failed. Only the last 50,000
+    lines of a run are kept, and each line is cut off after 1,000 characters.
 
     Args:
         node: show only the lines of this server.

@@ -46,9 +46,10 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
     Args:
         name: the exercise's id.
         answer: the student's class.
-        exercise: a module or an object with `CASES`, the sentence `RIGHT`, `system(server, case)`, `random_case(seed)`
-            and `judge(case, trace)`, which returns the lines that explain a wrong run, and none for a right one.
-            `dslab.sim.feedback.feedback_lines` lays them out.
+        exercise: a module or object that defines five names. `CASES` lists the prepared runs, and `RIGHT` is the
+            sentence shown for a correct answer. `system(server, case)` builds the system around the student's class,
+            and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
+            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
         seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 

@@ -29,7 +29,7 @@ def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes:
 
     Raises:
         CheckFailed: the search finds a failing run, or the answer raises. During grading, a missing answer fails too.
-        TypeError: `search` returns something else, as it does without its `return`.
+        TypeError: `search` returns the wrong type, such as None because its `return` is missing.
 
     Example:
         >>> from dslab import Case, Finding, at, echo, judge_search, simulate

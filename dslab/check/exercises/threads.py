@@ -34,7 +34,7 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: an order goes wrong, or the answer cannot run as a thread. During grading, a missing answer fails
+        CheckFailed: an interleaving fails, or the answer cannot run as a thread. During grading, a missing answer fails
             too.
 
     Example:

@@ -33,28 +33,34 @@ class Stage(NamedTuple):
 
 
 class Exploration:
-    """The result of `explore`. Test its `passed`: the object itself is always true, and warns if it has not passed.
+    """The result of `explore`.
+
+    To find out whether the search passed, write `if found.passed:`. A plain `if found:` is always true, and shows a
+    warning if the search did not pass.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
         why: the budget that ran out, if the result is "budget spent".
         states: how many different states of the system were seen.
-        transitions: how many steps were tried, each state's once.
-        histories: how many different pairs of a state and the notes that properties had taken there; this is what
-            was searched, and equals `states` where no property takes notes.
+        transitions: how many steps were tried. The steps from each state are counted once.
+        histories: like `states`, but a state counts again if it is reached with different contents of `World.memory`.
+            The two numbers are equal if no property remembers anything.
         depth: the largest number of steps from the start.
-        handler_runs: how often a handler really ran.
-        memory_bytes: about how much the states took.
-        cpu_seconds: processor time.
-        goals: {name: whether it was met in some run}.
-        not_evaluable: {name of a property: why it could not be judged}.
-        bounds: what was allowed, as a dict.
-        verdict, case, system: the property violated, the steps to it and the system to replay them on; or None.
-        space, symmetry, start: the space that was searched, whether symmetric states count as one, and where the search
-            began if not in the initial state.
-        parents: {state: the one from which it was reached first}; of a random walk, those of the last walk.
-        roots: {state where a search in stages began: (the earlier search, its number there)}.
-        roots_real: {first state: the one that it stands for, which symmetry may rename}.
+        handler_runs: how often a handler was executed, not counting the steps for which an earlier result was reused.
+        memory_bytes: roughly how many bytes the states occupied.
+        cpu_seconds: the processor time that the search used.
+        goals: maps the name of each goal to whether some run reached it.
+        not_evaluable: maps the name of each property that could not be checked to the reason.
+        bounds: a dict of the limits on a run, such as the number of crashes.
+        verdict, case, system: the verdict on the violated property, the steps that lead to the violation, and the
+            system on which to replay them. They are None if nothing was violated.
+        space: the state space that was searched.
+        symmetry: the rule by which states that differ only in node names were merged, or None.
+        start: the states of an earlier search from which this search began, or None if it began in the initial state.
+        parents: maps each state to the state from which it was first reached. After a random walk, it covers only the
+            last walk.
+        roots: maps each state taken from `start` to the earlier search and the state's number in that search.
+        roots_real: maps each starting state to the original state, whose nodes `symmetry` may have renamed.
     """
 
     def __init__(self, space: Space, search: str, bounds: dict[str, Any], start: Stage | None,
@@ -84,8 +90,8 @@ class Exploration:
     def passed(self) -> bool:
         """Whether the search was exhaustive, every property could be checked and held, and every goal was met.
 
-        A system in which nothing can happen does not pass. In a check that requires replies, each request must also be
-        answered in some run.
+        The value is False if the system cannot take a single step, because such a search has tested nothing. If an
+        exercise's check requires replies, the value is also False unless each request is answered in at least one run.
         """
         return bool(self.result == EXHAUSTED and self.transitions and all(self.goals.values())
                     and not self.not_evaluable and not self._lacks_replies)
@@ -100,7 +106,7 @@ class Exploration:
         """Returns the states in which `goal` was met, to pass as the `start` of another search.
 
         Raises:
-            ScheduleError: it was not met.
+            ScheduleError: the search had no goal of this name, or no run reached it.
         """
         names = list(self.goals)
         if goal not in names:

@@ -74,7 +74,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             progress: Callable[[Exploration], None] | None = None) -> Exploration:
     """Searches a system's states for a safety violation, or for a dead end where an `after_faults` goal is unmet.
 
-    It tries every order of events within the given bounds. Properties must not depend on the order of a dict.
+    It tries every order of events within the limits below. A property must not depend on the order of a dict's keys.
 
     Args:
         system: the system to explore. Its delays are ignored, but a `fifo` network still delivers messages in order.
@@ -82,15 +82,15 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
         crashes, restarts, losses, duplicates: the maximum number of each of these faults in one run.
         joins: which absent servers may join, each once and at any time, such as {"node": "n4", "to": "n1"}.
-        traitors: {node: lies}; a lie is {field of a message: what to say instead}. For each message that it sends, a
-            Byzantine node may choose the truth or a lie; silence is a message that never arrives.
+        traitors: maps each Byzantine node to its lies, each a dict of message fields and their false values. For each
+            message, the search tries the truth and each lie. A silent traitor is one whose messages never arrive.
         network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
         search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
         always, goals: safety properties, and properties to be met in some run; by default those of the system.
         start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The new
             search is exhaustive only if the earlier one was. Traitors stay traitors, but lie only as `traitors` allows.
-        states, depth, memory: limits on the states (or steps, in a random walk), the steps from the start, and the
-            bytes used for states. The default is 2 GB, or less if that much is not free; the grader always allows 2 GB.
+        states, depth: the maximum number of states (of steps, in a random walk), and of steps from the start.
+        memory: the maximum bytes for states. The default is 2 GB, or less if that is not free; grading allows 2 GB.
         seed: the seed of a random walk.
         symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
         copying: "deepcopy" copies every node at every step and caches nothing. It gives the same results, but slowly.

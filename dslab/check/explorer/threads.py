@@ -64,15 +64,17 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
 
 
 class Orders:
-    """The result of `explore_threads`. `show_counterexample` opens it in a lab.
+    """The result of `explore_threads`. To watch a failing interleaving in a lab, pass it to `show_counterexample`.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
-        fault: "" if nothing is wrong. Else the name of a property, "all_wait", "one_waits", "livelock" or "too_large".
-        text: what is wrong.
-        order: the threads whose steps lead there.
-        states: how many states were seen.
-        system, case, verdict: the run that goes wrong, as in an Exploration.
+        fault: "" if nothing is wrong, or the name of the property that failed. It can also be "all_wait" or "one_waits"
+            if several threads or a single thread wait forever, "livelock" if steps can repeat forever without any
+            thread ending, or "too_large" if the search gave up.
+        text: a description of what is wrong.
+        order: the failing interleaving, as the name of the thread that takes each step.
+        states: how many states the search visited.
+        system, case, verdict: the system, the scenario that replays the failure, and the verdict on the property.
     """
 
     def __init__(self, found: Exploration) -> None:

@@ -39,9 +39,9 @@ def find_failure(
 ) -> SearchResult:
     """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
 
-    The first run has no faults, and a system without goals must answer all its requests or be "inconclusive". A run
-    that goes wrong outside the protocol's declared assumptions does not count as a failure. Each `eventually` goal must
-    be reached in some run, and each `after_faults` property must hold in every run.
+    A failure is excused if it needs a fault that the protocol's assumptions rule out, such as a lost disk. To pass, the
+    system must reach each `eventually` goal in some run, and meet each `after_faults` goal in every run. Without goals,
+    it must answer every request in the first run, which has no faults, or the result is "inconclusive".
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program

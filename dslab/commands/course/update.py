@@ -137,8 +137,9 @@ def main(argv: Sequence[str]) -> int:
     """The command. Returns 0, or raises CourseError."""
     parser = Parser(
         prog="python -m dslab update",
-        description="Update the course, keeping your answers and your own cells. Save your notebooks first. The course "
-                    "contains executable code, so accept updates only from your lecturer.",
+        description="Update your copy of the course, keeping your answers and the cells that you have added. Save "
+                    "your notebooks before you run this command. An update contains code that will run on your "
+                    "machine, so accept one only from your lecturer.",
     )
     parser.add_argument(
         "source", nargs="?", metavar="FROM", help="a folder, a zip file or a Git URL (default: where your copy came "

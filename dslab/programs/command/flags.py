@@ -142,9 +142,11 @@ def _add_ours(add: Callable[..., Any]) -> None:
 
 def _parser() -> _Parser:
     parser = _Parser(prog=f"{COMMAND} test", usage="%(prog)s -w NAME --bin FILE [flags] [-- program arguments]",
-                     allow_abbrev=False, description="Run a program under a workload and faults, and check its "
-                                                     "replies. The exit status is 0 for ok, 1 for a violation and 2 "
-                                                     "otherwise.",
+                     allow_abbrev=False, description="Test a server program written in any language. The command "
+                                                     "starts several copies of the program, sends them requests, "
+                                                     "injects the faults that you choose and checks the replies. The "
+                                                     "exit status is 0 if the test passes, 1 if it finds a violation, "
+                                                     "and 2 otherwise.",
                      epilog="For details, see dslab/docs/testing-programs.md.")
     parser.add_argument("arguments", nargs="*", help=argparse.SUPPRESS)
     _add_maelstroms(parser.add_argument_group("Maelstrom's flags").add_argument)

@@ -83,17 +83,21 @@ class SharedMemory(Node):
 class Threads(System):
     """Returns a system of threads that share memory, as in `Threads({"x": 0}, t1=add, t2=add, ends={"x": 2})`.
 
-    A thread is an ordinary function that takes `memory` first. Its steps are `memory["x"]`, `memory["x"] = 1`,
-    `memory.test_and_set("x")`, `memory.compare_and_set("x", old, new)`, and both ends of `with memory.lock("x"):`.
-    `memory["wants", 1]` is the cell "wants 1". Every read sees the latest write, which real processors do not ensure.
+    A thread is an ordinary function whose first argument is `memory`. Other threads can run between its steps. Each of
+    these is one step: reading `memory["x"]`, writing `memory["x"] = 1`, calling `memory.test_and_set("x")` or
+    `memory.compare_and_set("x", old, new)`, and entering or leaving `with memory.lock("x"):`.
+
+    Every read sees the latest write. Real processors do not guarantee this.
 
     Args:
-        cells: a dict that maps the name of each memory cell to its initial value.
+        cells: a dict that maps the name of each memory cell to its initial value. A thread can build a name from parts:
+            `memory["wants", 1]` is the cell "wants 1".
         ends: the values that cells must have when all threads have ended.
         alone: the name of a critical section: a function that two threads must never be in at once. It must take at
             least one step.
         lines: True also counts local computation as a step, so `memory["x"] += 1` takes three. Results are unchanged.
-        threads: each thread's name and its function, a tuple (function, argument, ...), or a list of these to run.
+        threads: one keyword argument per thread, such as `t1=add`. Its value is a function, a tuple (function,
+            argument, ...), or a list of these for the thread to run.
 
     Raises:
         NodeError: an argument is invalid, or a function does something that a thread may not do.
