@@ -116,7 +116,10 @@ __all__ = ["Case", "CheckFailed", "Client", "ClientReply", "ClientRequest", "Dsl
 __version__: str
 
 def failed_lab() -> None:
-    """Returns the lab of the most recent failed check, as in `failed_lab().debug(183)` or `failed_lab().try_again()`.
+    """Returns the lab that shows the most recent failed check.
+
+    For example, `failed_lab().debug(183)` opens the debugger in the handler of event 183, and
+    `failed_lab().try_again()` repeats the failing scenario with your edited answer.
 
     Raises:
         DslabError: no check has failed, or the last failure has no run.
@@ -150,9 +153,10 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
     Args:
         name: the exercise's id.
         answer: the student's class.
-        exercise: a module or an object with `CASES`, the sentence `RIGHT`, `system(server, case)`, `random_case(seed)`
-            and `judge(case, trace)`, which returns the lines that explain a wrong run, and none for a right one.
-            `dslab.sim.feedback.feedback_lines` lays them out.
+        exercise: a module or object that defines five names. `CASES` lists the prepared runs, and `RIGHT` is the
+            sentence shown for a correct answer. `system(server, case)` builds the system around the student's class,
+            and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
+            wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
         seeds: the seeds of further, random runs.
         minutes: expected time for the exercise.
 
@@ -174,8 +178,8 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the most actions that earn full points, or None for no limit. Put a check with `par` after one without,
-            which then explains any other mistake.
+        par: the maximum number of actions, or None for no limit. Run a check without `par` first, so that the student
+            hears about other mistakes before the schedule's length.
         minutes: expected time for the exercise.
         question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
@@ -189,21 +193,21 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         One line that says what was violated, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: it is not a schedule, contains an action that is not allowed, breaks nothing, breaks the sound
-            system too, or is longer than par.
+        CheckFailed: the answer is not a schedule, contains a forbidden action, violates no property of `broken`, also
+            violates a property of `sound`, or has more than `par` actions.
     """
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> None:
     """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
 
-    `search` returns the result of `find_failure`, or a `Finding`. A failing run opens as a lab.
+    `search` is a function that returns a `Finding` or the result of `find_failure`. A failing run opens as a lab.
 
     Args:
         name, minutes: the exercise's id and its expected time.
 
     Raises:
-        CheckFailed: there is such a run, or the answer raises. During grading, a missing answer fails too.
-        TypeError: `search` returns something else, as it does without its `return`.
+        CheckFailed: the search finds a failing run, or the answer raises. During grading, a missing answer fails too.
+        TypeError: `search` returns the wrong type, such as None because its `return` is missing.
     """
 
 def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, str]]], *, right: str = "",
@@ -212,8 +216,9 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 
     Args:
         name: the exercise's id.
-        trials: tuples (story, system of threads, questions), where the dict `questions` maps each `Orders.fault` to a
-            hint. Pass a generator, so that a function which `Threads` refuses is reported as a wrong answer.
+        trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure,
+            such as "livelock" or a property's name, to a hint. Pass a generator, so that a function which `Threads`
+            refuses is reported as a wrong answer.
         right: the text that a student sees after a correct answer.
         minutes: expected time for the exercise.
 
@@ -221,14 +226,14 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: an order goes wrong, or the answer cannot run as a thread. During grading, a missing answer fails
+        CheckFailed: an interleaving fails, or the answer cannot run as a thread. During grading, a missing answer fails
             too.
     """
 
 def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System], *,
            like: Callable[..., System] | None = None, cases: Sequence[Case] = (), seeds: Iterable[int] = (),
            faults: Sequence[str] = ..., properties: Sequence[Callable[..., Any]] = (), minutes: int = 10) -> None:
-    """Checks an answer by running it in a system, and judges that system's properties and goals.
+    """Checks a student's function by running a system that uses it and testing the system's properties and goals.
 
     Args:
         name: the exercise's id.
@@ -237,7 +242,7 @@ def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System]
             answer.
         like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
             can read it, so leave it out unless it is public anyway.
-        cases: prepared runs, which are tried first and in order, because each has its own question.
+        cases: prepared runs as `Case` objects, which are tried first and in order, because each has its own question.
         seeds: the seeds of further runs with random faults.
         faults: the kinds of action that `random_schedule` may use in the random runs.
         properties: further safety properties to check, such as `linearizable()`.
@@ -247,8 +252,8 @@ def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System]
         A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer breaks a property, keeps one from being judged, or raises. During grading, a missing
-            answer fails too.
+        CheckFailed: the answer violates a property, makes a property impossible to check, or raises an exception.
+            During grading, a missing answer fails too.
 
     The answer's printed output is shown only for the failing run, or else for the last one.
     """
@@ -275,11 +280,11 @@ else:
         """One test of a student's function: a call, its expected result and the story behind it.
 
         Attributes:
-            story: what has happened before the call.
+            story: a description of what has happened before the call, which a student sees if the result is wrong.
             arguments: the arguments of the call. The function receives a copy of them.
             expected: the right result as plain data, or the class of the exception that the function must raise.
             questions: maps each wrong result, or exception class, to a question that helps the student to find the mistake.
-                If a wrong result can't be a key, such as a list, write pairs instead of a dictionary.
+                A list cannot be a dictionary key, so for such results pass pairs instead, as in `[([1, 2], "Why 2?")]`.
         """
         def __init__(self, story: str, arguments: tuple[Any, ...], expected: Any,
                      questions: Mapping[Any, str] | Sequence[tuple[Any, str]] = ()) -> None: ...
@@ -288,11 +293,12 @@ else:
         """Describes how every link behaves until a schedule changes it.
 
         Args:
-            latency: ms; a number, a pair (lowest, highest) drawn uniformly, Exponential or LogNormal.
+            latency: how long a message takes, in ms. Pass a number, a pair (lowest, highest) from which each latency is
+                drawn uniformly, an `Exponential` or a `LogNormal`.
             loss: the probability, from 0 to 1, that a message is lost.
             duplicate: the probability, from 0 to 1, that a message arrives twice.
-            fifo: True keeps the order of messages on each link; otherwise different latencies reorder them.
-                An action on one message, such as `delay`, moves that message alone and so can break the order.
+            fifo: if True, each link delivers messages in the order in which they were sent, unless an action such as
+                `delay` moves a single message. If False, a fast message can overtake a slow one.
         """
         def __init__(self, latency: Latency = (5.0, 15.0), loss: float = 0.0, duplicate: float = 0.0,
                      fifo: bool = False) -> None: ...
@@ -302,7 +308,8 @@ else:
 
         Attributes:
             name: a name in lower case with hyphens, such as "early-crash".
-            shows: a description of what happens. Checks do not shorten a case that has a description or a question.
+            shows: a description of what happens in the run. If a case has a description or a `question`, a check shows a
+                failure in the run as you wrote it, instead of shortening the run first.
             schedule: the list of actions, such as requests and faults.
             until: the simulated time at which the run ends, in ms.
             nodes: how many servers.
@@ -321,9 +328,9 @@ else:
         """The result of a search: a run that fails or, if none was found, one that succeeds.
 
         Attributes:
-            broken: whether the run goes wrong.
-            text: what happens in it, in whole sentences.
-            system, case: the run; the case's name is a title for it.
+            broken: True if the run fails.
+            text: what happens in the run, in whole sentences.
+            system, case: the system and the scenario that reproduce the run. The name of the case serves as its title.
             runs: how many runs were tried.
         """
         def __init__(self, broken: bool, text: str, system: System, case: Case, runs: int) -> None: ...
@@ -331,23 +338,27 @@ else:
     class Staging(_Staging):
         """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-        A subclass adds to what its parents declare. Every attribute except `role` applies to the whole system. To add to
-        those attributes for the labs of one system only, write `system.staging = Staging(...)`.
+        A subclass's `staging` is merged with that of its parents. Only `role` is specific to the class's own nodes; the
+        other attributes affect the whole picture. To extend these attributes for one system without changing the class,
+        write `system.staging = Staging(...)`.
 
         Attributes:
             role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
-            picture: the picture on which a lab opens, unless it is told otherwise.
-            to_scale: whether lanes draw time to scale.
+            picture: "Lanes" or "Cluster", the picture that a lab shows first unless it is given another.
+            to_scale: whether distances in the *Lanes* picture, which has one lane per node, are proportional to time.
             order: nodes in the order of their lanes, from the left.
-            labels, tints: {type of message: its `label` or `tint` in this system}, for a shared type such as `ClientReply`.
-            values: tints that get the first colours in this order, so that each has the same colour in every run.
-            captions: {node: its `caption` if its class declares none}, for a node whose class a student writes.
-            hidden_notes: beginnings of notes that lanes do not draw, such as "heard" for the part "heard 2 of 3" of a
-                caption, or "timer: look".
-            unlabelled: types of messages whose arrows on lanes have no label, unless a fault hits them.
-            omitted: types of messages that lanes only count, with their replies, as they do with heartbeats. One is still
-                drawn if it causes a note or a fault hits it.
-            rejected: types of messages that a node rejects in silence. Lanes write "rejects" where one has no effect.
+            labels, tints: dicts that give a shared message type, such as `ClientReply`, a label or a tint in this system.
+                The label is written on the message, and the tint is a text that determines its colour.
+            values: a list of tints. They get the first colours in this order, so each keeps its colour from run to run.
+            captions: maps a node to the caption to use if its class has none. This is useful when a student writes the
+                class.
+            hidden_notes: the opening words of notes that should not appear on the lanes. For example, "heard" hides the
+                note "heard 2 of 3" from a caption, and "timer: look" hides the note about that timer.
+            unlabelled: the message types whose arrows have no label on the lanes, unless a fault affects the message.
+            omitted: the message types that the lanes count instead of drawing, like heartbeats. Their replies are omitted
+                too. Such a message is still drawn if it causes a note or a fault affects it.
+            rejected: the message types that a node may reject without replying. If such a message has no effect, the lane
+                shows "rejects".
         """
         def __init__(self, role: str | Mapping[str, str] | None = None,
                      picture: Literal['Lanes', 'Cluster'] | None = None, to_scale: bool | None = None,
@@ -360,9 +371,11 @@ else:
     def message(cls):
         """Turns a class with annotated fields into a message type.
 
-        The docstring is the sentence that views show for a message; `{source}`, `{target}` and field names in braces are
-        filled in. A default is written as in a dataclass. A line such as `label = "vote for {candidate}"` says what a lab
-        writes on the message instead of its type; see `dslab.view.captions`.
+        Declare the fields and their defaults as in a dataclass. The class's docstring is the sentence with which a lab
+        describes the message, after filling in `{source}`, `{target}` and any field names in braces.
+
+        A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
+        {candidate}"` to the class; `dslab.view.captions` explains the format.
 
         Args:
             cls: a class whose annotations are the fields, in order.
