@@ -52,6 +52,20 @@ SLIPS = [
 ]
 
 
+@pytest.mark.parametrize("use", ["list(d.values)", "len(d.keys)", "d.get[1]", "d.copy + 1", "[1][d.pop]", "1 < d.pop"])
+def test_a_method_whose_result_was_meant_is_asked_for_its_brackets(use):
+    answer = run_cell(f"{HEADING}def f(d):\n return {use}")["f"]
+    with pytest.raises(CheckFailed, match=r"Is a `\(\)` missing"):
+        judge_calls("task", answer, [Situation("A call.", ({1: 1},), 1)])
+
+
+def test_a_parameter_called_method_is_not_taken_for_one():
+    answer = run_cell(f"{HEADING}def f(d, method):\n return 1")["f"]
+    with pytest.raises(CheckFailed, match="method") as caught:
+        judge_calls("task", lambda d: answer(d), [Situation("A call.", ({},), 1)])
+    assert "without being called" not in str(caught.value)
+
+
 @pytest.mark.parametrize(("code", "calls", "words"), SLIPS)
 def test_a_slip_is_named_with_its_line(code, calls, words):
     pointer = pointer_for(code, *calls)

@@ -1,4 +1,4 @@
-"""Explains an unknown attribute: suggests the nearest name, and lists those that the object does have."""
+"""Explains a misused attribute: a method that was not called, or an unknown name, for which it suggests others."""
 
 from __future__ import annotations
 
@@ -18,6 +18,9 @@ MAX_LISTED = 40
 MAX_ADVICE = 1000  # characters that are accepted from a student's process
 LISTING = re.compile(r" This (?:node|message|object) has `.*")
 _CLOSE = 0.7
+# Python names these types when code iterates over, indexes or computes with a method instead of with its result.
+_METHOD_TYPE = re.compile(r"(?:'|not )(?:builtin_function_or_method|method)(?:'|$)")
+_ABOUT_ARGUMENTS = re.compile(r"\(\) (?:missing|got) ")  # where "method" may be the name of a parameter
 _NODE_API = {"id", "peers", "now", "random", "send", "broadcast", "set_timer", "cancel_timer"}
 _DECLARATIONS = {*dir(Node), *DECLARATIONS, "caption", "at_rest_after", "named_in_task"} - _NODE_API
 # These methods of the course's servers solve an exercise, and an answer that calls one can lose its points.
@@ -27,17 +30,20 @@ _KINDS = ("_", "on_", "[A-Z][a-z]")
 
 
 def with_advice(text: str, error: BaseException) -> str:
-    """Appends advice to the text of an error about an unknown attribute. Other texts are returned unchanged."""
+    """Appends advice to the text of an error about a misused attribute. Other texts are returned unchanged."""
     advice = attribute_advice(error)
     return f"{text.removesuffix('.')}. {advice}" if advice else text
 
 
 def attribute_advice(error: BaseException) -> str:
     """Returns whole sentences, or "". They contain only names, because a value could give away a hidden check."""
-    if not isinstance(error, AttributeError):
+    if not isinstance(error, AttributeError | TypeError):
         return ""
     if hasattr(error, "answer_advice"):  # the object is in the student's process, which has sent the advice
         return str(error.answer_advice)
+    if isinstance(error, TypeError):
+        is_uncalled = _METHOD_TYPE.search(str(error)) and not _ABOUT_ARGUMENTS.search(str(error))
+        return "A method was used without being called. Is a `()` missing?" if is_uncalled else ""
     with suppress(Exception):  # a student's own `__dir__` must not hide the original error
         if error.name and error.obj is not None and str(error).endswith(f"has no attribute {error.name!r}"):
             return _advice(error, error.obj, error.name)
