@@ -20,11 +20,13 @@ RETRY_MS = 300.0     # longer than an election in most examples, so that a retry
 
 @message
 class ClientRequest:
-    """{source} asks {target} to run {command} (request {number}).
+    """The message with which a `Client` asks a server to run `command`.
 
-    A `Client` sends this message to ask a server to run `command`, and the server handles it in `on_client_request`.
-    The client numbers its requests and reuses the `number` when it retries, so a server can recognise a repeated
-    request.
+    The server handles it in `on_client_request`. The client numbers its requests and reuses the `number` when it
+    retries, so a server can recognise a repeated request.
+
+    Labs describe it as:
+        {source} asks {target} to run {command} (request {number}).
 
     Example:
         >>> from dslab import ClientRequest, at, echo, simulate
@@ -42,17 +44,20 @@ class ClientRequest:
 
 @message
 class ClientReply:
-    """{source} answers request {number}.
+    """The message with which a server answers the `ClientRequest` that has the same `number`.
 
-    A server sends this message to answer the `ClientRequest` with the same `number`. Pass `ok=True` to complete the
-    client's operation with `result`. Pass `ok=False` to refuse the request: if `leader` names another server, the
-    client asks that server at once, and otherwise it waits for its timeout and then tries the next server.
+    Pass `ok=True` to complete the client's operation with `result`, or `ok=False` to refuse the request. After a
+    refusal, the client asks `leader` at once if that is another server. Otherwise, it waits for its timeout and then
+    tries the next server.
 
     Attributes:
         number: the number of the request that is being answered.
         ok: True if this reply ends the operation, and False if the client must ask again.
         result: the result of the operation, if `ok` is True.
         leader: the name of the server to ask instead if `ok` is False, or None to suggest no server.
+
+    Labs describe it as:
+        {source} answers request {number}.
 
     Example:
         >>> from dslab import ClientReply, Node, System, at, simulate

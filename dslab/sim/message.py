@@ -206,8 +206,9 @@ def _listed(part: Any) -> Any:
 def message(cls: type[T]) -> type[T]:
     """Turns a class with annotated fields into a message type.
 
-    Declare the fields and their defaults as in a dataclass. The class's docstring is the sentence with which a lab
-    describes the message, after filling in `{source}`, `{target}` and any field names in braces.
+    Declare the fields and their defaults as in a dataclass. The first line of the class's docstring is the sentence
+    with which a lab describes the message, after filling in `{source}`, `{target}` and any field names in braces. To
+    open the docstring with help instead, put that sentence further down, below the line `Labs describe it as:`.
 
     A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
     {candidate}"` to the class; `dslab.view.captions` explains the format.

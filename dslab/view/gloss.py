@@ -17,6 +17,7 @@ ANSWERS = re.compile(r"(Reply|Response|Result|Ack|Acknowledged?|Answer|Kept|Pong
 CONSENT = ("ok", "granted", "success", "accepted")      # other flags of a reply are data, not a yes or no
 PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
+TEMPLATE_HEADING = "Labs describe it as:"       # lets a docstring open with help for its reader
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
 NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask"
                      r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare|Read|State")
@@ -118,12 +119,17 @@ class Glosses:
 
 
 def glossary(reading: Reading) -> dict[str, str]:
-    """{message type: first line of its docstring}, for types whose class is at hand."""
+    """{message type: the template in its docstring}, for types whose class is at hand."""
     found: dict[str, str] = {}
     for raw in reading.trace._messages:
         if isinstance(raw[2], Message) and type(raw[2]).__name__ not in found:
-            found[type(raw[2]).__name__] = (type(raw[2]).__doc__ or "").strip().partition("\n")[0]
+            found[type(raw[2]).__name__] = template_of(type(raw[2]))
     return found
+
+
+def template_of(cls: type) -> str:
+    """Return the line after `TEMPLATE_HEADING` in a message's docstring, or else the docstring's first line."""
+    return (cls.__doc__ or "").rpartition(TEMPLATE_HEADING)[2].strip().partition("\n")[0]
 
 
 def gloss(record: MessageRecord, template: str = "", plain: bool = False) -> str:

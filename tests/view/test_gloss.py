@@ -9,7 +9,7 @@ import pytest
 from dslab.protocols import broadcast, chandy_lamport, chat, raft
 from dslab.sim import MessageRecord, simulate
 from dslab.view import read
-from dslab.view.gloss import gloss, message_class, message_classes, reply_types, short_name
+from dslab.view.gloss import gloss, message_class, message_classes, reply_types, short_name, template_of
 
 
 def record(kind: str, **fields: Any) -> MessageRecord:
@@ -60,6 +60,13 @@ def test_the_docstring_of_a_message_becomes_a_sentence() -> None:
     assert (
         gloss(record("A", term=3, entries=[]), template) == "n1 asks n3 to append nothing in term {term:3}."
     )
+
+
+@pytest.mark.parametrize(
+    "docstring", ["{source} votes.\n\nHelp.", "Help.\n\nLabs describe it as:\n    {source} votes.\n\nMore help."]
+)
+def test_the_template_is_the_first_line_unless_a_heading_marks_another(docstring):
+    assert template_of(type("Vote", (), {"__doc__": docstring})) == "{source} votes."
 
 
 def test_without_a_usable_docstring_the_fields_are_listed() -> None:

@@ -10,20 +10,22 @@ from dslab.sim.case import Case, at
 
 @message
 class Ready:
-    """{source} has started and is ready for a photo.
+    """The worker sends this message to the dispatcher when it has finished starting up.
 
-    The worker sends this message to the dispatcher when it has finished starting up.
+    Labs describe it as:
+        {source} has started and is ready for a photo.
     """
 
 
 @message
 class Resize:
-    """{source} hands over the photo {photo}.
-
-    The dispatcher sends this message to the worker to have one photo resized.
+    """The dispatcher sends this message to the worker to have one photo resized.
 
     Attributes:
         photo: the name of the photo, such as "cat".
+
+    Labs describe it as:
+        {source} hands over the photo {photo}.
     """
     photo: str
 

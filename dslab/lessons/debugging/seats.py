@@ -12,14 +12,15 @@ BAD_CARD = "c1"
 
 @message
 class CheckCard:
-    """{source} asks whether {client} can pay for seat {seat}.
-
-    The office sends this message to the bank to have a client's card checked before it issues a ticket.
+    """The office sends this message to the bank to have a client's card checked before it issues a ticket.
 
     Attributes:
         client: the name of the client that wants the seat, such as "c1".
         number: the number of that client's request.
         seat: the seat that the client has asked for, such as "A".
+
+    Labs describe it as:
+        {source} asks whether {client} can pay for seat {seat}.
     """
     client: str
     number: int

@@ -21,9 +21,10 @@ SENDING = "`self.send` takes the name of one peer, and `News()` or `Answer(knew)
 
 @message
 class News:
-    """{source} tells {target} about the update.
+    """A peer that is spreading the update sends this message to call another peer, which replies with an `Answer`.
 
-    A peer that is spreading the update sends this message to call another peer, which replies with an `Answer`.
+    Labs describe it as:
+        {source} tells {target} about the update.
     """
 
     tint = "knows"
@@ -31,12 +32,13 @@ class News:
 
 @message
 class Answer:
-    """{source} tells {target} whether it already knew: {knew}.
-
-    A peer that receives `News` sends this message back to the caller.
+    """A peer that receives `News` sends this message back to the caller.
 
     Attributes:
         knew: True if the answering peer already had the update before this call, and False otherwise.
+
+    Labs describe it as:
+        {source} tells {target} whether it already knew: {knew}.
     """
 
     knew: bool

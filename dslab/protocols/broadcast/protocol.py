@@ -18,12 +18,13 @@ NEWS, LIE = "exam at 9", "exam at 2"
 
 @message
 class News:
-    """{source} tells {target}: {text}.
-
-    A server sends `News` to another server to give it a copy of the message that is being broadcast.
+    """A server sends `News` to another server to give it a copy of the message that is being broadcast.
 
     Attributes:
         text: the content of the broadcast, such as "exam at 9".
+
+    Labs describe it as:
+        {source} tells {target}: {text}.
     """
 
     text: str

@@ -12,9 +12,10 @@ from .tables import Tables
 
 @message
 class Ping:
-    """{source} asks whether {target} is alive.
+    """A Chord server sends this message to check that another server is still up, and expects a `Pong` in reply.
 
-    A Chord server sends this message to check that another server is still responding, and expects a `Pong` in reply.
+    Labs describe it as:
+        {source} asks whether {target} is alive.
     """
 
 

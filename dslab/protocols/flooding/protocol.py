@@ -20,18 +20,22 @@ from .cases import CAMPUS
 
 @message
 class Wave:
-    """{source} passes the wave on to {target}.
+    """The message that floods the network.
 
-    The root sends this message to its neighbours at the start, and every other server forwards the first wave that it
-    receives to its other neighbours.
+    The root sends it to its neighbours at the start. Every other server forwards the first wave that it receives to its
+    other neighbours.
+
+    Labs describe it as:
+        {source} passes the wave on to {target}.
     """
 
 
 @message
 class Echo:
-    """{source} reports back to {target}.
+    """A server sends this message to its parent as a report, so that the root can learn when every server has a parent.
 
-    A server sends this message to its parent as a report, so that the root can learn when every server has a parent.
+    Labs describe it as:
+        {source} reports back to {target}.
     """
 
 

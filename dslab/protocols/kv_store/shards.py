@@ -29,16 +29,19 @@ PAUSE_MS = 50                                            # before a client that 
 
 @message
 class Parcel:
-    """Shard {shard} is moving to another group.
+    """A shard on its way from one group to another.
 
-    The group that gives up a shard returns a parcel from `give`, and a client carries it to the other group, whose
-    servers receive it in `take`.
+    The group that gives up the shard returns a parcel from `give`. A client carries the parcel to the other group,
+    whose servers receive it in `take`.
 
     Attributes:
         shard: the name of the shard, such as "x". A key belongs to the shard that its first letter names.
         store: a dictionary of the keys that the parcel carries, with their values.
         replies: the rows of the deduplication table `sessions` that the parcel carries, as a dictionary that maps a
             client's name to a pair (request number, result).
+
+    Labs describe it as:
+        Shard {shard} is moving to another group.
     """
 
     shard: str

@@ -24,13 +24,14 @@ BOUNDS = {"requests": ["add 5"]}     # of an exploration, unless told otherwise
 
 @message
 class Request:
-    """{source} sends {command} as its request {number}.
-
-    A client, or its stub, sends this message to ask the server to run a command, and may send it again as a retry.
+    """A client, or its stub, sends this message to ask the server to run a command, and may send it again as a retry.
 
     Attributes:
         number: the number that the sender has given this request. A retry has the same number as the original.
         command: what the server is asked to do, such as "add 5" for the counter or "print A" for the print server.
+
+    Labs describe it as:
+        {source} sends {command} as its request {number}.
     """
 
     number: int
@@ -40,13 +41,14 @@ class Request:
 
 @message
 class Reply:
-    """{source} replies to {target}'s request {number} with {result}.
-
-    The server sends this message to a client to answer its `Request`.
+    """The server sends this message to a client to answer its `Request`.
 
     Attributes:
         number: the number of the request that is being answered.
         result: the result of the request's command. For "add 5", that is the counter's value after the addition.
+
+    Labs describe it as:
+        {source} replies to {target}'s request {number} with {result}.
     """
 
     number: int

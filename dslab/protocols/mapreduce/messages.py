@@ -23,14 +23,15 @@ class Idle:
 
 @message
 class Run:
-    """{target} is asked to run {task}.
-
-    The coordinator sends this message to a worker to give it a map task or a reduce task.
+    """The coordinator sends this message to a worker to give it a map task or a reduce task.
 
     Attributes:
         task: the name of the task, such as "m1".
         sources: for a reduce task, a dictionary that says which worker holds each map task's pairs, such as {"m1":
             "w2", "m2": "w1"}. Leave it out for a map task.
+
+    Labs describe it as:
+        {target} is asked to run {task}.
     """
 
     task: str
@@ -59,18 +60,21 @@ class Missing:
 
 @message
 class Finished:
-    """The coordinator tells {target} that the job is finished.
+    """The coordinator sends this message to the client, c1, once all output files exist.
 
-    The coordinator sends this message to the client, c1, once all output files exist.
+    Labs describe it as:
+        The coordinator tells {target} that the job is finished.
     """
 
 
 @message
 class Ping:
-    """{source} asks whether {target} is alive.
+    """The coordinator sends this message to ask whether a worker is still running.
 
-    The coordinator may send this message to a worker at any time, and a running worker replies with `Pong` even if it
-    is busy or slow.
+    A running worker replies with `Pong`, even if it is busy or slow.
+
+    Labs describe it as:
+        {source} asks whether {target} is alive.
     """
 
     label = ""

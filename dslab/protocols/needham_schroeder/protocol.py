@@ -15,12 +15,13 @@ from ..as_code import code_and_imports
 
 @message
 class Hello:
-    """{source} begins a handshake with {target}.
-
-    This is the first message of the handshake, which the caller (Alice) sends to the partner she has chosen (Bob).
+    """This is the first message of the handshake, which the caller (Alice) sends to the partner she has chosen (Bob).
 
     Attributes:
         content: Alice's nonce and her name, encrypted for Bob.
+
+    Labs describe it as:
+        {source} begins a handshake with {target}.
     """
 
     content: Any
@@ -28,12 +29,13 @@ class Hello:
 
 @message
 class Reply:
-    """{source} returns {target}'s nonce and adds a new one.
-
-    This is the second message of the handshake, with which the partner (Bob) answers a `Hello` from the caller (Alice).
+    """The second message of the handshake, with which the partner (Bob) answers a `Hello` from the caller (Alice).
 
     Attributes:
         content: in the original protocol, Alice's nonce and Bob's nonce, encrypted for Alice.
+
+    Labs describe it as:
+        {source} returns {target}'s nonce and adds a new one.
     """
 
     content: Any
@@ -41,13 +43,15 @@ class Reply:
 
 @message
 class Confirm:
-    """{source} returns {target}'s nonce.
+    """The third and last message of the handshake.
 
-    This is the third and last message of the handshake, which the caller (Alice) sends to her partner (Bob) when a
-    `Reply` has returned her own nonce.
+    The caller (Alice) sends it to her partner (Bob) when a `Reply` has returned her own nonce.
 
     Attributes:
         content: Bob's nonce, encrypted for Bob.
+
+    Labs describe it as:
+        {source} returns {target}'s nonce.
     """
 
     content: Any

@@ -29,13 +29,14 @@ DRIFT = 0.05         # far above that of a real clock, so that a few seconds sho
 
 @message
 class Query:
-    """{source} asks for the time.
-
-    A client sends this message to the time server whenever it wants a reading of the server's clock.
+    """A client sends this message to the time server whenever it wants a reading of the server's clock.
 
     Attributes:
         t1: the time on the client's clock, in ms, at which the client sends the query. The server copies it into its
             `Reply`.
+
+    Labs describe it as:
+        {source} asks for the time.
     """
 
     t1: float

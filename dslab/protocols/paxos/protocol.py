@@ -36,16 +36,16 @@ class Prepare:
 
 @message
 class Promise:
-    """{source} promises ballot {ballot} to {target}. Accepted value: {accepted_value} (ballot {accepted_ballot}).
-
-    In phase 1, an acceptor sends this message in reply to a proposer's `Prepare`, to promise that it will reject all
-    lower ballots.
+    """An acceptor's reply to a `Prepare` in phase 1, in which it promises to reject all lower ballots.
 
     Attributes:
         ballot: the ballot of the `Prepare` that is being answered. A ballot is a pair [counter, proposer's name].
         accepted_ballot: the ballot of the proposal that the acceptor accepted most recently, or None if it has not
             accepted any.
         accepted_value: the value of that proposal, or None if the acceptor has not accepted any.
+
+    Labs describe it as:
+        {source} promises ballot {ballot} to {target}. Accepted value: {accepted_value} (ballot {accepted_ballot}).
     """
 
     ballot: list
@@ -67,12 +67,13 @@ class Accept:
 
 @message
 class Accepted:
-    """{source} has accepted what {target} proposed under ballot {ballot}.
-
-    In phase 2, an acceptor sends this message in reply to a proposer's `Accept`, once it has accepted the proposal.
+    """In phase 2, an acceptor sends this message in reply to a proposer's `Accept`, once it has accepted the proposal.
 
     Attributes:
         ballot: the ballot of the accepted proposal. A ballot is a pair [counter, proposer's name].
+
+    Labs describe it as:
+        {source} has accepted what {target} proposed under ballot {ballot}.
     """
 
     ballot: list

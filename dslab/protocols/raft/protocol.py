@@ -38,14 +38,15 @@ class Entry:
 
 @message
 class RequestVote:
-    """{source} asks {target} for its vote in term {term}; its log ends at index {last_index} (term {last_term}).
-
-    A candidate sends this message to all other servers when it starts an election.
+    """A candidate sends this message to all other servers when it starts an election.
 
     Attributes:
         term: the term in which the candidate wants to become leader.
         last_index: the index of the candidate's last log entry, counted from 1, or 0 if its log is empty.
         last_term: the term of the candidate's last log entry, or 0 if its log is empty.
+
+    Labs describe it as:
+        {source} asks {target} for its vote in term {term}; its log ends at index {last_index} (term {last_term}).
     """
 
     term: int
@@ -56,13 +57,14 @@ class RequestVote:
 
 @message
 class Vote:
-    """{source} replies to {target}'s vote request in term {term} (granted: {granted}).
-
-    A server sends this message to a candidate in reply to its `RequestVote`.
+    """A server sends this message to a candidate in reply to its `RequestVote`.
 
     Attributes:
         term: the current term of the server that replies.
         granted: True if the server votes for the candidate, and False if it refuses.
+
+    Labs describe it as:
+        {source} replies to {target}'s vote request in term {term} (granted: {granted}).
     """
 
     term: int
@@ -72,9 +74,7 @@ class Vote:
 
 @message
 class AppendEntries:
-    """{source} asks {target} to append {entries} after index {prev_index} (term {prev_term}), in term {term}.
-
-    A leader sends this message to a follower to replicate its log, and also at regular intervals as a heartbeat.
+    """A leader sends this message to a follower to replicate its log, and also at regular intervals as a heartbeat.
 
     Attributes:
         term: the leader's current term.
@@ -83,6 +83,9 @@ class AppendEntries:
         prev_term: the term of the leader's entry at `prev_index`, or 0 if `prev_index` is 0.
         entries: the list of log entries to append, each an `Entry`. It is empty if there are no entries to send.
         commit_index: the index up to which the leader knows its log to be committed.
+
+    Labs describe it as:
+        {source} asks {target} to append {entries} after index {prev_index} (term {prev_term}), in term {term}.
     """
 
     term: int
@@ -95,15 +98,16 @@ class AppendEntries:
 
 @message
 class Appended:
-    """{source} replies to {target}'s append in term {term} (success: {success}, match index: {match_index}).
-
-    A server sends this message to a leader in reply to its `AppendEntries`.
+    """A server sends this message to a leader in reply to its `AppendEntries`.
 
     Attributes:
         term: the current term of the server that replies.
         success: True if the server has accepted the `AppendEntries`, and False if it has rejected it.
         match_index: if `success` is True, the index up to which the server's log is known to agree with the leader's.
             In a rejection, it only suggests the next `prev_index` to try.
+
+    Labs describe it as:
+        {source} replies to {target}'s append in term {term} (success: {success}, match index: {match_index}).
     """
 
     term: int

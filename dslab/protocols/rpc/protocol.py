@@ -38,13 +38,14 @@ class Call:
 
 @message
 class Return:
-    """The call ends with {status}.
-
-    The stub sends this message to the caller when it ends a call with `self.finish(status, result)`.
+    """The stub sends this message to the caller when it ends a call with `self.finish(status, result)`.
 
     Attributes:
         status: the status code of the call, such as "OK" or "DEADLINE_EXCEEDED".
         result: the result of the call, or None if there is none.
+
+    Labs describe it as:
+        The call ends with {status}.
     """
 
     status: object

@@ -22,10 +22,10 @@ PERIOD = 400     # ms; time enough for the timeout and four more messages
 
 @message
 class Ping:
-    """{source} asks whether {target} is running.
+    """A server sends this message to check on another server, for itself or as a helper, and expects an `Ack`.
 
-    A server sends this message to check on another server, either for itself or as a helper, and expects an `Ack` in
-    reply.
+    Labs describe it as:
+        {source} asks whether {target} is running.
     """
 
     tint = "asks"
@@ -33,13 +33,14 @@ class Ping:
 
 @message
 class Ack:
-    """{source} tells {target} that {server} is running.
-
-    A server sends this message in reply to a `Ping`, and a helper passes it on to a server that has asked for help.
+    """A server sends this message in reply to a `Ping`, and a helper passes it on to a server that has asked for help.
 
     Attributes:
         server: the name of the server that answered the ping. If the ack comes through a helper, this differs from the
             sender.
+
+    Labs describe it as:
+        {source} tells {target} that {server} is running.
     """
 
     server: str
@@ -49,12 +50,13 @@ class Ack:
 
 @message
 class PingRequest:
-    """{source} asks {target} to ping {server}.
-
-    A server sends this message to its helpers when the ack for its own ping is overdue.
+    """A server sends this message to its helpers when the ack for its own ping is overdue.
 
     Attributes:
         server: the name of the silent server, which the helper is asked to ping.
+
+    Labs describe it as:
+        {source} asks {target} to ping {server}.
     """
 
     server: str
