@@ -57,7 +57,7 @@ def echoing(answer, nodes=1, *, clients=1):
     """Returns a system of echo servers that call your function to compute each reply.
 
     Args:
-        answer: called as answer(command) with a client's command. It must return the result to send back.
+        answer: called as answer(command) with a client's command. Your function must return the result to send back.
         nodes, clients: the number of servers and the number of clients.
     """
 

@@ -91,7 +91,7 @@ def cluster(acknowledgements: int = 1, *, server: type[Node] = General) -> Syste
 def search(acknowledgements: int = 1, *, server: type[Node] = General) -> Finding:
     """Searches for a run in which one general attacks alone, with as few lost messages as possible.
 
-    It returns a `Finding` that describes the run, or says that the search found none.
+    The result is a `Finding` that describes the run, or says that the search found none.
 
     Args:
         acknowledgements: how many acknowledgements the generals exchange after the plan.

@@ -67,7 +67,8 @@ def _named(system: System, call: str) -> System:
 def two_trees() -> System:
     """Returns a system of two sites that store twelve keys in Merkle trees with 16 leaves.
 
-    The sites do not start an exchange during a short run, unless the schedule fires the timer "cycle".
+    During a short run, a site compares its tree with the other site's only if the schedule fires the timer "cycle", as
+    `ONE_KEY` does at n1.
     """
     return _named(protocol.cluster(2, server=Counting, cycle=NEVER, latency=10, disk=0), "two_trees()")
 
@@ -84,7 +85,10 @@ def groceries(server: type[Listing] = Listing, **options: Any) -> System:
 
 
 def away(ms: float) -> list[dict[str, Any]]:
-    """Returns a schedule in which n3 is cut off for `ms` ms, while a client deletes tea at n1."""
+    """Returns a schedule in which n3 is cut off from n1 and n2 for `ms` ms, and a client deletes the key tea at n1.
+
+    The partition begins at 50 ms, and the client sends the delete at 100 ms.
+    """
     actions = [at(50, "partition", groups=[["n1", "n2"], ["n3"]]), at(100, "request", command="delete tea", to="n1"),
                at(50 + ms, "heal")]
     return sorted(actions, key=lambda action: action["at"])

@@ -24,8 +24,8 @@ def differing(answer, nodes=2, **options):
     Args:
         answer: called as answer(mine, theirs, depth). `mine` maps every node of this site's tree to its hash, and
             `theirs` holds the other site's hashes for the nodes requested last. A node is a string of bits, such as
-            "01"; the root is "", and a leaf has `depth` bits. It must return two lists: the nodes to request next, and
-            the leaves that differ.
+            "01"; the root is "", and a leaf has `depth` bits. Your function must return two lists: the nodes to request
+            next, and the leaves that differ.
         nodes, options: the number of sites, and further options for `anti_entropy.cluster`.
     """
 

@@ -80,7 +80,10 @@ def old_reports(seed: int = 1, slow: int = 3) -> list[OldReports]:
 
 
 def full_servers(seed: int = 0) -> list[tuple[Any, ...]]:
-    """Returns the test cases for a bounded-load policy: a few simple ones, then random ones drawn with `seed`."""
+    """Returns the test cases for your function that sends a request to the first server with room.
+
+    A few simple cases come first, followed by random ones that `seed` determines.
+    """
     calls: list[tuple[tuple[int, ...], list[str], float]]
     calls = [((1, 3, 2), ["s3", "s1", "s2"], 1.5), ((2, 9, 0), ["s2", "s1", "s3"], 1.5),
              ((0, 0, 0), ["s2", "s3", "s1"], 1.5), ((1, 4, 2), ["s2", "s3", "s1"], 1.5),

@@ -23,6 +23,7 @@ def crashes(server: Any, seed: int = 1, **options: Any) -> Finding:
     """Tests the broadcast of the class `server` in runs where servers crash after sending only some of their messages.
 
     Returns a `Finding` that says whether, in every run, either all correct servers delivered the message or none did.
+
     `seed` determines the random choices in the runs, and `options` are passed to `broadcast.cluster`.
     """
     system = system_of(server, **options)

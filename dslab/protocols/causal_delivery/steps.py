@@ -20,7 +20,8 @@ def own_chat(may_show: Callable[[list[int], int, list[int]], bool]) -> System:
 
     Args:
         may_show: called as may_show(clock, author, stamp) with the peer's vector clock, the author's index in it, and
-            the message's vector timestamp. It must return True to deliver the message, or False to hold it back.
+            the message's vector timestamp. Your function must return True to deliver the message, or False to hold it
+            back.
     """
 
     class Asking(Peer):

@@ -80,7 +80,7 @@ class Bank(Node):
         self.balance += m.amount  # R6
 
     def record(self) -> None:
-        """Records the balance, and sends a marker to every other bank."""
+        """Records this bank's balance in `recorded`, and sends a marker to every other bank."""
         self.recorded = self.balance  # R1
         self.broadcast(Marker())  # R2
 

@@ -80,7 +80,10 @@ class Router(Ring):
             self.proceed(self.numbers, *self.find_closer(key, avoid))  # R1
 
     def ask(self, number, name):
-        """Asks the server `name` for the owner of the key that lookup `number` seeks, or for a server closer to it."""
+        """Asks the server `name` to help with the lookup that has this `number`.
+
+        The request asks for the owner of the lookup's key, or else for a server that is closer to the key.
+        """
         search = self.searches[number]
         self.expect(number, name)
         self.send(name, FindSuccessor(number, search["key"], search["avoid"]))

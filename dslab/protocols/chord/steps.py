@@ -45,8 +45,8 @@ def routing(answer, nodes, **options):
     """Returns a Chord ring with correct routing tables, whose servers call your function to choose a lookup's next hop.
 
     Args:
-        answer: called as answer(server, key). It must return the name of the closest server before the position `key`
-            among `server.fingers` and `server.successors`, or `server.id` if there is none.
+        answer: called as answer(server, key). Your function must return the name of the closest server before the
+            position `key` among `server.fingers` and `server.successors`, or `server.id` if there is none.
         nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16.
         options: further options for `chord.cluster`.
     """
@@ -280,7 +280,8 @@ def stabilized(nodes, **options):
     """Returns a Chord ring whose servers run the ready-made stabilization code instead of yours.
 
     Args:
-        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. With 4 to 8, some have not yet joined.
+        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. In a ring of 4 to 8, some have not yet
+            joined.
         options: further options for `chord.cluster`.
     """
     system = stabilizing(Stabilized, nodes, **options)

@@ -103,7 +103,8 @@ class Tables(Node):
     def adopt_list(self, names):
         """Replaces the successor list with the first few servers in `names`, which must be in clockwise order.
 
-        It keeps at most `list_length` names, and stops at the first one that is out of order or is this server itself.
+        The new list holds at most `list_length` names, and ends before the first name that is out of order or is this
+        server's own.
         """
         kept, far = [], 0
         for name in names:

@@ -51,7 +51,8 @@ class JoinsWithOne(chord.Server):
 class Chord2001(DeadPredecessor, AdoptsUnseen, JoinsWithOne):
     """A faulty Chord server that follows the original paper of 2001 instead of the corrected protocol.
 
-    It keeps a crashed predecessor, adopts successors without contacting them, and joins with only one successor.
+    This server keeps a crashed predecessor, adopts successors without contacting them, and joins with only one
+    successor.
     """
 
 

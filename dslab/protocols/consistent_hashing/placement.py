@@ -30,7 +30,7 @@ def first_at(ring, position):
 
 
 def owner(ring, position):
-    """Returns the name of the server that owns `position`, which is the first one at or after it going clockwise.
+    """Returns the name of the server that owns `position`: the first server at or after `position`, going clockwise.
 
     `ring` is a sorted list of (position, server) pairs, one for each point on the ring.
     """

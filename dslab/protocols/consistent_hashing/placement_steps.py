@@ -79,7 +79,7 @@ class Got:
 
 
 def position_of(key, bits=BITS):
-    """Returns the position of `key` on a ring of 2**bits positions, which is computed from the key's hash.
+    """Hashes `key`, and returns the resulting position on a ring of 2**bits positions.
 
     A key such as "#200" is not hashed, but is placed directly at position 200.
     """
@@ -242,7 +242,7 @@ def owning(answer, nodes=5, *, clients=1):
 
     Args:
         answer: called as answer(points, position) with the ring's sorted (position, node) pairs and the key's position.
-            It must return the name of the node that owns the key.
+            Your function must return the name of the node that owns the key.
         nodes: the number of servers, from 3 to 8.
         clients: the number of clients.
     """
@@ -271,7 +271,8 @@ def copying(answer, nodes=6, *, clients=1):
 
     Args:
         answer: called as answer(points, hosts, position, copies) with the ring's sorted (position, node) pairs, a dict
-            of each node's host, the key's position and the number of replicas. It must return a list of node names.
+            of each node's host, the key's position and the number of replicas. Your function must return a list of node
+            names.
         nodes: the number of servers, from 3 to 8. A key has two replicas with 5 servers, four with 7, and otherwise
             three.
         clients: the number of clients.
@@ -338,7 +339,7 @@ def _system(server, nodes, clients, always, code):
 def by_point(nodes=6, *, clients=1):
     """Returns a distributed hash table that puts a key's replicas on the next servers clockwise, ignoring their hosts.
 
-    It has `nodes` servers and `clients` clients. With the default of six servers, each key has three replicas.
+    The table has `nodes` servers and `clients` clients. With the default of six servers, each key has three replicas.
     """
     return _system(SpreadsByPoint, nodes, clients, SPREAD, f"by_point({nodes}, clients={clients})")
 

@@ -61,7 +61,7 @@ class Server(Keeper):
     # ---- what moves when the members change
 
     def change(self, epoch, members, before):
-        """Adopts a new list of servers, and sends keys to the servers that have now become their replicas.
+        """Adopts a new list of servers, and sends copies of keys to the servers that must store them from now on.
 
         Args:
             epoch: the version number of the new list.

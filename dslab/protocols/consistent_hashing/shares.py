@@ -76,7 +76,7 @@ def measure(answer: Callable[..., Any], limit: int) -> str:
 
     Args:
         answer: called as answer(points, positions, limit) with the ring's (position, server) pairs and the positions of
-            the keys. It must return a list with the server of each key.
+            the keys. Your function must return a list with the server of each key.
         limit: the maximum number of keys per server.
     """
     if limit * len(SERVERS) < KEYS:

@@ -114,7 +114,11 @@ class Replica(crdt.Requested):
     def update(self, do, argument, tag):
         """Applies the operation `do`, such as "add", with its `argument`, and broadcasts it to the other replicas.
 
-        `tag` identifies the operation uniquely. Returns True, or False if the data type refuses the operation.
+        `tag` identifies the operation uniquely.
+
+        Returns True if the operation was applied. If the data type does not allow the operation in the current state,
+        nothing changes and the result is False. For example, a shared text does not allow an edit at a position outside
+        the text.
         """
         effect = self.payload.prepare(self.state, do, argument, tag)
         if effect is None:

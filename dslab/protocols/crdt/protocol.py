@@ -117,7 +117,11 @@ class Replica(Requested):
     def update(self, do, argument, tag):
         """Applies the operation `do`, such as "add", with its `argument` to this replica's state.
 
-        `tag` identifies the operation uniquely. Returns True, or False if the data type refuses the operation.
+        `tag` identifies the operation uniquely.
+
+        Returns True if the operation was applied. If the data type does not allow the operation in the current state,
+        nothing changes and the result is False. For example, a bounded counter does not let a replica subtract more
+        than its own share of the stock.
         """
         state = getattr(self.payload, do)(self.state, argument, tag)
         if state is None:

@@ -71,7 +71,7 @@ class ByTag(operations.Replica):
         super().on_start()
 
     def update(self, do: str, argument: Any, tag: list[Any]) -> bool:
-        """Applies an edit to this replica's text, broadcasts it, and returns whether it succeeded.
+        """Applies an edit to this replica's text, broadcasts the edit, and returns whether the edit succeeded.
 
         Args:
             do: the kind of edit, which is "insert" or "delete".
@@ -120,8 +120,9 @@ def _typed(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
 def at_once(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
     """Returns a schedule in which n1 makes the edits in `first` while n2 concurrently makes those in `second`.
 
-    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text. Neither replica
-    receives the other's edits until both have finished typing.
+    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text.
+
+    Neither replica receives the other's edits until both have finished typing.
     """
     latency = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     slow = [at(0, "link", source=one, target=other, latency=latency) for one, other in (("n1", "n2"), ("n2", "n1"))]
@@ -131,8 +132,9 @@ def at_once(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]
 def offline(first: Sequence[str], second: Sequence[str]) -> list[dict[str, Any]]:
     """Returns a schedule in which n1 makes the edits in `first`, and n2 those in `second`, during a partition.
 
-    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text. The partition
-    heals once both replicas have finished typing.
+    An edit is a command such as "insert 1 h" or "delete 0", where the number is a position in the text.
+
+    The partition heals once both replicas have finished typing.
     """
     healed = REQUEST_MS * max(len(first), len(second)) + SLOW_MS
     return [at(1, "partition", groups=[["n1"], ["n2"]]), *_typed(first, second), at(healed, "heal")]

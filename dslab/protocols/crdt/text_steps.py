@@ -87,7 +87,7 @@ def editors(answer: Callable[[list[Row]], Any], text: str = "cat") -> System:
 
     Args:
         answer: called with a list of one row per letter, and must return the visible text. A row holds the letter's
-            tag, the tag of the letter that it follows, the letter itself, and whether it is hidden (deleted).
+            tag, the tag of the letter that it follows, the letter itself, and whether the letter is hidden (deleted).
         text: the initial text of both replicas.
     """
 

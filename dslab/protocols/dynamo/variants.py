@@ -73,7 +73,7 @@ def merging(answer, nodes=3, **options):
 
     Args:
         answer: called as answer(siblings, vector, value) with the stored [vector, value] pairs and a new value with its
-            version vector, which is a dict. It must return the list of pairs to keep.
+            version vector, which is a dict. Your function must return the list of pairs to keep.
         nodes, options: the number of replicas, and further options for `dynamo.cluster`.
     """
 

@@ -166,8 +166,8 @@ def cluster(*, timeout: float | Callable[[list[int]], float] = TIMEOUT) -> Syste
     """Returns a shop with the primary n1, the backup n2 and two clients. Each client command places one order.
 
     Args:
-        timeout: how many ms n2 waits for a heartbeat before it takes over. It may also be a function that gets the list
-            of recent gaps between heartbeats and returns the timeout, all in ms.
+        timeout: how many ms n2 waits for a heartbeat before it takes over. `timeout` may also be a function that gets
+            the list of recent gaps between heartbeats and returns the timeout, all in ms.
     """
     backup, option = (LearningBackup, "choose") if callable(timeout) else (Backup, "timeout")
     given = keywords({"timeout": timeout}, {"timeout": TIMEOUT})

@@ -53,8 +53,9 @@ RHYTHMS = {
 def primaries(seed: int | None = None) -> list[Recording]:
     """Returns a list of four heartbeat recordings for testing your timeout, each from a different kind of primary.
 
-    One primary is fast, one is slow, one often pauses, and one has recovered from a busy period. If you pass a `seed`,
-    each primary's speed is scaled by a random factor.
+    One primary is fast, one is slow, one often pauses, and one has recovered from a busy period.
+
+    If you pass a `seed`, each primary's speed is scaled by a random factor.
     """
     random = Random(f"failover/{seed}")
     speeds = {name: 1 if seed is None else random.uniform(*((0.3, 0.6) if name == "slow" else (1.5, 2.5)))

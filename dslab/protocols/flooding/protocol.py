@@ -40,7 +40,7 @@ class Echo:
 
 
 class Server(Node):
-    """A server that forwards the first wave it receives to its other neighbours, and makes the sender its parent.
+    """A server that takes the sender of the first wave as its parent, and forwards that wave to its other neighbours.
 
     The server named by `root` starts the wave and is its own parent.
     """
@@ -96,7 +96,7 @@ def cluster(graph: Any = CAMPUS, *, server: type[Node] = Server, root: str | Non
             latency: Latency = 10) -> System:
     """Returns a system of servers that spread a message, the wave, from a root through the network `graph`.
 
-    If the class `server` defines `on_echo`, the root must set its attribute `done`, but only once the wave has reached
+    If the class `server` defines `on_echo`, the root must set `self.done` to True, but only once the wave has reached
     every running server.
 
     Args:

@@ -109,8 +109,8 @@ def search(answer: Answer, nodes: int = 4) -> Finding:
 
     Args:
         answer: your function, which each lieutenant calls as answer(order, reports) with the commander's order and a
-            dict of the other lieutenants' reports, where None stands for a missing message. It must return the
-            lieutenant's decision.
+            dict of the other lieutenants' reports, where None stands for a missing message. Your function must return
+            the lieutenant's decision.
         nodes: the number of generals, including the commander.
 
     Returns:
@@ -128,7 +128,9 @@ def try_every_lie(answer: Answer | None, sizes: tuple[int, ...] | list[int] = (3
     """Returns a report of how many runs with one faulty general go wrong, for each number of generals in `sizes`.
 
     Each lieutenant calls answer(order, reports) with the commander's order and a dict of the other lieutenants'
-    reports, and decides on what it returns. If `answer` is None, the report asks you to answer the exercise first.
+    reports, and takes the result as its decision.
+
+    If `answer` is None, the report asks you to answer the exercise first.
 
     Raises:
         DslabError: a size is not between 3 and 6, or your function raises an exception.

@@ -41,7 +41,7 @@ class Server(Tasks):
     # ---- buckets (section 2.2): "length of the shared prefix" -> names, longest unseen first
 
     def seen(self, name):
-        """Updates the k-buckets after a message from the server `name`, which moves to the end of its bucket.
+        """Records that the server `name` has sent a message, by putting `name` at the end of its k-bucket.
 
         If `name` is new and its bucket is full, this server pings the bucket's least recently seen contact instead.
         """

@@ -15,6 +15,7 @@ def keys(*, pairs: bool = False, **settings: Any) -> dict[str, Any]:
     """Returns a dict of `Lab` arguments for a run in which six orders go to three partitions.
 
     The only consumer is paused while the orders arrive. If `pairs` is True, a customer places two orders in a row.
+
     `settings` are passed to `kafka.cluster`.
     """
     return {
@@ -57,7 +58,9 @@ def leader(**settings: Any) -> dict[str, Any]:
 def cut_off_leader(**settings: Any) -> dict[str, Any]:
     """Returns a dict of `Lab` arguments for a run in which the leader b1 is cut off from the other brokers at 800 ms.
 
-    The producer uses acks=1 and can still reach b1. `settings` are passed to `kafka.cluster`.
+    The producer uses acks=1 and can still reach b1.
+
+    `settings` are passed to `kafka.cluster`.
     """
     cut = at(800, "partition", groups=[["b1"]])
     return leader(**{"acks": 1, **settings}) | {"schedule": [*STEADY_ORDERS, cut]}

@@ -21,8 +21,10 @@ DEFINITIONS = (ast.Import, ast.ImportFrom, ast.FunctionDef, ast.ClassDef)
 def read(notebook: str | Path) -> type[Skeleton]:
     """Loads and returns your Raft class `Restarting` from the saved notebook at the path `notebook`.
 
-    It runs the set-up cells and your answers, but only the imports and definitions in cells that you have added. If
-    loading fails, it prints the reason and returns the ready-made Raft instead.
+    The function runs the notebook's set-up cells and your answers. In cells that you have added, it runs only the
+    imports and definitions.
+
+    If loading fails, the function prints the reason and returns the ready-made Raft instead.
     """
     try:
         found = _restarting(Path(notebook))

@@ -76,7 +76,7 @@ class ReadyService(Service):
     """Sends every new request through the log, and answers a retry from its table."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
-        """Handles the request `m` from the client `sender` by passing it to Raft, unless it has already been executed.
+        """Passes the request `m` from the client `sender` to Raft, unless the request has already been executed.
 
         If `m` repeats the client's last executed request, the server replies with the saved result instead.
         """
@@ -89,7 +89,7 @@ class ReadyService(Service):
     def run(self, entry: raft.Entry) -> Any:
         """Executes the committed log entry `entry` unless it is a duplicate, and returns the result for its client.
 
-        For a duplicate, it returns the saved result of that client's latest request.
+        For a duplicate, the method returns the saved result of that client's latest executed request.
         """
         if entry.number > self.sessions.get(entry.client, (0, None))[0]:
             self.sessions[entry.client] = (entry.number, self.execute(entry))

@@ -86,7 +86,7 @@ class ShardService(ReadyService):
     def execute(self, entry: Entry) -> Any:
         """Executes the command in the log entry `entry`, and returns its result.
 
-        Besides reads and writes, it handles the two steps of moving a shard by calling `give` or `take`.
+        Besides reads and writes, this method handles the two steps of moving a shard by calling `give` or `take`.
         """
         if isinstance(entry.command, Parcel):
             self.take(entry.command)
@@ -108,7 +108,8 @@ class ShardServer(ShardService, Restarted):
     def run(self, entry: Entry) -> Any:
         """Executes the committed log entry `entry` and returns its result.
 
-        If this server's group does not serve the shard of the entry's key, it returns "wrong group" instead.
+        If this server's group does not serve the shard of the entry's key, the entry is not executed, and the result is
+        "wrong group".
         """
         return super().run(entry) if shard_of(entry.command) in (None, *self.shards) else WRONG_GROUP
 

@@ -34,7 +34,11 @@ class ChecksOnArrival(ShardServer):
     """A server that, as leader, checks a request's shard when the request arrives instead of when it is committed."""
 
     def on_client_request(self, sender: str, m: ClientRequest) -> None:
-        """Handles the client request `m`. A leader refuses it at once if its group does not serve the key's shard."""
+        """Handles the client request `m`.
+
+        If this server is the leader and its group does not serve the key's shard, the server replies "wrong group" at
+        once.
+        """
         if self.role == "leader" and shard_of(m.command) not in (None, *self.shards):
             self.send(sender, ClientReply(m.number, True, WRONG_GROUP))
         else:

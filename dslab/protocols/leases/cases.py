@@ -38,8 +38,9 @@ def paused(storage: type[Node] = protocol.Storage, *, pause: float = PAUSE, anno
            lease: float = protocol.LEASE) -> Trace:
     """Returns the trace of a run in which c1 checks its lease, and then pauses for `pause` ms before it writes.
 
-    `storage` is the class that the storage server runs, and `lease` is the length of a lease in ms. With `announce`,
-    the lock service tells the storage about each new fencing token.
+    `storage` is the class that the storage server runs, and `lease` is the length of a lease in ms.
+
+    With `announce`, the lock service tells the storage about each new fencing token.
     """
     return _run(storage, with_pause(pause), announce, lease)
 

@@ -24,7 +24,8 @@ def counter(trace: Trace) -> object:
 def compare() -> str:
     """Returns a text table that compares three runs: the request is lost, the reply is lost, or the server is slow.
 
-    It shows what a client that never retries has seen after one second, and the counter after one and three seconds.
+    The client never retries. For each run, the table shows what the client has seen after one second, and the value of
+    the counter after one second and after three seconds.
     """
     system = protocol.cluster(client=protocol.PatientClient)
     lines = [f"{'':15}client after 1 s   counter after 1 s   counter after 3 s"]

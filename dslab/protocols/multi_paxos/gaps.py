@@ -129,7 +129,8 @@ def at_work(answer: Answer | None) -> Finding | str:
 
     Args:
         answer: called as answer(reports, first). `reports` holds one {slot: (ballot, command)} dict per promise, and
-            `first` is the first slot that the leader has not executed. It must return the proposals as {slot: command}.
+            `first` is the first slot that the leader has not executed. Your function must return the proposals as
+            {slot: command}.
 
     Returns:
         A `Finding` that holds the run and says which commands the servers executed and how many clients got a reply. If

@@ -95,7 +95,10 @@ class Chosen:
 
 
 class Server(Node):
-    """A Multi-Paxos server that plays all three roles. `slots` records what it has accepted and what is chosen."""
+    """A Multi-Paxos server that plays all three roles: proposer, acceptor and learner.
+
+    For each slot of the log, `slots` records what this server has accepted and whether the value is known to be chosen.
+    """
 
     slots: dict[int, dict]
     durable = {"ballot": [0, ""], "slots": {}}           # ballot: the highest promised

@@ -47,7 +47,7 @@ def deferring(answer: Callable[[str, Stamp, Stamp], bool]) -> System:
 
     Args:
         answer: called as answer(state, mine, theirs), where `state` is "released", "wanted" or "held" and each request
-            is a pair (timestamp, server). It must return True to defer the reply, or False to reply at once.
+            is a pair (timestamp, server). Your function must return True to defer the reply, or False to reply at once.
     """
 
     class Deferring(Server):

@@ -41,7 +41,9 @@ def decides_within(ballots: int) -> Callable[[Any], Any]:
     """Returns a property for `explore`, which claims that Paxos accepts a value within `ballots` ballots.
 
     The property is violated if that many ballots have reached phase 2 and all their `Accept` messages have arrived, but
-    no acceptor has accepted a value. `ballots` must be at least 1.
+    no acceptor has accepted a value.
+
+    `ballots` must be at least 1.
     """
     @title(f"Decides within {ballots} ballot{'s' if ballots > 1 else ''}")
     def accepted_by_then(world: Any) -> Any:

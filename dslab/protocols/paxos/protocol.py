@@ -170,7 +170,7 @@ class Proposer(Learner):
 
     @property
     def quorum(self):
-        """The number of acceptors that form a quorum."""
+        """The number of acceptors that form a quorum, which is a majority of all acceptors."""
         return len(self.acceptors) // 2 + 1
 
     def propose_later(self):

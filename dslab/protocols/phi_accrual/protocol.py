@@ -37,8 +37,8 @@ def detector(choose: Callable[[list[int], float], float] = timeout, *, threshold
     """Returns a phi accrual failure detector that you can pass to `show_detector`.
 
     Args:
-        choose: called as choose(gaps, threshold) with the recent gaps between heartbeats in ms. It must return how many
-            ms to wait for the next heartbeat.
+        choose: called as choose(gaps, threshold) with the recent gaps between heartbeats in ms. Your function must
+            return how many ms to wait for the next heartbeat.
         threshold: the value of phi at which the sender is suspected. A slider from 1 to 12 starts at this value.
     """
     return Rule(choose, Dial("Threshold", 1, 12, 1, threshold), memory=WINDOW)

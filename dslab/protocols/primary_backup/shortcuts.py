@@ -57,7 +57,9 @@ def two_crashes(primary_at: float) -> Schedule:
 
 
 def two_writers(cut_links: Iterable[tuple[str, str]] = ()) -> Schedule:
-    """Returns a schedule in which c1 writes x=1, c2 reads it and writes x=2, n2 and n1 crash in turn, and c2 reads x.
+    """Returns a schedule in which two clients write x before two servers crash.
+
+    c1 writes x=1, and then c2 reads x and writes x=2. After that, n2 and n1 crash in turn, and c2 reads x at n3.
 
     Args:
         cut_links: the links that lose all messages from 590 ms on, each given as a pair (sender, receiver).

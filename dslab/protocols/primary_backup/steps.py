@@ -69,8 +69,9 @@ SITUATIONS = (
 def service_with(rule: Rule) -> type[protocol.ViewService]:
     """Returns a view service class that calls your `rule` to choose the roles in every view after the first.
 
-    `rule(primary, backup, confirmed, running)` gets the current roles, whether the primary has confirmed the state
-    transfer, and the servers that are not silent. It must return the next (primary, backup).
+    `rule(primary, backup, confirmed, running)` gets the names of the current primary and backup, whether the primary
+    has confirmed the view, and a list of the servers that are not silent. Your rule must return the next (primary,
+    backup).
     """
 
     class OwnService(protocol.ViewService):

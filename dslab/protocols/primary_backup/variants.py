@@ -33,7 +33,11 @@ class AnswersFirst(primary_backup.Server):
 
 
 class PromotesAtOnce(primary_backup.ViewService):
-    """A faulty view service that promotes the backup whenever the primary has been silent for too long."""
+    """A faulty view service that promotes the backup whenever the primary has been silent for too long.
+
+    It does so even if the primary has not confirmed the view, whereas a correct view service requires that
+    confirmation.
+    """
 
     catalogue = "T6"
 

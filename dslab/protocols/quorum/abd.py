@@ -50,7 +50,7 @@ class Server(quorum.Replica):
 @checks_arguments
 def cluster(nodes=3, *, server=Server, client=quorum.Customer, clients=1, latency=quorum.LATENCY, disk=quorum.DISK,
             **options):
-    """Returns a key-value store that uses the ABD algorithm to make each key an atomic register.
+    """Returns a key-value store that uses the ABD algorithm to make the reads and writes of each key linearizable.
 
     Args:
         nodes, clients: the numbers of servers and clients.

@@ -120,9 +120,10 @@ class Coordinator(Node):
     def operation(self, name):
         """Returns the dict that records the operation `name`, or None if there is no such operation.
 
-        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. The
-        dict contains the operation's "key", "version" and "value", the "answers" that replicas have given, and the list
-        "acks" of the replicas that have stored the version.
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1.
+
+        The dict contains the operation's "key", "version" and "value", the "answers" that replicas have given, and the
+        list "acks" of the replicas that have stored the version.
         """
         return self.writes.get(name) or self.reads.get(name.partition(" for ")[0])
 
@@ -236,10 +237,14 @@ class Coordinator(Node):
     # ---- then a write, and a read that repairs, has it stored
 
     def put(self, name, version=None):
-        """Sends the version and value of the operation `name` to each replica that is not yet in its "acks" list.
+        """Sends the version and value of the operation `name` to the replicas that have not yet acknowledged them.
 
-        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. If
-        you pass a `version`, it first becomes the operation's version.
+        These are the replicas that are missing from the operation's "acks" list. Each is added to that list when it
+        acknowledges, and the client gets its reply once `is_stored` returns True for the list.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1.
+
+        If you pass a `version`, it becomes the operation's version before anything is sent.
         """
         operation = self.operation(name)
         if version is not None:

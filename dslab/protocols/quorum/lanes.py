@@ -19,8 +19,9 @@ PLAIN_LANES = Staging(
 def with_plain_lanes(store: System, order: tuple[str, ...] | None = None) -> System:
     """Simplifies how a lab draws the lanes of the system `store`, and returns that same system.
 
-    The lanes then hide versions, the queries to replicas, and redundant answers. `order` lists the node names in the
-    order of their lanes, from left to right.
+    The lanes then hide versions, the queries to replicas, and redundant answers.
+
+    `order` lists the node names in the order of their lanes, from left to right.
     """
     store.staging = PLAIN_LANES._replace(order=order)
     return store

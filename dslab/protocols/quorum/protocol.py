@@ -34,7 +34,10 @@ class Replica(Coordinator):
         self.forget()
 
     def keep(self, key, version, value):
-        """Stores `value` under `key` only if `version` is newer than the stored one, as messages can be reordered."""
+        """Stores `version` and `value` under `key`, but only if `version` is newer than the stored version.
+
+        The comparison is needed because messages can be reordered.
+        """
         if list(version) > self.held(key)[0]:
             self.versions[key] = [list(version), value]  # R8
 
@@ -61,10 +64,10 @@ class Replica(Coordinator):
         return len(acks) >= self.W
 
     def found(self, name):
-        """Completes the read `name` once its result is known, by replying to the client.
+        """Replies to the client with the result of the read `name`, once that result is known.
 
-        It then sends the newest version to each replica that answered with an older one. This is called read repair
-        (section 5 of the Dynamo paper).
+        The server then sends the newest version to each replica that answered with an older one. This is called read
+        repair (section 5 of the Dynamo paper).
         """
         self.finish(name)  # R10
         for replica in self.reads[name]["answers"]:

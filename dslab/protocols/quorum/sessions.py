@@ -79,7 +79,10 @@ class Server(quorum.Replica):
 
 
 class Forgetful(Traveller):
-    """A faulty client that sends each request without saying which versions it has seen."""
+    """A faulty client that sends each request without saying which versions it has seen.
+
+    A correct client, `Traveller`, remembers these versions from one request to the next.
+    """
 
     catalogue = "S10"
 

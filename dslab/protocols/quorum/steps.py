@@ -85,11 +85,15 @@ class Skeleton(quorum.Coordinator):
             self.counter = int(self.counter)             # numpy's numbers can be neither stored nor sent
 
     def put(self, name, version=None):
-        """Sends the version and value of the operation `name` to each replica that is not yet in its "acks" list.
+        """Sends the version and value of the operation `name` to the replicas that have not yet acknowledged them.
 
-        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1. If
-        you pass a `version`, it first becomes the operation's version. It must have the form [counter, server name], or
-        a TypeError is raised.
+        These are the replicas that are missing from the operation's "acks" list. Each is added to that list when it
+        acknowledges, and the client gets its reply once `is_stored` returns True for the list.
+
+        `name` identifies a read or write that this server coordinates, such as "c1/3" for the third request of c1.
+
+        If you pass a `version`, it becomes the operation's version before anything is sent. `version` must have the
+        form [counter, server name], or a TypeError is raised.
         """
         if version is not None:
             _must_be_a_version(self, version)
@@ -173,7 +177,9 @@ class Restarted(Repaired):
 def writing(server, nodes=3, **options):
     """Returns a quorum store of `nodes` servers that run your class `server`, and checks only its writes.
 
-    `server` must derive from `Skeleton`. There can be 2 to 7 servers, and R and W are chosen to suit their number.
+    `server` must derive from `Skeleton`. There can be 2 to 7 servers, and R and W are chosen to suit the number of
+    servers.
+
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
     return _cluster("writing", server, nodes, STORED, options)
@@ -188,7 +194,7 @@ def reading(server, nodes=3, **options):
 
 
 def repairing(server, nodes=3, **options):
-    """Returns a quorum store of `nodes` servers that run your class `server`, and checks that each key is atomic.
+    """Returns a quorum store of `nodes` servers that run your class `server`. The store must be linearizable.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
@@ -196,7 +202,9 @@ def repairing(server, nodes=3, **options):
 
 
 def restarting(server, nodes=3, **options):
-    """Returns a quorum store of `nodes` servers of your class `server`, which must stay atomic across restarts.
+    """Returns a quorum store of `nodes` servers that run your class `server` and may crash and restart.
+
+    The store must remain linearizable when servers restart.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """
@@ -228,7 +236,7 @@ def repaired(nodes=3, **options):
 
 
 def restarted(nodes=3, **options):
-    """Returns a quorum store of `nodes` ready-made servers that keep each key atomic even if they restart.
+    """Returns a quorum store of `nodes` ready-made servers. The store remains linearizable when servers restart.
 
     `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as the quorum sizes R and W.
     """

@@ -82,7 +82,8 @@ def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) ->
 
     Args:
         may_decide: called as may_decide(agreed, old, new) with three lists of names: the servers that agree, the
-            members before a membership change, and the members after it. It must return whether enough servers agree.
+            members before a membership change, and the members after it. Your function must return whether enough
+            servers agree.
         nodes: the number of servers, including those that may join later.
         options: other arguments of `raft.membership.cluster`, such as clients=2.
     """
@@ -110,7 +111,7 @@ def changing(may_decide: Callable[..., bool], nodes: int = 5, **options: Any) ->
 class Follower(snapshots.Server):
     """The base class for your server that installs snapshots. You write `on_install_snapshot`.
 
-    It is a Raft server that can already take snapshots and send them.
+    The base class is a Raft server that can already take snapshots and send them.
     """
 
     def follow(self, sender: str, m: snapshots.InstallSnapshot) -> bool:

@@ -170,7 +170,10 @@ class Server(Node):
         self.set_timer("election", between=self.election_timeout)
 
     def adopt(self, term):
-        """Adopts `term` if it is newer, which makes this server a follower that has not yet voted (section 5.1)."""
+        """Adopts `term` if it is higher than this server's current term, and otherwise does nothing.
+
+        In the new term, this server is a follower that has not yet voted (section 5.1 of the Raft paper).
+        """
         if term > self.term:
             if self.role == "leader":
                 self.cancel_timer("heartbeat")
@@ -260,7 +263,7 @@ class Server(Node):
     def append(self, m):
         """Appends those entries of the `AppendEntries` message `m` that are not yet in the log.
 
-        If an existing entry has the same index as a new one but a different term, that entry and all later ones
+        If an existing entry has the same index as a new one but a different term, the existing entry and all later ones
         are deleted (section 5.3 of the Raft paper).
         """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):
@@ -286,8 +289,8 @@ class Server(Node):
     def committable(self):
         """Returns the index up to which this leader may commit its log.
 
-        That is the highest index that a majority holds, provided that it exceeds `commit_index` and its entry is from
-        the current term. Otherwise the result is `commit_index` (section 5.4.2 and Figure 8 of the Raft paper).
+        That is the highest index that a majority holds, provided that this index exceeds `commit_index` and its entry
+        is from the current term. Otherwise the result is `commit_index` (section 5.4.2 and Figure 8 of the Raft paper).
         """
         held = sorted([self.last_index, *self.match_index.values()], reverse=True)
         index = held[self.quorum - 1]
@@ -336,11 +339,13 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **
     """Returns a Raft cluster on a local network.
 
     Args:
-        nodes, clients: the numbers of servers and clients. If there is only one server, it commits an entry before the
-            entry is on disk, but replies to the client only once it is.
+        nodes, clients: the numbers of servers and clients.
         server: the class to run, Server or a variant of it.
         latency, disk: the ms that a message and a durable write take, each a number or a range (lowest, highest).
         options: attributes of the server class, such as election_timeout=(150, 300).
+
+    In a cluster of only one server, the server commits an entry before the entry is on disk, but replies to the client
+    only after the write has finished.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,
                   always=ALWAYS, eventually=EVENTUALLY, name="raft")

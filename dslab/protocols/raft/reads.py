@@ -52,7 +52,7 @@ class Opening(raft.Server):
 class Server(Opening):
     """A Raft server that, as leader, answers reads from its own store, instead of adding them to the log.
 
-    It delays each read until it knows that its store is up to date.
+    The leader delays each read until it knows that its store is up to date.
     """
 
     shows = (*raft.Server.shows, "reads", "served")

@@ -91,6 +91,8 @@ def leasing(nodes=5, **options):
     """Returns a Raft cluster of `nodes` servers whose leader answers reads on its own while it holds a lease.
 
     A lease is a period after a majority's confirmation, during which no other leader can be elected as long as the
-    clocks run at nearly the same rate. `options` are passed to `raft.reads.cluster`, such as clients=2.
+    clocks run at nearly the same rate.
+
+    `options`, such as clients=2, are passed to `raft.reads.cluster`.
     """
     return reads.cluster(nodes, server=Leasing, **options)

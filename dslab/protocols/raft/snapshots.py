@@ -43,7 +43,7 @@ class Server(raft.Server):
     def load(self):
         """Restores the state machine from the snapshot.
 
-        It sets `commit_index` and `last_applied` to the index of the last entry that the snapshot covers.
+        This method also sets `commit_index` and `last_applied` to the index of the last entry that the snapshot covers.
         """
         for name, value in self.snapshot["state"].items():
             setattr(self, name, copied(value))
@@ -81,7 +81,7 @@ class Server(raft.Server):
     def append(self, m):
         """Appends those entries of the `AppendEntries` message `m` that are not yet in the log.
 
-        If an existing entry has the same index as a new one but a different term, that entry and all later ones
+        If an existing entry has the same index as a new one but a different term, the existing entry and all later ones
         are deleted.
         """
         for index, entry in enumerate(m.entries, start=m.prev_index + 1):

@@ -79,7 +79,7 @@ class Skeleton(Node):
     def on_start(self):
         """Runs at every start and restart, makes this server a follower, and sets the election timer.
 
-        It resets the server's state, except for the attributes listed in `durable`.
+        This method resets the server's state, except for the attributes listed in `durable`.
         """
         from_disk = {name: getattr(self, name) for name in self.durable}
         self.term, self.voted_for, self.log = 0, None, []
@@ -142,7 +142,8 @@ class Skeleton(Node):
     def on_append_entries(self, sender, m):
         """Handles the `AppendEntries` message `m` from `sender`, and replies with `Appended`.
 
-        It calls `follows` and then `append`. If both return True, it advances the commit index and reports success.
+        The server calls `follows` and, if that returns True, `append`. If both return True, the server advances its
+        commit index and reports success. Otherwise it reports a rejection.
         """
         if m.prev_index < 0:
             raise ValueError(f"{sender} sent prev_index={m.prev_index}: its next_index must not fall below 1")
@@ -283,7 +284,7 @@ class Replicated(Elected):
     def append(self, m):
         """Adds the entries of the `AppendEntries` message `m` to the log if they fit, and returns whether they do.
 
-        They fit if the log matches the leader's at the position just before them.
+        The entries fit if this server's log matches the leader's log at the position just before them.
         """
         fits = m.prev_index <= self.last_index and self.term_at(m.prev_index) == m.prev_term
         if fits:
@@ -330,7 +331,7 @@ class Restarted(Committed):
     def run(self, entry):
         """Executes the committed `entry` unless its request has already run, and returns the result for its client.
 
-        For a duplicate, it returns the saved result of that client's last executed request.
+        For a duplicate, the method returns the saved result of that client's last executed request.
         """
         number, result = self.done.get(entry.client, (0, None))
         if entry.number > number:
@@ -362,8 +363,9 @@ _ELECTIONS = (election_safety, nobody_follows_the_past, who_follows_is_no_candid
 def electing(server, nodes=3, **options):
     """Returns a Raft cluster of `nodes` servers that run your class `server`, and checks their elections.
 
-    `server` must derive from `Skeleton`. `options` may set `clients`, `latency`, `disk` or attributes of the server
-    class, such as `election_timeout`.
+    `server` must derive from `Skeleton`.
+
+    `options` may set `clients`, `latency`, `disk` or attributes of the server class, such as `election_timeout`.
     """
     votes = (votes_for_the_up_to_date, withholds_no_vote, notes_what_it_gives, who_votes_waits)
     return _cluster("electing", watched(server), nodes, (*_ELECTIONS, *votes), options)

@@ -62,7 +62,8 @@ class EasilyCalmed(raft.Server):
 class Truncating(raft.Server):
     """A faulty server that cuts off its log after `prev_index` whenever it accepts an `AppendEntries`.
 
-    It then appends the message's entries. A correct server instead deletes entries only if they conflict.
+    The server then appends the message's entries. A correct server instead deletes entries only if they conflict with
+    the message's entries.
     """
 
     catalogue = "C12"
@@ -299,8 +300,9 @@ def serving(nodes=5, **options):
 def pipelining(nodes=5, **options):
     """Returns a Raft cluster of `nodes` servers whose leaders pipeline their entries.
 
-    A pipelining leader sends further entries without waiting for the earlier ones to be acknowledged. `options` are
-    passed to `raft.cluster`, such as clients=2.
+    A pipelining leader sends further entries without waiting for the earlier ones to be acknowledged.
+
+    `options`, such as clients=2, are passed to `raft.cluster`.
     """
     return raft.cluster(nodes, server=Pipelining, **options)
 
@@ -343,7 +345,8 @@ def voting(answer, nodes=5, **options):
 
     Args:
         answer: called as answer(server, candidate, request) with the voter, the candidate's name and its `RequestVote`.
-            It returns True to grant the vote, and must itself update the server's term, vote and election timer.
+            Your function returns True to grant the vote, and must itself update the server's term, vote and election
+            timer.
         nodes: the number of servers.
         options: other arguments of `raft.cluster`, such as clients=2.
     """
@@ -381,8 +384,8 @@ def committing(answer, nodes=5, **options):
     A pipelining leader sends further entries without waiting for the earlier ones to be acknowledged.
 
     Args:
-        answer: called as answer(server) with the leader, and returns its new commit index, which must lie between
-            `server.commit_index` and `server.last_index`.
+        answer: called as answer(server) with the leader, and must return the leader's new commit index, which must lie
+            between `server.commit_index` and `server.last_index`.
         nodes: the number of servers.
         options: other arguments of `raft.cluster`, such as clients=2.
     """

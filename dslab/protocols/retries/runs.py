@@ -17,7 +17,9 @@ CALM = 2_000        # ms without a failed request, after which a service counts 
 def run(system: System, *, seed: int, until: float, down: float = 0) -> Run:
     """Simulates a `system` from `retries.service` for `until` ms, and returns a `Run` with every user's tries.
 
-    The server is down for the first `down` ms, and `seed` determines when users arrive. No trace is kept.
+    The server is down for the first `down` ms, and `seed` determines when users arrive.
+
+    No trace is kept.
     """
     schedule = [at(0, "crash", node="s1"), at(down, "restart", node="s1")] if down else []
     clients = Simulation(system, seed, schedule, record=False).run(until).nodes["clients"]

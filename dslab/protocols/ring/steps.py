@@ -26,7 +26,7 @@ RINGS: dict[int, dict] = {       # by the number of servers: their numbers, in r
 def right(nodes, **options):
     """Returns a ring of `nodes` servers, from 3 to 7, that run the correct election algorithm.
 
-    `options` are passed to `ring.cluster`, such as latency=10.
+    `options`, such as latency=10, are passed to `ring.cluster`.
     """
     return ring.cluster(nodes, **RINGS[nodes], **options)
 
@@ -45,7 +45,8 @@ def passing(answer, nodes, **options):
 
     Args:
         answer: called as answer(own, received, marked) with the server's number, the number that has arrived, and
-            whether the server is marked. It returns the number to send to the successor, or None to send nothing.
+            whether the server has already sent a number in this election. Your function returns the number to send to
+            the next server, or None to send nothing.
         nodes: the number of servers, from 3 to 7.
         options: other arguments of `ring.cluster`, such as latency=10.
     """

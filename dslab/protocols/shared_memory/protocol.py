@@ -117,8 +117,8 @@ def table(philosopher: Function, seats: int = 3, hungry: Sequence[int] = ()) -> 
     """Returns a system of dining philosophers, with one thread (p0, p1 and so on) per occupied seat.
 
     Args:
-        philosopher: called as philosopher(memory, me, left, right) with the numbers of its seat and its two forks. It
-            eats by setting `memory["fed", me] = True`.
+        philosopher: called as philosopher(memory, me, left, right) with the numbers of its seat and its two forks. The
+            philosopher eats by setting `memory["fed", me] = True`.
         seats: how many seats and forks there are.
         hungry: the numbers of the occupied seats. By default, all are occupied.
     """

@@ -42,8 +42,9 @@ TABLE_ALONE = {
 def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, int]] = ((1, 1), (2, 1))) -> Trials:
     """Yields the trials with which `judge_threads` tests your lock.
 
-    Each trial is a tuple of a description, the system to explore, and the hints to show if it fails. Each thread is
-    first tested alone, and then both are tested together.
+    Each trial is a tuple of a description, the system to explore, and the hints to show if the trial fails.
+
+    Each thread is first tested alone, and then both are tested together.
 
     Args:
         enter, leave: your functions that acquire and release the lock.
@@ -58,8 +59,9 @@ def lock_trials(enter: Function, leave: Function, rounds: Sequence[tuple[int, in
 def table_trials(philosopher: Function, seats: Sequence[int] = (3, 4)) -> Trials:
     """Yields the trials with which `judge_threads` tests your `philosopher` function.
 
-    Each trial is a tuple of a description, the system to explore, and the hints to show if it fails. For each table
-    size in `seats`, every philosopher first eats alone, and then all of them sit at the table.
+    Each trial is a tuple of a description, the system to explore, and the hints to show if the trial fails.
+
+    For each table size in `seats`, every philosopher first eats alone, and then all of them sit at the table.
     """
     for size in seats:
         for me in range(size):

@@ -41,7 +41,8 @@ def two_shops(decide: protocol.Decide) -> Callable[[Cut | None], Compared]:
     """Returns a function with which `show_cut` compares your shop with one that always asks a majority.
 
     `decide` is your function. Each of your servers calls `decide(client, action, seat, owners, waited)` for a request,
-    as described in `shop.cluster`. It must return a reply for the client, "ask" to consult a majority, or "refuse".
+    as described in `shop.cluster`. Your function must return a reply for the client, "ask" to consult a majority, or
+    "refuse".
     """
     return lambda cut: Compared([
         _shop("Your shop", "", run(protocol.cluster(decide=decide), [ELECT, *SHOPPING], cut)),

@@ -174,7 +174,7 @@ def cluster(nodes: int = 3, *, decide: Decide = always_ask, clients: int = 3) ->
         decide: called as decide(client, action, seat, owners, waited) for each request. `action` is "buy", "who" or
             "list", and `seat` is None for "list". `owners` is the server's own copy of who owns each seat. The function
             returns a reply for the client, "refuse", or "ask" to consult a majority. If no majority answers within half
-            a second, it is called again with `waited` set to True.
+            a second, the function is called again with `waited` set to True.
     """
     return System(server_with(decide), nodes, clients=clients, client=Buyer, network=Network(latency=LATENCY),
                   always=(sold_once,), name="shop")

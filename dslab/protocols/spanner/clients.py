@@ -81,7 +81,8 @@ class Timed(Node):
     def true_time(self) -> Interval:
         """Returns TrueTime's bounds on the current time in ms, as an `Interval` with `earliest` and `latest`.
 
-        They are this node's clock reading minus and plus the error bound `epsilon`.
+        `earliest` is this node's clock reading minus the error bound `epsilon`, and `latest` is the reading plus
+        `epsilon`.
         """
         ends = (round(float(self.now + error), 3) for error in (-self.epsilon, self.epsilon))
         return Interval(*(int(end) if end.is_integer() else end for end in ends))

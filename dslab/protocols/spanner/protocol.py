@@ -77,7 +77,8 @@ class Shard(Timed, multi_paxos.Server):
     def finish(self, name: str) -> None:
         """Finishes the decided transaction called `name`.
 
-        Its writes are then applied, its locks are released, and the client and the other group are told.
+        The transaction's writes are then applied, its locks are released, and the client and the other group are told
+        the outcome.
         """
         if not isinstance(name, str) or name not in self.ledger:
             raise ValueError(f"finish needs the name of a transaction, not {name!r}")
@@ -88,7 +89,7 @@ class Shard(Timed, multi_paxos.Server):
     def on_start(self) -> None:
         """Runs at every start and restart, and starts Multi-Paxos within this replica's group.
 
-        It resets the stored `versions` and the `ledger` of transactions, which are then rebuilt from the log.
+        This method resets the stored `versions` and the `ledger` of transactions, which are then rebuilt from the log.
         """
         self.highest: float = 0                                   # these three follow from the log
         self.versions = {key: [[0, value]] for key, value in FIRST.items() if group_of(key) == self.group}

@@ -121,13 +121,13 @@ class Participant(Node):
     def vote(self, yes: bool) -> None:
         """Sends the coordinator a yes vote if `yes` is true, and a no vote otherwise.
 
-        It also starts the timer that calls `on_wait_timeout` 100 ms later.
+        This method also starts the timer that calls `on_wait_timeout` 100 ms later.
         """
         self.send(COORDINATOR, Vote(bool(yes)))
         self.set_timer("wait", after=WAIT)
 
     def ask(self) -> None:
-        """Asks the coordinator for its decision, and starts the timer that calls `on_wait_timeout`."""
+        """Asks the coordinator for its decision, and starts the timer that calls `on_wait_timeout` 100 ms later."""
         self.send(COORDINATOR, Ask())
         self.set_timer("wait", after=WAIT)
 

@@ -24,9 +24,9 @@ def own_chat(tick: Callable[[Vector, int, Vector], Vector], before: Comparison) 
     """Returns a chat whose peers use your vector clock, and which checks that your clocks order its events correctly.
 
     Args:
-        tick: called as tick(clock, me, stamp) at each event, and must return the peer's new clock. `clock` is its old
-            clock, `me` is its index in the vector, and `stamp` is the clock on the message that it receives. If the
-            peer is writing a message, `stamp` is all zeros.
+        tick: called as tick(clock, me, stamp) at each event, and must return the peer's new clock. `clock` is the
+            peer's old clock, `me` is the peer's index in the vector, and `stamp` is the clock on the message that the
+            peer receives. If the peer is writing a message, `stamp` is all zeros.
         before: called as before(a, b) with two events' clocks, and must return whether the first event happened before
             the second.
     """

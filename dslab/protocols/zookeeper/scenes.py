@@ -20,8 +20,10 @@ def _scene(title: str, system: System, schedule: list[Action], until: float = 1_
 def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
     """Returns the arguments for a lab in which c1, connected to the server `at`, holds the lock until you interfere.
 
-    Use the result as in `Lab(**scenes.holder())`. `settings` are passed to `zookeeper.cluster`. For example,
-    fencing=True makes the lock holder send a fencing token with each write.
+    Use the result as in `Lab(**scenes.holder())`.
+
+    `settings` are passed to `zookeeper.cluster`. For example, fencing=True makes the lock holder send a fencing token
+    with each write.
     """
     system = cluster(**{"lines": None, **settings})
     return _scene("A lock in ZooKeeper", system, cases.queue(len(system.clients), at))
@@ -30,8 +32,10 @@ def holder(*, at: str = "z1", **settings: Any) -> dict[str, Any]:
 def crashed_holder(**settings: Any) -> dict[str, Any]:
     """Returns the arguments for a lab in which the lock holder c1 crashes and its session expires.
 
-    Use the result as in `Lab(**scenes.crashed_holder())`. `settings` are passed to `zookeeper.cluster`. For example,
-    fencing=True makes the lock holder send a fencing token with each write.
+    Use the result as in `Lab(**scenes.crashed_holder())`.
+
+    `settings` are passed to `zookeeper.cluster`. For example, fencing=True makes the lock holder send a fencing token
+    with each write.
     """
     system = cluster(**{"lock": "simple", "lines": None, **settings})
     return _scene("The holder crashes", system, cases.CRASHED_HOLDER.schedule, cases.CRASHED_HOLDER.until)
@@ -40,8 +44,10 @@ def crashed_holder(**settings: Any) -> dict[str, Any]:
 def herd(**settings: Any) -> dict[str, Any]:
     """Returns the arguments for a lab in which five clients compete for a lock, and all who wait watch /lock.
 
-    Use the result as in `Lab(**scenes.herd())`. `settings` are passed to `zookeeper.cluster`. For example, lock="line"
-    makes each waiting client watch only the node before its own.
+    Use the result as in `Lab(**scenes.herd())`.
+
+    `settings` are passed to `zookeeper.cluster`. For example, lock="line" makes each waiting client watch only the node
+    before its own.
     """
     system = cluster(**{"lock": "herd", "clients": 5, "lines": 4, **settings})
     return _scene("Many clients and one lock", system, cases.queue(len(system.clients)), until=1_400)
@@ -50,8 +56,10 @@ def herd(**settings: Any) -> dict[str, Any]:
 def cut_off_follower(**settings: Any) -> dict[str, Any]:
     """Returns the arguments for a lab in which c1 and the follower z1 are cut off from the other servers.
 
-    Use the result as in `Lab(**scenes.cut_off_follower())`. `settings` are passed to `zookeeper.cluster`. For example,
-    fencing=True makes the lock holder send a fencing token with each write.
+    Use the result as in `Lab(**scenes.cut_off_follower())`.
+
+    `settings` are passed to `zookeeper.cluster`. For example, fencing=True makes the lock holder send a fencing token
+    with each write.
     """
     return _scene("A follower is cut off", cluster(**{"lines": None, **settings}), cases.CUT_OFF_FOLLOWER.schedule)
 
