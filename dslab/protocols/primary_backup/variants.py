@@ -35,8 +35,7 @@ class AnswersFirst(primary_backup.Server):
 class PromotesAtOnce(primary_backup.ViewService):
     """A faulty view service that promotes the backup whenever the primary has been silent for too long.
 
-    It does so even if the primary has not confirmed the view, whereas a correct view service requires that
-    confirmation.
+    A correct view service waits for one more condition, which the lesson asks you to find.
     """
 
     catalogue = "T6"
