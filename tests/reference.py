@@ -77,14 +77,16 @@ The record of a run is called its *trace*.
 Pass times in simulated milliseconds, as in `until=500`. A trace records them in whole microseconds, so 500 ms appears
 there as `500000`.
 
-Each example is complete, so you can run it on its own. Many examples use one of the course's protocols, which you
-import in the same way as the other names: `from dslab import raft`.
+Each example is complete, so you can run it on its own, and a test runs them all. Many examples use one of the course's
+protocols, which you import in the same way as the other names: `from dslab import raft`.
 """
 PUBLIC = """\
 ## What is public
 
 A program that uses only the public parts of dslab keeps working in later editions, with the same import paths and
-arguments. The old import path of a public name works even after its module has moved. These parts are public:
+arguments. A public name stays public when its module moves, and its old import path keeps working.
+
+These parts are public:
 
 - The names on this page, and all other names in the `__all__` lists of `dslab`, `dslab.sim`, `dslab.live`,
   `dslab.widgets` and `dslab.programs`.
@@ -142,7 +144,8 @@ def _entry(name: str, thing: Any) -> Iterator[str]:
     yield from _members(thing)
     if name == "Lab":
         yield "#### The verbs"
-        yield ('A verb names an action, such as a crash. To crash n1 at 500 ms in a lab, call the verb as a method: '
+        yield ('A verb names an action, such as a crash. Every verb works both in a lab and in a schedule. '
+               'To crash n1 at 500 ms in a lab, call the verb as a method: '
                '`lab.crash("n1", at=500)`. To put the same action into a schedule, pass the verb to [at](#at): '
                '`at(500, "crash", node="n1")`.')
         rows = [f"| `{verb}({', '.join(_arguments(getattr(thing, verb))[:-2])})` | {about.does} |"
@@ -205,6 +208,9 @@ def _text(thing: Any) -> Iterator[str]:
         elif head in ("Args:", "Attributes:"):
             yield "Arguments:" if head == "Args:" else head
             yield "\n".join(map(_item, re.split(r"\n(?=\S)", body)))
+        elif head == "Raises:" and len(errors := re.split(r"\n(?=\S)", body)) > 1:
+            yield f"*{head}*"
+            yield "\n".join(map(_item, errors))
         elif head in ("Returns:", "Shows:", "Raises:"):
             yield f"*{head}* {' '.join(body.split())}"
         else:

@@ -89,7 +89,7 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
     Time passes even when nothing happens, so a property that reads `world.time_us` is also checked between events and
     at the end of the run. In those extra checks, `world.changed` is None.
 
-    A goal in `after_faults` is judged by the system's `patience`, a time in ms:
+    The status of a goal in `after_faults` depends on the system's `patience`, a time in ms:
 
     - It is "held" if `patience` ms have passed since the last action, and the goal has been true for the last fifth
       of that time. If the goal became false again after the faults, it must have been true for longer.
@@ -105,11 +105,12 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
         after_faults: goals that must hold once the faults have ended.
 
     Returns:
-        A list with one `Verdict` per property, in order. Its `status` is "held", "violated", "not yet", "reached" or
+        A list with one `Verdict` per property, in order. A verdict's `status` is "held", "violated", "not yet",
+            "reached" or
         "not evaluable", and its `violation` describes the first violation, if there is one.
 
     Raises:
-        ScheduleError: no property is given, and the trace knows of none.
+        ScheduleError: you passed no property and the trace has none, as when it was read from a file.
 
     Example:
         >>> from dslab import check_trace, raft, simulate

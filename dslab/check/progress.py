@@ -21,8 +21,8 @@ BENEFIT_OF_DOUBT = 3        # so many times its patience more for a system that 
 def every_request_is_answered(world: World) -> bool | Violation:
     """Every request from a client that has not crashed receives a reply.
 
-    Pass this goal to `System.recovering`. The checker calls it with the system's state, `world`. It returns a
-    `Violation` while a client is still waiting for a reply, and True otherwise.
+    To add this goal to a system, write `system.recovering(every_request_is_answered)`. The goal takes the system's
+    state, `world`, and returns a `Violation` while a client is still waiting for a reply, and True otherwise.
 
     Example:
         >>> from dslab import at, check_trace, every_request_is_answered, raft, simulate

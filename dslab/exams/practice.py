@@ -166,8 +166,8 @@ def practice(kind: str = "midterm", seed: int | str | None = None) -> anywidget.
     If your course has no such questions, it shows a note and returns None.
 
     Args:
-        kind: "midterm", "final", "workshops", a part such as "2.3", or a topic such as "raft_votes". In the notebook
-            of that name, "whole-raft" or "whole-quorum" gives a quiz on your own saved code.
+        kind: "midterm", "final", "workshops", a part such as "2.3", or a topic such as "raft_votes". For a quiz on your
+            own saved code, pass "whole-raft" or "whole-quorum" in the notebook with that name.
         seed: the same seed gives the same questions. Without one, each call gives new ones.
 
     Raises:

@@ -51,8 +51,9 @@ def can_mend(rules: type[chord.Server], *, states: int = 200_000) -> Mending:
     """Searches for a way in which a Chord ring can repair itself after a new node has crashed.
 
     n2 joins between n1 and n3, and crashes as soon as n3 knows of it. After the crash, timers may expire any number of
-    times, and messages may be reordered, duplicated or lost. The result's `possible` says whether the ring can be
-    repaired, and is None if the search did not finish.
+    times, and messages may be reordered, duplicated or lost.
+
+    The result's `possible` says whether the ring can be repaired, and is None if the search did not finish.
 
     Args:
         rules: the Chord server class that every node runs.

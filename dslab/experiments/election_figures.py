@@ -177,7 +177,7 @@ def figure_16(
         trials: the number of leader crashes per range. As in the paper, a range without randomness gets at most 100.
         seed: any integer.
         ranges: one pair (shortest, longest) of election timeouts in ms for each curve.
-        progress: called with the number of trials done since the last call.
+        progress: a function that is called with the number of trials done since the last call.
 
     Returns:
         A matplotlib Figure.

@@ -141,7 +141,7 @@ def measure(
         r, w: the sizes of the read and write quorums, from 1 to n.
         trials: the number of write-read pairs, at least 1.
         seed: any integer from 0.
-        progress: called with the number of pairs done since the last call.
+        progress: a function that is called with the number of pairs done since the last call.
 
     Raises:
         ValueError: a quorum is not from 1 to n.

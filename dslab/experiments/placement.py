@@ -104,8 +104,9 @@ def bounded_loads(
 ) -> Bounded:
     """Simulates consistent hashing in which keys skip full nodes, and returns the largest load and the extra hops.
 
-    In the result, `largest` is the number of keys on the fullest node, and `unbounded` is that number without the limit
-    `capacity`, averaged over the rings. `extra_hops` is the mean number of full nodes that a key skips.
+    In the result, `capacity` is the most keys that a node may hold, and `largest` is the number of keys on the fullest
+    node of any ring. `unbounded` is the load of the fullest node if there is no limit, averaged over the rings.
+    `extra_hops` is the mean number of full nodes that a key skips.
 
     Args:
         nodes, keys: the numbers of nodes and keys, each at least 1.

@@ -235,7 +235,7 @@ KEYS = Option(whole_number(1, 10 * MILLION), (500_000,), "total number of keys")
 LOSS = Option(number(0, 0.9), (0.0,), "probability that a message is lost")
 EXPERIMENTS = {
     "pbs": Experiment(
-        "how often a read returns stale data when read and write quorums need not overlap (Bailis et al. 2012, table "
+        "how often a read returns stale data when read and write quorums need not overlap (Bailis et al. 2012, Table "
         "4)",
         {
             "trace": _choice("LNKD-SSD", "LNKD-DISK", "YMMR", "WAN", usual=("LNKD-DISK",),
@@ -268,8 +268,8 @@ EXPERIMENTS = {
         "figure_virtual_nodes",
     ),
     "chord-failures": Experiment(
-        "how lookups in Chord are affected when many nodes fail at once (Stoica et al. 2001, section 6.3, and 2003, "
-        "table II)",
+        "how lookups in Chord are affected when many nodes fail at once (Stoica et al. 2001, Section 6.3; 2003, "
+        "Table II)",
         {
             "failed": Option(number(0, 0.9), (0.0, 0.1, 0.2, 0.3, 0.4, 0.5), "fraction of nodes that fail"),
             "nodes": NODES,
@@ -279,8 +279,8 @@ EXPERIMENTS = {
         "figure_failures",
     ),
     "chord-churn": Experiment(
-        "how many lookups in Chord fail while nodes keep joining and crashing (Stoica et al. 2001, Figure 12, and "
-        "2003, table III)",
+        "how many lookups in Chord fail while nodes keep joining and crashing (Stoica et al. 2001, Figure 12; "
+        "2003, Table III)",
         {
             "rules": Option(_one_of("2001", "2003"), ("2003",), "protocol version: 2001 (no successor lists) or 2003"),
             "rate": Option(number(0, 1), (0.05, 0.2, 0.4), "joins per second, and failures per second"),
@@ -350,7 +350,7 @@ EXPERIMENTS = {
         (200, "number of trials"),
     ),
     "rumours": Experiment(
-        "how many of 1000 sites never hear a rumour before it dies out (Demers et al. 1987, tables 1 to 3)",
+        "how many of 1000 sites never hear a rumour before it dies out (Demers et al. 1987, Tables 1 to 3)",
         {
             "k": Option(whole_number(1, 50), (1, 2, 3, 4, 5), "the larger k is, the longer a site spreads a rumour"),
             "direction": _choice("push", "pull", usual=("push",)),

@@ -22,7 +22,9 @@ from .widget_pieces import Line, close_widget, find_lessons, make_control, with_
 
 
 class Playground(InCell, VBox):
-    """A widget in which you choose a protocol, its settings, the network and faults, and watch them in its `.lab`.
+    """A widget in which you choose a protocol, its settings, the network and faults, and watch the run in a lab.
+
+    The widget's attribute `lab` is the `Lab` that it currently shows.
 
     Args:
         protocol: a name such as "paxos", the text of a copied run, or your own System or node class.

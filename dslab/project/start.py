@@ -74,8 +74,9 @@ def new_project(folder: str | Path, service: str, raft: str | Path | None = None
 def search_project(folder: str | Path, seed: str | int | None = None, service_file: str | Path | None = None) -> None:
     """Searches your project for a run that breaks a safety guarantee, and prints a call that opens the run in a lab.
 
-    It runs the safety tests that are used for marking until one fails, and then shortens the failing run. Your code
-    runs without a sandbox, which is several times as fast.
+    The search runs the safety tests that are used for marking until one fails, and then shortens the failing run.
+
+    Your code runs without a sandbox, which makes the search several times as fast.
 
     Args:
         folder: the project's folder.
@@ -164,7 +165,8 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     Args:
         folder: your project's folder. By default, the starter project runs.
         run: the scenario: "kill", "partition", "power", "rush" or one of your tests. With a `seed`, you can also choose
-            "hidden 1" to "hidden 8", and with a `report`, a guarantee that it lists as broken, such as "fresh reads".
+            "hidden 1" to "hidden 8". With a `report`, you can name a guarantee that the report lists as broken, such as
+            "fresh reads".
         seed: the seed from which the hidden runs are generated.
         service_file: the file of your lecturer's own service, such as "auction.py".
         report: the path of your own report, of your lecturer's, or of a file in the folder failing-runs. The lab

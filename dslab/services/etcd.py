@@ -271,7 +271,7 @@ class Cluster:
 
 @contextmanager
 def etcd(nodes: int = 3, *, heartbeat: int = HEARTBEAT, election_timeout: int = ELECTION_TIMEOUT) -> Iterator[Cluster]:
-    """Starts a real etcd cluster, yields it to a `with` block, and stops it when the block ends.
+    """Runs a real etcd cluster for the duration of a block, as in `with etcd() as cluster:`.
 
     Args:
         nodes: the number of members, from 1 to 9.

@@ -13,8 +13,8 @@ class DslabError(Exception):
     Attributes:
         trace: the trace up to the error, if the error ended a run, and otherwise None. You can pass this trace to
             `check_trace`.
-        place: where in the run the error happened: the node, the handler, the time and the message being handled. The
-            error's text begins with these words.
+        place: if the error ended a run, where it happened: the node, the handler, the time and the message being
+            handled. The error's text begins with these words.
 
     Example:
         >>> from dslab import DslabError, at, raft, simulate

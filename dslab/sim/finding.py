@@ -14,7 +14,8 @@ class Finding(NamedTuple):
     Attributes:
         broken: True if the run fails.
         text: what happens in the run, in whole sentences.
-        system, case: the system and the scenario that reproduce the run. The name of the case serves as its title.
+        system, case: the system and the scenario that reproduce the run. `show_finding` uses the case's `name` as the
+            title of the lab that it opens.
         runs: how many runs were tried.
 
     Example:

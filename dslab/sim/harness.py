@@ -41,14 +41,14 @@ class Harness:
     Each method runs one handler and returns its effects, as an object with these attributes:
 
     - `sent` has a pair (receiver, message) for each message, in order.
-    - `replies` has only the messages that the handler sent back to the sender.
+    - `replies` has only the messages that go back to the node whose message was handled.
     - `timers` has the duration in ms of each timer that was set, under a key such as "beat" or ("retry", "n2").
     - `cancelled` names the timers that were stopped.
 
     Args:
         server: a Node class, or a System if you need options, other names or a topology.
         nodes: the size of the cluster that the server believes it belongs to. The clients are c1 to c4.
-        name: the server to run; the first if not given.
+        name: the name of the server to run. By default, the first server runs.
         state: attributes to set after `on_start`.
         seed: the seed of `self.random` and of random timer durations.
 

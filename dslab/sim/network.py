@@ -71,6 +71,8 @@ class Exponential:
 class LogNormal:
     """A latency for a `Network` that is log-normally distributed with this `median` in ms, as in a wide-area network.
 
+    `sigma` is the standard deviation of the latency's natural logarithm. The larger it is, the more latencies vary.
+
     Example:
         >>> from statistics import median
         >>> from dslab import LogNormal, Network, raft, simulate

@@ -165,14 +165,16 @@ class Node:
 
         Args:
             name: the timer's name, such as "beat". A tuple such as `("retry", peer)` gives each peer its own timer,
-                which calls `on_retry_timeout(self, peer)` and appears in traces and labs as `retry('n2')`. That text
-                identifies the timer, so the values 1, 1.0 and True give three different timers. The values after the
-                name may be text, numbers, None or tuples of these.
+                which calls `on_retry_timeout(self, peer)`.
             after: the duration in ms on this node's own clock, at least 0.
             between: a pair (lowest, highest) in ms, from which the duration is drawn uniformly. Labs show both ends.
 
         Raises:
             NodeError: the timer has no handler, or you did not pass exactly one of `after` and `between`.
+
+        In a tuple, the values after the name may be text, numbers, None or tuples of these. Traces and labs show such a
+        timer as `retry('n2')`. This text identifies the timer, so the values 1, 1.0 and True give three different
+        timers.
         """
         self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 

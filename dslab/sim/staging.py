@@ -15,9 +15,9 @@ LANE_FILTERS = ("hidden_notes", "unlabelled", "omitted", "rejected")
 class Staging(NamedTuple):
     """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-    A subclass's `staging` is merged with that of its parents. Only `role` is specific to the class's own nodes; the
-    other attributes affect the whole picture. To extend these attributes for one system without changing the class,
-    write `system.staging = Staging(...)`.
+    A subclass's `staging` adds to that of its parents. Only `role` is specific to the class's own nodes; the other
+    attributes apply to the whole system. To extend these attributes for one system without changing the class, write
+    `system.staging = Staging(...)`.
 
     Attributes:
         role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.

@@ -39,7 +39,7 @@ class Prediction:
         question: the question, which asks what will happen.
         options: at least two tuples (id, text, feedback). A fourth item may name the misconception behind an option.
         right: the id of the correct option.
-        reveal: simulated ms at which the run shows the answer.
+        reveal: the simulated time in ms at which the run shows the answer.
         shuffle: True shuffles the options, always in the same way, so no option may refer to another by its position.
 
     Example:

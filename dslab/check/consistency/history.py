@@ -62,7 +62,8 @@ class Operation:
     Attributes:
         process: the client that issued it. Each client issues one operation at a time.
         do: the kind of operation: "read", "write", "cas" (compare-and-set), "get", "put", "append", "acquire",
-            "release", "add", "remove", "txn" (transaction), "enqueue", or another that the model supports.
+            "release", "add", "remove", "txn" (transaction), "enqueue", or another that the `model` passed to
+            `check_history` supports.
         key: the object that it acts on, or None if there is only one. Objects with different keys are independent.
         argument: the value to write, or None for a read. A "cas" takes the pair (expected value, new value), and a
             "txn" takes a list of steps [do, key, value].

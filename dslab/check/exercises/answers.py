@@ -82,35 +82,34 @@ def verify(
     properties: Sequence[Callable[..., Any]] = (),
     minutes: int = 10,
 ) -> str:
-    """Checks a student's function by running a system that uses it and testing the system's properties and goals.
+    """Checks your function by running a system that uses it, and shows whether the system's properties and goals hold.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
-        cluster: a function, called as cluster(answer, nodes, clients=...), that returns the system which uses the
-            answer.
-        like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
-            can read it, so leave it out unless it is public anyway.
-        cases: prepared runs as `Case` objects, which are tried first and in order, because each has its own question.
+        cluster: a function `cluster(answer, nodes, clients=...)` that returns the system which uses the answer.
+        like: a function `like(nodes, clients=...)` that returns a correct system to compare with. Students can read
+            that system's code, so leave `like` out unless the code is public anyway.
+        cases: prepared runs as `Case` objects. They run first and in order, and a failing case asks its `question`.
         seeds: the seeds of further runs with random faults.
         faults: the kinds of action that `random_schedule` may use in the random runs.
         properties: further safety properties to check, such as `linearizable()`.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer violates a property, makes a property impossible to check, or raises an exception.
-            During grading, a missing answer fails too.
+        CheckFailed: the answer violates a property or raises an exception, or a property cannot be checked, as when the
+            answer lacks an attribute that the property reads. During grading, a missing answer fails too.
 
     The answer's printed output is shown only for the failing run, or else for the last one.
 
     Example:
         >>> from dslab import echo, verify
-        >>> def echo_back(command):
-        ...     return command
-        >>> verify("echo", echo_back, echo.echoing, like=echo.cluster, cases=echo.CALLS)
+        >>> verify("echo", lambda command: command, echo.echoing, like=echo.cluster, cases=echo.CALLS)
         echo: right. We tested your answer in 1 prepared run. Every property held.
     """
     if not callable(answer):

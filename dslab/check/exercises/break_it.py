@@ -23,17 +23,18 @@ NOT_COUNTED = ("this check counts your actions only once your schedule passes th
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
                    minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
                    commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> str:
-    """Checks that a student's schedule violates a property of the `broken` system, but not of the `sound` one.
+    """Checks that your schedule violates a property of the `broken` system, but not of the `sound` one.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
-        name: the exercise's id.
-        schedule: the student's list of actions.
+        name, schedule: the exercise's id, and the student's list of actions.
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the maximum number of actions, or None for no limit. Run a check without `par` first, so that the student
-            hears about other mistakes before the schedule's length.
-        minutes: expected time for the exercise.
+        par: the most actions that still earn full points, or None for no limit. Put a check without `par` before the
+            one with `par`, so that the student hears about other mistakes before the schedule's length.
+        minutes: how many minutes the exercise is expected to take.
         question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
             "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".

@@ -82,21 +82,23 @@ class Raised(NamedTuple):
 def judge_calls(
     name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]], *, right: str = "", minutes: int = 10
 ) -> str:
-    """Checks that a function gives the right result in every situation.
+    """Checks that your function gives the right result in every situation.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
         situations: `Situation` objects, or tuples of their fields. They are tried in order until a result is wrong.
         right: the text that a student sees after a correct answer.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
-            fails too.
+        CheckFailed: a result is wrong, or the function raises an exception or does not return. During grading, a
+            missing answer fails too.
         DslabError: there is no situation, or the arguments of one are not a tuple.
 
     The function's printed output is shown only for the failing call, or else for the last one.

@@ -230,20 +230,22 @@ def _any_step(random: Random, commands: Sequence[str]) -> Step:
 
 
 def judge_laws(name: str, answer: Callable[..., Any], payload: Callable[[Any], Any], *, minutes: int = 10) -> str:
-    """Checks that the states of a student's replicated data type can be merged in any order.
+    """Checks that the states of your replicated data type can be merged in any order.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
         answer: the student's class.
         payload: a function that takes `answer` and returns the data type whose states are merged.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a law does not hold, no operation has a visible effect, or the answer raises. During grading, a
-            missing answer fails too.
+        CheckFailed: a law does not hold, no operation has a visible effect, or the answer raises an exception. During
+            grading, a missing answer fails too.
     """
     try:
         found = broken_law(payload(answer))

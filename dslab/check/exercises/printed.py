@@ -242,7 +242,7 @@ def show_printed(node: str | None = None) -> None:
     lines of a run are kept, and each line is cut off after 1,000 characters.
 
     Args:
-        node: show only the lines of this server.
+        node: the name of the server whose lines you want to see. By default, all lines are shown.
 
     Example:
         >>> from dslab import Lab, Node, System, show_printed

@@ -41,7 +41,9 @@ class Exercise(Protocol):
 
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
-    """Checks a node class by running the cases of an exercise, and stops at the first one that fails.
+    """Checks your node class by running the cases of an exercise, and stops at the first one that fails.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
@@ -51,13 +53,13 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
             and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
             wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
         seeds: the seeds of further, random runs.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the class raises. During grading, a missing answer fails too.
+        CheckFailed: a run goes wrong, or the class raises an exception. During grading, a missing answer fails too.
 
     Example:
         >>> from types import SimpleNamespace

@@ -20,26 +20,26 @@ from .silence import with_silence
 
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> str:
-    """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
+    """Checks your answer by searching for a run in which it fails, and opens any such run in a lab.
 
-    `search` is a function that returns a `Finding` or the result of `find_failure`. A failing run opens as a lab.
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
-        name, minutes: the exercise's id and its expected time.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
+        search: a function `search(answer, **options)` that returns a `Finding` or the result of `find_failure`.
 
     Raises:
-        CheckFailed: the search finds a failing run, or the answer raises. During grading, a missing answer fails too.
+        CheckFailed: the search finds a failing run, or the answer raises an exception. During grading, a missing answer
+            fails too.
         TypeError: `search` returns the wrong type, such as None because its `return` is missing.
 
     Example:
         >>> from dslab import Case, Finding, at, echo, judge_search, simulate
         >>> def search(answer):
-        ...     system = echo.echoing(answer)
-        ...     for runs, command in enumerate(["hello", 7, [1, 2]], 1):
-        ...         case = Case("one-call", "", [at(0, "request", command=command)], until=100, nodes=1)
-        ...         if simulate(system, seed=1, schedule=case.schedule).history[0]["result"] != command:
-        ...             return Finding(True, f"The echo of {command!r} differs.", system, case, runs)
-        ...     return Finding(False, "Every echo was the call.", system, case, runs)
+        ...     system, case = echo.echoing(answer), Case("call", "", [at(0, "request", command=7)], until=100, nodes=1)
+        ...     if simulate(system, seed=1, schedule=case.schedule).history[0]["result"] != 7:
+        ...         return Finding(True, "The echo of 7 differs.", system, case, runs=1)
+        ...     return Finding(False, "Every echo was the call.", system, case, runs=1)
         >>> judge_search("echo", lambda command: command, search)
         echo: right. Every echo was the call.
     """

@@ -22,13 +22,15 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
                   minutes: int = 15) -> str:
     """Checks that no interleaving of steps fails in any of several systems of threads.
 
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
+
     Args:
         name: the exercise's id.
         trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure,
             such as "livelock" or a property's name, to a hint. Pass a generator, so that a function which `Threads`
             refuses is reported as a wrong answer.
         right: the text that a student sees after a correct answer.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.

@@ -44,7 +44,7 @@ class Exploration:
         states: how many different states of the system were seen.
         transitions: how many steps were tried. The steps from each state are counted once.
         histories: like `states`, but a state counts again if it is reached with different contents of `World.memory`.
-            The two numbers are equal if no property remembers anything.
+            These combinations are what the search visits. The two numbers are equal if no property remembers anything.
         depth: the largest number of steps from the start.
         handler_runs: how often a handler was executed, not counting the steps for which an earlier result was reused.
         memory_bytes: roughly how many bytes the states occupied.

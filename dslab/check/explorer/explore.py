@@ -86,11 +86,11 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             message, the search tries the truth and each lie. A silent traitor is one whose messages never arrive.
         network: with "once", a message is gone once it is delivered. With "any number", it may arrive repeatedly.
         search: "breadth-first" finds a shortest counterexample; "depth-first" and "random walk" go deeper sooner.
-        always, goals: safety properties, and properties to be met in some run; by default those of the system.
+        always, goals: the safety properties, and the goals that some run must reach. By default, the system's are used.
         start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The new
             search is exhaustive only if the earlier one was. Traitors stay traitors, but lie only as `traitors` allows.
-        states, depth: the maximum number of states (of steps, in a random walk), and of steps from the start.
-        memory: the maximum bytes for states. The default is 2 GB, or less if that is not free; grading allows 2 GB.
+        states, depth: the most states to visit (a random walk counts steps), and the most steps from the start.
+        memory: the bytes that states may use. The default is 2 GB, or less if less is free (always 2 GB in grading).
         seed: the seed of a random walk.
         symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
         copying: "deepcopy" copies every node at every step and caches nothing. It gives the same results, but slowly.

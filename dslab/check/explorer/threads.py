@@ -37,8 +37,8 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
         states, depth: the search gives up after this many states, or after this many steps in one interleaving.
 
     Returns:
-        An `Orders` object, whose `text` says what went wrong and whose `order` names the thread of each step. Pass it
-        to `show_counterexample` to watch the run.
+        An `Orders` object, whose `text` says what went wrong and whose `order` names the thread of each step. Pass this
+            object to `show_counterexample` to watch the run.
 
     Raises:
         DslabError: an argument is wrong, or a property cannot be judged.

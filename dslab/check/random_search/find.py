@@ -37,11 +37,10 @@ def find_failure(
     shorten: bool = True,
     progress: bool | Progress = True,
 ) -> SearchResult:
-    """Searches random runs for one that breaks a property or makes a handler fail, and shortens it.
+    """Searches random runs for one that breaks a property or makes a handler fail, and shortens that run.
 
-    A failure is excused if it needs a fault that the protocol's assumptions rule out, such as a lost disk. To pass, the
-    system must reach each `eventually` goal in some run, and meet each `after_faults` goal in every run. Without goals,
-    it must answer every request in the first run, which has no faults, or the result is "inconclusive".
+    To pass, a system must fail in no run, reach each `eventually` goal in some run, and meet each `after_faults` goal
+    in all. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost disk.
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program
@@ -60,9 +59,10 @@ def find_failure(
         progress: False hides the progress reports. If you pass a function, it is called with each report's text.
 
     Returns:
-        A result that is true only if the search passed. It has `passed`, `verdict` and `runs`, and a notebook shows its
-        `text` and `lab()`. Its `case` is the run that fails on its `system` (yours, with the standard properties added)
-        or, if the result is "undecided", the first run that could not be judged. Ctrl-C keeps what was found so far.
+        A result whose `passed` and truth value say whether the system passed. A notebook shows its `text` and `lab()`.
+        `case` is the failing run, or the first run that could not be judged, and `verdict` says what is wrong in it.
+        `system` is your system with the standard properties added, and `runs` counts the runs that were tried.
+        If you press Ctrl-C, the result holds what was found so far.
 
     Raises:
         DslabError: an argument is wrong.

@@ -28,7 +28,9 @@ Finding = tuple[str, str, float]                           # what has happened, 
 
 
 def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: int = 20) -> str:
-    """Checks a student's program by running each trial until one fails.
+    """Checks your program by running each trial until one fails.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     If this machine lacks virtual time, long trials are skipped and the verdict is only provisional. On Windows outside
     WSL, the program is not checked.
@@ -37,7 +39,7 @@ def judge_program(name: str, program: Any, trials: Sequence[Trial], *, minutes: 
         name: the exercise's id.
         program: the program built by `%%program` or `folder`.
         trials: the `Trial` objects that describe the runs to try.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: a run goes wrong. During grading, a missing answer fails too.

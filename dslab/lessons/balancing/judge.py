@@ -37,17 +37,19 @@ _unread: dict[tuple[str, bool, bool, Case], Failure | None] = {}
 
 
 def judge_balancer(name: str, configuration: str, fault: str, server: str, *, minutes: int = 20) -> None:
-    """Checks an HAProxy configuration with real servers and clients while one server is faulty, and shows the verdict.
+    """Checks your HAProxy configuration with real clients and servers, one of which is faulty, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     If HAProxy is not installed, a stand-in reads the configuration. If the stand-in does not understand one of its
     lines, the verdict is "not checked here".
 
     Args:
         name: the exercise's id.
-        configuration: the text of the student's configuration.
+        configuration: the text of your configuration.
         fault: "crash", "pause", "drain" or "slow".
         server: the faulty server: "s1", "s2" or "s3".
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: the balancer rejects the text or mishandles the fault. During grading, a missing answer fails too.

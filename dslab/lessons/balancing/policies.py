@@ -40,14 +40,16 @@ class _BadCallError(Exception):
 
 def judge_policy(name: str, answer: Callable[..., Any], trials: Iterable[Trial], *, right: str = "",
                  minutes: int = 10) -> str:
-    """Checks that a simulated system performs well enough when it uses the student's function as its policy.
+    """Checks that a simulated system performs well enough when it uses your function as its policy.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        answer: the student's function.
+        answer: your function.
         trials: the `Trial` objects that describe the runs and their goals. They are tried in order until one fails.
-        right: the text that a student sees after a correct answer.
-        minutes: expected time for the exercise.
+        right: the text that you see after a correct answer.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.

@@ -28,15 +28,17 @@ class Decisions(Exercise, Protocol):
 
 def judge_decisions(name: str, answer: Any, exercise: Decisions, *, seeds: Iterable[int] = (),
                     minutes: int = 10) -> str:
-    """Checks a function by running servers that use it, and judging the replies that their clients receive.
+    """Checks your function by running servers that use it, and judging the replies that their clients receive.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        answer: the student's function.
+        answer: your function.
         exercise: an object that describes the test: the arguments with which the function is first called on its own,
             the scenarios to run, and how each run is judged.
         seeds: the seeds of further, random runs.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.

@@ -22,21 +22,23 @@ LARGEST = 2**53  # a lab can't show a larger number exactly
 
 def judge_numbers(name: str, writing: Callable[[int], int], receiving: Callable[[int, int], int],
                   chats: Iterable[Trace], *, minutes: int = 10) -> str:
-    """Checks that a student's two clock rules produce timestamps that respect the happened-before relation.
+    """Checks that your two clock rules produce timestamps that respect the happened-before relation.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        writing: called with a peer's clock; returns the new clock, which the message carries.
-        receiving: called with a peer's clock and the timestamp of a message; returns the new clock.
+        writing: your function that takes a peer's clock and returns the new clock, which the message carries.
+        receiving: your function that takes a peer's clock and the timestamp of a message, and returns the new clock.
         chats: runs in which peers send messages with a `text` when a timer runs out.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or a function raises or does not return. During grading, a missing answer fails
-            too.
+        CheckFailed: a result is wrong, or a function raises an exception or does not return. During grading, a missing
+            answer fails too.
     """
     with held_back() as printed:
         try:

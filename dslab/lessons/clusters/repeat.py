@@ -27,11 +27,12 @@ _TWINS = {  # by the package of the model; imported late, because each needs its
 def repeat_for_real(lab: Lab) -> None:
     """Repeats the run of the simulated `lab` on real ZooKeeper or Kafka servers, and shows both outcomes.
 
-    The actions of the lab's current branch happen in the same order, and each hits the real server that has the same
+    The actions of the lab's current branch happen in the same order, and each affects the real server that has the same
     role, such as the leader. A chart shows the real run with the names of the simulated servers.
 
-    If an action can't be repeated, or ZooKeeper or Kafka is missing, a note says so and nothing starts. The function
-    does nothing while a notebook is built or graded.
+    If an action can't be repeated, or ZooKeeper or Kafka is missing, a note says so and nothing starts.
+
+    The function does nothing while a notebook is built or graded.
 
     Raises:
         DslabError: `lab` is not a Lab of the simulated ZooKeeper or Kafka.

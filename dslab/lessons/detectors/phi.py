@@ -60,19 +60,21 @@ def _random(seed: int) -> Situation:
 
 
 def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> str:
-    """Checks a function that computes after how many ms of silence a phi accrual detector reaches its threshold.
+    """Checks your function, which computes after how many ms of silence a phi accrual detector reaches its threshold.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        answer: the student's `answer(gaps, threshold)`, where `gaps` lists the ms between past heartbeats.
+        answer: your `answer(gaps, threshold)`, where `gaps` lists the ms between past heartbeats.
         seeds: the seeds of further, random calls.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises. During grading, a missing answer fails too.
+        CheckFailed: a result is wrong, or the function raises an exception. During grading, a missing answer fails too.
     """
     situations = [
         _situation("The gaps alternate between 80 ms and 120 ms, and the threshold is 2.", [80, 120] * 5, 2),

@@ -26,21 +26,23 @@ QUESTIONS = (
 
 def judge_timeouts(name: str, answer: Callable[[list[int]], float], steps: ModuleType, *,
                    seeds: Iterable[int | None] = (None,), minutes: int = 15) -> str:
-    """Checks the timeout that a student's failure detector chooses after each heartbeat of several recordings.
+    """Checks the timeout that your failure detector chooses after each heartbeat of several recordings.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
         answer: a function that takes the gaps between heartbeats so far, oldest first, and returns a timeout in ms.
         steps: a module that creates the recordings and judges each timeout, such as `failover.steps`.
         seeds: the seeds of the recordings. None stands for those that the exercise describes.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a timeout is wrong, or the function raises or does not return. During grading, a missing answer
-            fails too.
+        CheckFailed: a timeout is wrong, or the function raises an exception or does not return. During grading, a
+            missing answer fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function. Define it with `def`, as in the original cell.")

@@ -19,14 +19,17 @@ from .settings import SettingsError, Survey, survey
 @pointing
 def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: bool = False,
                        offers: Sequence[str] = (), minutes: int = 10) -> None:
-    """Checks the shop's TLS settings with real handshakes, and shows the verdict.
+    """Checks your shop's TLS settings with real handshakes, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        configure: the student's function. It runs in the shop's process and changes an `ssl.SSLContext`.
+        configure: your function. It runs in the shop's process and changes an `ssl.SSLContext`.
         one_by_one: True tests each cipher suite that lacks forward secrecy with a separate client.
-        offers: one `set_ciphers` string for each further client. The shop must not agree on a weak suite with any.
-        minutes: expected time for the exercise.
+        offers: one `set_ciphers` string for each further client. The shop must not agree on a weak suite with any of
+            these clients.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: the wrong customers get in, or the shop does not start. During grading, a missing answer fails too.

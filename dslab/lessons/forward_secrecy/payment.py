@@ -26,8 +26,9 @@ _DEEDS = {"charged": "charges 10", "remembered": "knows order 7"}
 def show_payment(*, drops: bool = True, predict: Prediction | None = None) -> Chart:
     """Returns a chart of a card payment over a real TLS connection, whose bytes you can replay as an attacker.
 
-    `drops` sets the chart's switch *Drop the reply*, which keeps the shop's reply from reaching the customer. `predict`
-    is a question to answer before the run is shown.
+    `drops` sets the chart's switch *Drop the reply*, which keeps the shop's reply from reaching the customer.
+
+    `predict` is a question to answer before the run is shown.
     """
     return Chart(_conversation, partial(draw_sequence, low=bool(predict)), [
         Choice("copies", "Replay", THE_PAYMENT, COPIES), Switch("drops", "Drop the reply", drops),

@@ -17,8 +17,10 @@ def judge_handshake(name: str, answer: Any, *, names: Sequence[str] = NAMES, cal
                     answerers: Sequence[str] = ("Alice", "Bob"), minutes: int = 20) -> str:
     """Checks that honest handshakes complete, and that the search finds no attack.
 
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
     Args:
-        name, minutes: the exercise's id and its expected time.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
         answer: a class that inherits from `Handshake`.
         names: the names of two honest parties and the attacker. One small search also swaps their roles.
         callers, answerers: the parties that start a handshake, and those that answer one, in the largest search.
@@ -27,7 +29,7 @@ def judge_handshake(name: str, answer: Any, *, names: Sequence[str] = NAMES, cal
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the answer raises. During grading, a missing answer fails too.
+        CheckFailed: a run goes wrong, or the answer raises an exception. During grading, a missing answer fails too.
     """
     try:
         with held_back():

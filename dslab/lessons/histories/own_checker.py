@@ -130,12 +130,14 @@ def _is_right(history: list[Operation]) -> bool:
 def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int = 10) -> str:
     """Checks that your rule for which operation may come next produces a correct linearizability checker.
 
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
     Args:
         name: the exercise's id.
         answer: `answer(operation, remaining)` returns whether `operation`, one of the list `remaining`, may come next.
             Each operation is a dict with "client", "do", "value", "invoked" and "completed".
         seeds: the seeds of the random histories to test.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A line that says what was tested, or that the exercise is not answered yet.
@@ -151,6 +153,8 @@ def judge_order(name: str, answer: Rule, *, seeds: Iterable[int], minutes: int =
 
 def judge_shortcut(name: str, answer: Shortcut, *, seeds: Iterable[int], minutes: int = 10) -> str:
     """Checks that your shortcut keeps the linearizability checker correct, and saves it enough search steps.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.

@@ -18,14 +18,16 @@ def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]]
                   minutes: int = 10) -> str:
     """Checks your answers to a series of puzzles about histories.
 
-    A check earns all of its points or none. To give points for each puzzle, call this with one puzzle in each check.
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
+    A check earns all of its points or none. To give points for each puzzle, an author writes one check per puzzle.
 
     Args:
         name: the exercise's id.
         answers: maps each puzzle's label to your answer, or to None if you have not answered it yet.
         series: maps each label to the pair (seed, difficulty) that generates its puzzle.
         proofs: True demands a proof for each answer, so that a bare True or False is not enough.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A line that says that the answers are right, or that the exercise is not answered yet.

@@ -31,7 +31,10 @@ def title_of(steps: Callable[..., None], choices: dict[str, Any]) -> str:
 def show_on_brokers(steps: Callable[..., None], *, predict: Prediction | None = None, **choices: Any) -> None:
     """Runs `steps(lab, **choices)` in a new `KafkaLab` with three real brokers, and shows its chart.
 
-    Without real brokers, it plays a recording of these steps if there is one. `predict` is a question to answer first.
+    Without real brokers, the chart plays a recording of these steps, if there is one.
+
+    `predict` is a question about the run, whether real or recorded. The chart waits for your answer before it shows the
+    outcome.
     """
     count, why = brokers_here()
     if count == 3:

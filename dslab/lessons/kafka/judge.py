@@ -37,16 +37,18 @@ _SLIPS = SLIPS | {
 @pointing
 def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                 minutes: int = 20) -> None:
-    """Checks a Kafka consumer that counts orders in a database, and shows the verdict.
+    """Checks that your Kafka consumer counts orders correctly in a database, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        function: the student's `function(consumer, db)`. It runs in a process of its own.
+        function: your `function(consumer, db)`. It runs in a process of its own.
         trials: the scenarios to run, from "plain", "lost", "twice" and "again". By default, all of them run.
         then: further rounds for each trial. In `([(0, "ann", "tea")], [2, 1])`, Ann orders tea in partition 0. The
             function crashes after two steps, then after one, and then runs to its end.
         seed: chooses some of the crashes in the trial "again".
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: the counts are not what they should be. During grading, a missing answer fails too.
@@ -59,16 +61,18 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
 @pointing
 def judge_stream(name: str, function: Callable[..., Any], *trials: str, then: Rounds = (), seed: int = 0,
                  minutes: int = 25) -> None:
-    """Checks a Kafka application that counts words while it or a broker crashes, and shows the verdict.
+    """Checks that your Kafka application counts words correctly while it or a broker crashes, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        function: the student's `function(kafka)`, which reads the topic "lines" and writes the topic "counts".
+        function: your `function(kafka)`, which reads the topic "lines" and writes the topic "counts".
         trials: the scenarios to run, from "plain", "crash", "broker" and "both". By default, all of them run.
         then: further rounds for each trial. In `(["to be"], [2, 1])`, the line "to be" arrives. The function crashes
             after two steps, then after one, and then runs to its end.
         seed: chooses a crash in the trial "both".
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
     """
     _judge(name, function, words, trials, then, seed, minutes)
 

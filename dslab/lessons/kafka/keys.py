@@ -58,9 +58,11 @@ def _with_awkward_values(day: list[Event]) -> list[Event]:
 def judge_key(name: str, key_of: Callable[[Event], str], *rules: str, seed: int = 0, minutes: int = 10) -> None:
     """Checks the Kafka keys that `key_of(event)` returns for a day of shop events, and shows the verdict.
 
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
     Args:
-        name, minutes: the exercise's id and its expected time.
-        key_of: the student's function, which takes an event as a dict and returns its key.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
+        key_of: your function, which takes an event as a dict and returns its key.
         rules: what to check, by default everything. "order" and "customer" require one key for all events of an order
             or a customer, and "spread" limits how many events share a key. A constant key always fails.
         seed: chooses the events.

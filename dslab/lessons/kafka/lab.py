@@ -33,7 +33,8 @@ class KafkaLab(ClusterLab[Stage]):
 
     Args:
         chart: False leaves the chart out.
-        predict: a question about the run. The chart pauses where your code calls `lab.ask()` until it is answered.
+        predict: a question about the run. Call `lab.ask()` to mark a moment. The chart pauses there until you answer
+            the question.
 
     Attributes:
         trace: the recorded run, which remains available after the block ends.
@@ -131,8 +132,9 @@ class KafkaLab(ClusterLab[Stage]):
         """Returns a consumer called `name` that has subscribed to `topic` and joined its consumer group.
 
         `settings` is a dict of confluent-kafka options. By default, the group is "shop", the consumer starts at the
-        oldest message, and auto-commit is off. Its `commit` waits for the broker, and its `poll` returns None only once
-        every message has been read.
+        oldest message, and auto-commit is off.
+
+        The consumer's `commit` waits for the broker, and its `poll` returns None only once every message has been read.
         """
         self.stage.topic(topic)
         return LabConsumer(self.stage, topic, {**(settings or {}), **self.settings(name)}, self._consumers,

@@ -36,7 +36,7 @@ def send(producer: Producer, *orders: int, timeout: float | None = None) -> None
 def ship_all(lab: KafkaLab, consumer: Consumer | LabConsumer) -> None:
     """Reads orders with `consumer` until none is left in the Kafka lab `lab`, and ships each of them.
 
-    It commits an order's offset after shipping the order.
+    The function commits an order's offset after shipping the order.
     """
     waiting = lab.stage.waiting("the next order")
     while any(max(one.saved.values(), default=0) < one.end_for(True) for one in lab.stage.partitions):

@@ -32,14 +32,16 @@ class Fault(NamedTuple):
 
 def judge_tree(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Any]], *,
                latency: Any = 10, minutes: int = 20) -> str:
-    """Checks that a student's servers build a spanning tree in several networks, with the first server as the root.
+    """Checks that your servers build a spanning tree in several networks, with the first server as the root.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
-        name, minutes: the exercise's id and its expected time.
-        answer: the student's class.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
+        answer: your class.
         cluster: `cluster(graph, server=answer, latency=latency)` returns the system to run.
         cases: tuples (story, graph, schedule), which are tried in order.
-        latency: ms that a message takes, or a pair (lowest, highest).
+        latency: how long a message takes in ms, as a number or a pair (lowest, highest).
 
     Raises:
         CheckFailed: a run goes wrong. During grading, a missing answer fails too.

@@ -20,18 +20,20 @@ Machines = Mapping[str, Sequence[str]]
 
 def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: Iterable[tuple[str, Any, Machines]], *,
                 minutes: int = 20) -> str:
-    """Checks a function that finds a smallest set of machines whose failure disconnects the remaining servers.
+    """Checks that your function finds a smallest set of machines whose failure disconnects the remaining servers.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
-        name, minutes: the exercise's id and its expected time.
-        answer: the student's `answer(graph, machines)`, which takes a networkx graph of servers and a dict that maps
-            each machine to its servers. It returns any smallest such set, or None if there is none.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
+        answer: your `answer(graph, machines)`, which takes a networkx graph of servers and a dict that maps each
+            machine to its servers. It returns any smallest such set, or None if there is none.
         cluster: `cluster(graph, root=server)` returns a system in which each server reachable from `root` gets a
             `parent`.
         cases: tuples (story, graph, machines), which are tried in order.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises. During grading, a missing answer fails too.
+        CheckFailed: a result is wrong, or the function raises an exception. During grading, a missing answer fails too.
     """
     import networkx
 

@@ -45,8 +45,9 @@ def login_and_logout(stage: Stage) -> Outcome:
 def stolen_code(stage: Stage) -> Outcome:
     """Runs the attack in which Mallory uses Ann's code to finish a login of her own, and returns the outcome.
 
-    `stage` holds the sites and the browsers, as a `LocalSites` object does. In the result, `harm` says whether the
-    attack worked, and `headline` describes the outcome in a sentence.
+    `stage` holds the sites and the browsers, as a `LocalSites` object does.
+
+    In the result, `harm` says whether the attack worked, and `headline` describes the outcome in a sentence.
     """
     code = query_of(stage.log_in(stage.ann, stop_at=CALLBACK)).get("code")
     if not code:
@@ -73,8 +74,9 @@ def _finish_with(stage: Stage, link: str, code: str) -> Outcome:
 def forged_callback(stage: Stage) -> Outcome:
     """Runs the attack in which Ann opens the callback address of Mallory's login, and returns the outcome.
 
-    `stage` holds the sites and the browsers, as a `LocalSites` object does. In the result, `harm` says whether the
-    attack worked, and `headline` describes the outcome in a sentence.
+    `stage` holds the sites and the browsers, as a `LocalSites` object does.
+
+    In the result, `harm` says whether the attack worked, and `headline` describes the outcome in a sentence.
     """
     return _lure(stage, stage.log_in(stage.mallory, stop_at=CALLBACK))
 

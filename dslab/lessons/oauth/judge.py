@@ -32,13 +32,15 @@ _RANDOM = re.compile(r"[\w-]{32,}(\.[\w-]+)*")  # codes and tokens, which differ
 @pointing
 def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *, seed: int = 0,
                  minutes: int = 20) -> None:
-    """Checks that a shop exchanges a code for a token and fetches the photos.
+    """Checks that your shop exchanges a code for a token and fetches the photos.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        ask_for_access, fetch_photos: the student's functions. They run in a process of their own.
+        ask_for_access, fetch_photos: your functions. They run in a process of their own.
         seed: chooses the photos.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: a visitor did not get the right page. During grading, a missing answer fails too.
@@ -49,15 +51,17 @@ def judge_photos(name: str, ask_for_access: Function, fetch_photos: Function, *,
 @pointing
 def judge_login(name: str, login: Function, callback: Function, logout: Function, trial: str, *,
                 refused: Sequence[tuple[str, str]] = (), minutes: int = 25) -> None:
-    """Checks a shop's OAuth login in one scenario, using a real browser if possible, and shows the verdict.
+    """Checks your shop's OAuth login in one scenario, using a real browser if possible, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        login, callback, logout: the student's functions. They run in a process of their own.
+        login, callback, logout: your functions. They run in a process of their own.
         trial: "login and logout", "stolen code", "forged callback", "mixed-up servers" or "near misses".
         refused: further callbacks that the shop must reject, each a pair of a parameter and a wrong value. `{}` stands
             for the correct value, so `("state", "{}!")` appends "!" to the state.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: an honest login fails or an attack works. During grading, a missing answer fails too.

@@ -76,15 +76,17 @@ class Killed:
 def kill_the_leader(system: System, kills: int = 1) -> Killed:
     """Runs Raft as real processes, writes x=1, and reads x after each kill of a leader. No server is restarted.
 
-    It returns an object whose `story` tells what happened and whose `trace` records the run. On a machine that can't
-    start the processes, the same steps run in the simulator.
+    The function returns an object whose `story` tells what happened and whose `trace` records the run.
+
+    On a machine that can't start the processes, the same steps run in the simulator.
 
     Args:
         system: a Raft cluster with a client.
-        kills: how many leaders are killed, one after another. It stops early if the client gets no answer.
+        kills: how many leaders are killed, one after another. The run stops early if the client gets no answer.
 
     Raises:
-        DslabError: `kills` is not a whole number from 0 up. NodeError: one of your functions has raised an exception.
+        DslabError: `kills` is not a whole number from 0 up.
+        NodeError: one of your functions has raised an exception.
     """
     from dslab import live
 

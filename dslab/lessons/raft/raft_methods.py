@@ -21,7 +21,7 @@ def majority(n: int) -> int:
 def grant_vote(server: Any, candidate: str, request: RequestVote) -> bool:
     """Returns whether `server` grants `candidate` its vote, given the candidate's `RequestVote` message `request`.
 
-    It also updates the server's term, vote and election timer.
+    The function also updates the server's term, vote and election timer.
     """
     server.adopt(request.term)
     up_to_date = (request.last_term, request.last_index) >= (server.term_at(server.last_index), server.last_index)

@@ -39,20 +39,22 @@ class Exercise(Protocol):
 
 
 def judge_retries(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
-    """Checks a retry policy by simulating clients that use it, and stops at the first run that fails.
+    """Checks your retry policy by simulating clients that use it, and stops at the first run that fails.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
         answer: a function that takes the number of failed tries, and returns the ms to wait, or None to give up.
         exercise: an object whose `judge` runs the scenarios and returns lines that explain a failure, if there is one.
         seeds: the seeds of further runs with different users.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or a call of the function does. During grading, a missing answer fails too.
+        CheckFailed: a run or a call of the function goes wrong. During grading, a missing answer fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "

@@ -132,7 +132,7 @@ def talk_to(serve: Callable[[socket.socket], object], pieces: Sequence[bytes]) -
     """Connects a client to a server function over TCP, and prints what the two send.
 
     Args:
-        serve: called with the server's end of the connection.
+        serve: the server function, which takes the server's end of the connection.
         pieces: the byte strings that the client sends before it closes the connection. Each arrives separately.
     """
     pieces = checked_pieces(pieces, READ)

@@ -29,20 +29,23 @@ WORDS = ("add", "get", "c1", "100", "7", "Zoë", "東京")
 
 
 def judge_framing(name: str, answer: Framing, *, seeds: Iterable[int] = (), minutes: int = 10) -> str:
-    """Checks that a function finds the messages of a stream, wherever a read begins and ends.
+    """Checks that your function finds the messages of a stream, wherever a read begins and ends.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        answer: called as answer(kept, arrived); returns the complete messages and the bytes that follow them.
+        answer: your function `answer(kept, arrived)`, which returns the complete messages and the bytes that follow
+            them.
         seeds: the seeds of further calls with random streams.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Returns:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
-            fails too.
+        CheckFailed: a result is wrong, or the function raises an exception or does not return. During grading, a
+            missing answer fails too.
     """
     if not callable(answer):
         raise wrong_answer(name, "the answer must be a function: define it with `def`, using the name given in the "

@@ -34,14 +34,16 @@ judge_framing = reporting(framing.judge_framing)
 
 @pointing
 def judge_server(name: str, serve: Callable[..., Any], *trials: str, seed: int = 0, minutes: int = 20) -> None:
-    """Checks a counter server with real clients, and shows the verdict.
+    """Checks your counter server with real clients, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        serve: the student's function. It runs in its own process and takes a listening socket.
+        serve: your function. It runs in its own process and takes a listening socket.
         trials: the scenarios to run in turn, from "lines", "rude", "slow" and "crowd". By default, all four run.
         seed: chooses the amounts and where requests are cut.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: a client did not get what it should. During grading, a missing answer fails too.

@@ -66,8 +66,10 @@ class RunningServer:
 def start_server(serve: Callable[..., Any], port: int = 1234) -> RunningServer:
     """Starts your counter server `serve(server_socket)` in its own process, and returns an object to `ask` or `stop`.
 
-    It listens on this computer only: at `port`, or at a free port if that is taken. A server that an earlier call
-    started for the same port is stopped first. If the server does not work, the problem is printed instead of raised.
+    The server listens on this computer only: at `port`, or at a free port if that is taken. A server that an earlier
+    call started for the same port is stopped first.
+
+    If your server does not work, the function prints the problem instead of raising an exception.
     """
     if not isinstance(port, int) or not 0 <= port < 2**16:
         raise DslabError(f"a port must be a whole number up to 65535, such as 1234, not {port!r}")

@@ -20,7 +20,10 @@ from .visits import OTHER, SERVERS, TRUE, Visit, make_visits
 
 
 def show_unchecked(*, predict: Prediction | None = None) -> Chart:
-    """Returns a chart of a payment by a client that accepts any certificate. `predict` is a question to ask first."""
+    """Returns a chart of a payment by a client that accepts any certificate.
+
+    `predict` is a question to answer before the run is shown.
+    """
     return Chart(partial(pay, FORGES, check_name=False, check_authority=False),
                  partial(draw_sequence, low=bool(predict)), predict=predict)
 

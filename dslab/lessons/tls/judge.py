@@ -38,13 +38,15 @@ _REFUSED = "SSLCertVerificationError"
 
 @pointing
 def judge_client(name: str, client: Callable[..., Any], *, seed: int = 0, minutes: int = 15) -> None:
-    """Checks a TLS client against real shops and impostors, and shows the verdict.
+    """Checks your TLS client against real shops and impostors, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        client: the student's function, called as `client(connection, name, trusted, order)`.
+        client: your function, called as `client(connection, name, trusted, order)`.
         seed: chooses the later shops, the orders, and who answers when.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: a server received, or the client returned, the wrong thing. During grading, a missing answer fails

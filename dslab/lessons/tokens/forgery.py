@@ -104,13 +104,15 @@ def show_forged(forge: Callable[..., Any]) -> Chart | None:
 def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve",), minutes: int = 15) -> None:
     """Checks that your function forges a token that opens the admin account at each bank, and shows the verdict.
 
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
+
     Args:
         name: the exercise's id.
         forge: `forge(bank, token, public_key)` takes a bank's letter, a genuine token and the login server's public
             key, and returns the forged token.
         users: the users whose genuine tokens are tried. The tokens are signed with a new key, so knowing the course's
             own key does not help.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: a bank does not open that account. During grading, a missing answer fails too.

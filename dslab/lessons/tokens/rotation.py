@@ -98,10 +98,12 @@ def table(plan: Plan, *, cache: int = 5, lifetime: int = 10) -> str:
 
 
 def judge(name: str, plan: Plan, *, times: Iterable[tuple[int, int]] = TIMES, minutes: int = 15) -> None:
-    """Checks that a key rotation retires the old key without rejecting any user, and shows the verdict.
+    """Checks that your key rotation retires the old key without rejecting any user, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
-        name, minutes: the exercise's id and its expected time.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
         plan: `plan(minute, cache, lifetime)` returns the signing key, "old" or "new", and a list of published keys.
         times: pairs (cache, lifetime) to test: how long the bank caches keys and a token is valid, in minutes.
 

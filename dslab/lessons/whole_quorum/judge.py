@@ -65,7 +65,9 @@ _KNOWN = _Known()
 
 @own_work
 def judge_step(name: str, store: Any, step: Step) -> str:
-    """Checks a student's quorum store in the runs of one step of the assignment, and stops at the first failure.
+    """Checks your quorum store in the runs of one step of the assignment, and stops at the first failure.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     For a program, the verdict is only provisional if this machine lacks virtual time.
 

@@ -273,11 +273,13 @@ def _targets(name: str, answer: Any, step: str, printed: Printed) -> str:
 
 @own_work
 def check_step(name: str, answer: Any, *steps: str, seeds: Iterable[int] = SEEDS) -> str:
-    """Checks a student's complete Raft server in the scenarios of one or more steps, or against a performance target.
+    """Checks your complete Raft server in the scenarios of one or more steps, or against a performance target.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        answer: the student's class.
+        answer: your class.
         steps: the names of the steps to check (keys of `scenarios.STEPS`), or of one target in `targets.TARGETS`.
         seeds: the seeds with which each scenario is run.
 

@@ -36,14 +36,16 @@ _SLIPS = SLIPS | {
 
 @pointing
 def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 15) -> None:
-    """Checks a ZooKeeper lock that uses the node /lock, and shows the verdict.
+    """Checks your ZooKeeper lock, which uses the node /lock, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        function: the student's `function(zk, job)`. Each client runs it in a process of its own.
+        function: your `function(zk, job)`. Each client runs it in a process of its own.
         trials: the scenarios to run, from "turns", "race", "crash" and "exception". By default, all of them run.
         clients: the maximum number of clients in a trial, from 3 to 6.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Raises:
         CheckFailed: the clients did not do what they should. During grading, a missing answer fails too.
@@ -55,15 +57,17 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
 
 @pointing
 def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: int = 3, minutes: int = 20) -> None:
-    """Checks a ZooKeeper lock whose clients wait in a queue, and shows the verdict.
+    """Checks your ZooKeeper lock, whose clients wait in a queue, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        function: the student's `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
+        function: your `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
         trials: the scenarios to run, from "turns", "watches", "crash", "missed" and "exception". By default, all of
             them run.
         clients: the maximum number of clients in a trial, from 3 to 6.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
     """
     _judge(name, function, _chosen(name, scripts.QUEUE, trials, clients), clients, minutes, in_line=True)
 
@@ -71,15 +75,17 @@ def judge_queue(name: str, function: Callable[..., Any], *trials: str, clients: 
 @pointing
 def judge_lock_service(name: str, function: Callable[..., Any], *trials: str, clients: int = 3,
                        minutes: int = 25) -> None:
-    """Checks a ZooKeeper lock that uses fencing tokens, and shows the verdict.
+    """Checks your ZooKeeper lock with fencing tokens, and shows the verdict.
+
+    Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
     Args:
         name: the exercise's id.
-        function: the student's `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
+        function: your `function(zk, job)`, which takes a kazoo client and the job to do under the lock.
         trials: the scenarios to run, from "turns", "create", "delete", "leader", "pause", "session" and "both". By
             default, all of them run.
         clients: the maximum number of clients in a trial, from 3 to 6.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
     """
     _judge(name, function, _chosen(name, scripts.SERVICE, trials, clients), clients, minutes, in_line=True,
            recipes=True)

@@ -38,7 +38,8 @@ class ZooKeeperLab(ClusterLab[Stage]):
 
     Args:
         chart: False leaves the chart out.
-        predict: a question about the run. The chart pauses where your code calls `lab.ask()` until it is answered.
+        predict: a question about the run. Call `lab.ask()` to mark a moment. The chart pauses there until you answer
+            the question.
 
     Attributes:
         trace: the recorded run, which remains available after the block ends.
@@ -179,7 +180,7 @@ class ZooKeeperLab(ClusterLab[Stage]):
     def cut_off(self, name: str) -> None:
         """Cuts the server `name` off from the other servers, or the client `name` from all servers.
 
-        The cut lasts until you call `heal`. A client loses its connection at once, and `reconnect` also ends its cut.
+        A client loses its connection at once. The cut lasts until you call `heal` or, for a client, `reconnect`.
         """
         if name in self.stage.ensemble.members:
             others = [[other for other in group if other != name] for group in self.stage.ensemble.wires.groups]

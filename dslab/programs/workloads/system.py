@@ -50,11 +50,12 @@ def cluster(command: Any, workload: str, nodes: int = 3, *, clients: int | None 
         rate: the total requests per second. With 0, clients send only what a schedule or a lab requests.
         seconds: how long the clients keep sending requests.
         latency: a message's delay in ms, or a range (lowest, highest). 0 means 0.1 to 0.5 ms, without reordering.
-        latency_dist: makes a single number the mean of a "uniform" or an "exponential" latency.
+        latency_dist: "uniform" or "exponential" draws delays from that distribution, with the single number `latency`
+            as their mean.
         consistency: the consistency model or isolation level to check instead of the workload's default.
         time: "virtual" makes runs repeatable, and "real" uses the clock. The default is virtual time if available.
         topology: the neighbours that `broadcast` proposes: "grid", "line", "total", "tree2", "tree3" or "tree4".
-        key_count: how many keys are in use at a time; 1 for lin-kv and otherwise 10 if not given.
+        key_count: how many keys are in use at a time. The default is 1 for lin-kv and 10 for other workloads.
         max_txn_length: the maximum number of reads and writes in a transaction.
         max_writes_per_key: the number of writes after which a key is replaced by a new one.
         cas: False leaves compare-and-set requests out of lin-kv.

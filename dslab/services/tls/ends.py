@@ -26,7 +26,7 @@ class End:
         messages: the handshake messages so far, without extensions and session tickets.
         transcript: the bytes of each of these messages, without encryption.
         established: whether the handshake was completed.
-        received: the data that it has decrypted.
+        received: the data that this end has decrypted.
         error: the `SSLError` that ended the connection, or None.
     """
 
@@ -40,7 +40,11 @@ class End:
         self._tls = context.wrap_bio(self._arrived, self._leaving, server_side=name is None, server_hostname=name)
 
     def take(self, arrived: bytes) -> bytes:
-        """Processes the bytes that have `arrived` from the other end, and returns the bytes to send back."""
+        """Reads the bytes that have `arrived` from the other end, and returns the bytes to send back.
+
+        Handshake messages advance the handshake, and data is decrypted and appended to `received`. If TLS rejects the
+        bytes, the exception is stored in `error`, and this end ignores all further bytes.
+        """
         if self.error:
             return b""
         self._arrived.write(arrived)

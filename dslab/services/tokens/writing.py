@@ -16,7 +16,8 @@ from .reading import read
 def sign(claims: Mapping[str, Any], key: Key, **header: Any) -> str:
     """Returns a token that contains `claims` and is signed with `key`, a private or secret JSON Web Key.
 
-    The header has the key's `alg` and `kid`. Further arguments add or replace entries, and None removes one.
+    The header has the key's `alg` and `kid`. Further keyword arguments add or replace entries of the header, and a
+    value of None removes an entry, as in `kid=None`.
     """
     algorithms = algorithms_of(key) if isinstance(key, Mapping) else []
     if not algorithms or not key.keys() & {"d", "k"}:
