@@ -127,28 +127,32 @@ def failed_lab() -> None:
 
 def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tuple[Any, ...]], *, right: str = "",
                 minutes: int = 10) -> None:
-    """Checks that a function gives the right result in every situation.
+    """Checks that your function gives the right result in every situation.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
         situations: `Situation` objects, or tuples of their fields. They are tried in order until a result is wrong.
         right: the text that a student sees after a correct answer.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Shows:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a result is wrong, or the function raises or does not return. During grading, a missing answer
-            fails too.
+        CheckFailed: a result is wrong, or the function raises an exception or does not return. During grading, a
+            missing answer fails too.
         DslabError: there is no situation, or the arguments of one are not a tuple.
 
     The function's printed output is shown only for the failing call, or else for the last one.
     """
 
 def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[int] = (), minutes: int = 10) -> None:
-    """Checks a node class by running the cases of an exercise, and stops at the first one that fails.
+    """Checks your node class by running the cases of an exercise, and stops at the first one that fails.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
@@ -158,29 +162,30 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
             and `random_case(seed)` returns a random `Case`. `judge(case, trace)` returns lines that explain what went
             wrong, or an empty list if nothing did; `dslab.sim.feedback.feedback_lines` can format them.
         seeds: the seeds of further, random runs.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Shows:
         A message that the answer is right, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: a run goes wrong, or the class raises. During grading, a missing answer fails too.
+        CheckFailed: a run goes wrong, or the class raises an exception. During grading, a missing answer fails too.
     """
 
 def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, seed: int, par: int | None = None,
                    minutes: int = 10, question: str = "", allowed: str | Iterable[str] | None = None,
                    commands: Sequence[Any] | None = None, given: Sequence[dict[str, Any]] = ()) -> None:
-    """Checks that a student's schedule violates a property of the `broken` system, but not of the `sound` one.
+    """Checks that your schedule violates a property of the `broken` system, but not of the `sound` one.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
-        name: the exercise's id.
-        schedule: the student's list of actions.
+        name, schedule: the exercise's id, and the student's list of actions.
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the maximum number of actions, or None for no limit. Run a check without `par` first, so that the student
-            hears about other mistakes before the schedule's length.
-        minutes: expected time for the exercise.
+        par: the most actions that still earn full points, or None for no limit. Put a check without `par` before the
+            one with `par`, so that the student hears about other mistakes before the schedule's length.
+        minutes: how many minutes the exercise is expected to take.
         question: the question to ask if the schedule violates nothing.
         allowed: the faults that the schedule may contain, as a list from "crash", "restart", "client_crash", "pause",
             "loss", "delay", "reorder", "duplicate", "timeout", "skew", "load_dice", "join", "lose_disk" and "lie".
@@ -198,15 +203,17 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
     """
 
 def judge_search(name: str, answer: Any, search: Callable[..., Any], *, minutes: int = 10, **options: Any) -> None:
-    """Checks the student's `answer` by calling `search(answer, **options)`, which must not find a failing run.
+    """Checks your answer by searching for a run in which it fails, and opens any such run in a lab.
 
-    `search` is a function that returns a `Finding` or the result of `find_failure`. A failing run opens as a lab.
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
-        name, minutes: the exercise's id and its expected time.
+        name, minutes: the exercise's id, and how many minutes the exercise is expected to take.
+        search: a function `search(answer, **options)` that returns a `Finding` or the result of `find_failure`.
 
     Raises:
-        CheckFailed: the search finds a failing run, or the answer raises. During grading, a missing answer fails too.
+        CheckFailed: the search finds a failing run, or the answer raises an exception. During grading, a missing answer
+            fails too.
         TypeError: `search` returns the wrong type, such as None because its `return` is missing.
     """
 
@@ -214,13 +221,15 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
                   minutes: int = 15) -> None:
     """Checks that no interleaving of steps fails in any of several systems of threads.
 
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
+
     Args:
         name: the exercise's id.
         trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure,
             such as "livelock" or a property's name, to a hint. Pass a generator, so that a function which `Threads`
             refuses is reported as a wrong answer.
         right: the text that a student sees after a correct answer.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Shows:
         A message that the answer is right, or that the exercise is not answered yet.
@@ -233,27 +242,28 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 def verify(name: str, answer: Callable[..., Any], cluster: Callable[..., System], *,
            like: Callable[..., System] | None = None, cases: Sequence[Case] = (), seeds: Iterable[int] = (),
            faults: Sequence[str] = ..., properties: Sequence[Callable[..., Any]] = (), minutes: int = 10) -> None:
-    """Checks a student's function by running a system that uses it and testing the system's properties and goals.
+    """Checks your function by running a system that uses it, and shows whether the system's properties and goals hold.
+
+    Run the cell as it is to see whether your answer passes. The rest of this text is for the exercise's author.
 
     Args:
         name: the exercise's id.
         answer: the student's function.
-        cluster: a function, called as cluster(answer, nodes, clients=...), that returns the system which uses the
-            answer.
-        like: a function, called as like(nodes, clients=...), that returns a correct system to compare with. Students
-            can read it, so leave it out unless it is public anyway.
-        cases: prepared runs as `Case` objects, which are tried first and in order, because each has its own question.
+        cluster: a function `cluster(answer, nodes, clients=...)` that returns the system which uses the answer.
+        like: a function `like(nodes, clients=...)` that returns a correct system to compare with. Students can read
+            that system's code, so leave `like` out unless the code is public anyway.
+        cases: prepared runs as `Case` objects. They run first and in order, and a failing case asks its `question`.
         seeds: the seeds of further runs with random faults.
         faults: the kinds of action that `random_schedule` may use in the random runs.
         properties: further safety properties to check, such as `linearizable()`.
-        minutes: expected time for the exercise.
+        minutes: how many minutes the exercise is expected to take.
 
     Shows:
         A line that says what was tested, or that the exercise is not answered yet.
 
     Raises:
-        CheckFailed: the answer violates a property, makes a property impossible to check, or raises an exception.
-            During grading, a missing answer fails too.
+        CheckFailed: the answer violates a property or raises an exception, or a property cannot be checked, as when the
+            answer lacks an attribute that the property reads. During grading, a missing answer fails too.
 
     The answer's printed output is shown only for the failing run, or else for the last one.
     """
@@ -330,7 +340,8 @@ else:
         Attributes:
             broken: True if the run fails.
             text: what happens in the run, in whole sentences.
-            system, case: the system and the scenario that reproduce the run. The name of the case serves as its title.
+            system, case: the system and the scenario that reproduce the run. `show_finding` uses the case's `name` as the
+                title of the lab that it opens.
             runs: how many runs were tried.
         """
         def __init__(self, broken: bool, text: str, system: System, case: Case, runs: int) -> None: ...
@@ -338,9 +349,9 @@ else:
     class Staging(_Staging):
         """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
-        A subclass's `staging` is merged with that of its parents. Only `role` is specific to the class's own nodes; the
-        other attributes affect the whole picture. To extend these attributes for one system without changing the class,
-        write `system.staging = Staging(...)`.
+        A subclass's `staging` adds to that of its parents. Only `role` is specific to the class's own nodes; the other
+        attributes apply to the whole system. To extend these attributes for one system without changing the class, write
+        `system.staging = Staging(...)`.
 
         Attributes:
             role: a word shown beside the node's name, such as "coordinator", or {node: its word}. A "leader" gets a crown.
@@ -371,8 +382,9 @@ else:
     def message(cls):
         """Turns a class with annotated fields into a message type.
 
-        Declare the fields and their defaults as in a dataclass. The class's docstring is the sentence with which a lab
-        describes the message, after filling in `{source}`, `{target}` and any field names in braces.
+        Declare the fields and their defaults as in a dataclass. The first line of the class's docstring is the sentence
+        with which a lab describes the message, after filling in `{source}`, `{target}` and any field names in braces. To
+        open the docstring with help instead, put that sentence further down, below the line `Labs describe it as:`.
 
         A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
         {candidate}"` to the class; `dslab.view.captions` explains the format.

@@ -35,7 +35,7 @@ class AnswersFirst(primary_backup.Server):
 class PromotesAtOnce(primary_backup.ViewService):
     """A faulty view service that promotes the backup whenever the primary has been silent for too long.
 
-    A correct view service waits for one more condition, which the lesson asks you to find.
+    A correct view service waits for one more condition, which the lesson explains after the puzzle.
     """
 
     catalogue = "T6"
