@@ -24,7 +24,7 @@ from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
 from dslab.marks.platforms.headings import WORDS, key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Record, read_bytes, rows_in, text_in
-from dslab.marks.platforms.times import ZONE_HINT, read_time, time_text, zone_named
+from dslab.marks.platforms.times import ZONE_HINT, read_time, time_text, weekday_conflict, zone_named
 from dslab.marks.reports import grades_table, read_results, write_for_students
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
@@ -127,9 +127,12 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
 
 def _time(text: str) -> datetime:
     try:
-        return read_time(text)
+        time = read_time(text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(f"{text!r} is not a recognised date and time: {error}") from None
+    if conflict := weekday_conflict(text, time):
+        raise argparse.ArgumentTypeError(f"{text!r} {conflict}")
+    return time
 
 
 def _zone(text: str) -> str:

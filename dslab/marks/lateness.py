@@ -13,7 +13,7 @@ from dslab.marks.assignment import number, total
 from dslab.marks.platforms.headings import kind_of, number_of, row_text
 from dslab.marks.platforms.lists import Listing, Scope
 from dslab.marks.platforms.tables import GradebookError, Rows
-from dslab.marks.platforms.times import abbreviation, read_time, time_of, time_text
+from dslab.marks.platforms.times import abbreviation, read_time, time_of, time_text, weekday_conflict
 from dslab.marks.platforms.unread import check_unread
 from dslab.marks.text import some
 from dslab.marks.time_zones import CourseZone
@@ -124,6 +124,8 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
         raise GradebookError(f"{table.where(row)}: the time is not recognised: {error}") from None
     if zone.is_trial:
         return time
+    if conflict := weekday_conflict(text, time):
+        table.notes.append(f"{table.where(row)}: the time {conflict}. Until then, the date counts.")
     if later and later.timestamp() != zone.timestamp(time):
         raise GradebookError(f"{table.where(row)}: this could mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
                              "keep one")

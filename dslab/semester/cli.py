@@ -20,7 +20,7 @@ from dslab.semester import pages, tables
 from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file
 from dslab.semester.people import Class
-from dslab.semester.plan import Plan, read_plan
+from dslab.semester.plan import Plan, read_plan, weekday_warnings
 from dslab.semester.scores import read_scores
 from dslab.semester.slips import find_slips
 from dslab.semester.totals import mark_of
@@ -79,7 +79,8 @@ def _run(file: Path, folder: Path) -> None:
              for row in course.students}
     upload = FinalUpload(plan, course, folder)
     book, on_book = tables.gradebook(plan, course, marks, upload)
-    notes, record = [*find_slips(plan, course, scores), *scores.notes, *on_book], tables.record(plan, course, marks)
+    notes = [*weekday_warnings(plan), *find_slips(plan, course, scores), *scores.notes, *on_book]
+    record = tables.record(plan, course, marks)
     names = file_names([one.called for one in course.students.values()])
     files = {row: f"students/{names[one.called]}.html" for row, one in course.students.items()}
     written = {MARKS, SUMMARY, RECORD, *RECORDS, *files.values(), *[BOOK] * (book is not None)}

@@ -15,7 +15,7 @@ from typing import Any
 
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.platforms.times import ZONE_HINT, read_time, zone_named
+from dslab.marks.platforms.times import ZONE_HINT, read_time, time_of, weekday_conflict, zone_named
 from dslab.marks.text import some, visible
 from dslab.pasted import parse_toml, pasted_hint
 
@@ -294,6 +294,17 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     plan.decisions = [_decision(one, kind, named, names) for kind in ("extension", "excused", "adjustment")
                       for one in top.sections(kind)]
     return plan
+
+
+def weekday_warnings(plan: Plan) -> Iterator[str]:
+    """Warns of each weekday that contradicts its date. It is no error, because files of earlier editions must open."""
+    works = plan.section.sections("work")
+    parts = [part for work in works for part in work.sections("part")]
+    for section in (*works, *parts, *plan.section.sections("extension")):
+        for name in ("due", "until"):
+            text = str(section.values.get(name, ""))
+            if (time := time_of(text)) and (conflict := weekday_conflict(text, time)):
+                yield f"{section.where}: `{name}` {conflict}. Until then, the date counts."
 
 
 def _weight(section: Section) -> Fraction:

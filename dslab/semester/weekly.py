@@ -19,7 +19,7 @@ from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.outputs import is_same, record_of
 from dslab.semester.people import Class, People, in_our_words, told_at
-from dslab.semester.plan import Plan, Source, Work, read_plan
+from dslab.semester.plan import Plan, Source, Work, read_plan, weekday_warnings
 from dslab.semester.rules import join_rules, not_in_file
 from dslab.semester.scores import Scores, settle_folder
 from dslab.semester.sources import Filling
@@ -53,6 +53,7 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     """Find a notebook in the file, without opening any table. Raises GradebookError."""
     plan = read_plan(file, check_paths=False)
     week = Week(out or file.parent / "reports" / name, name, plan)
+    week.notes += weekday_warnings(plan)
     week.files = [*plan.section.paths("class"), *plan.section.paths("gradebook")]
     sources = [piece for pieces in plan.folders.values() for piece in pieces]
     found = [(work, source) for work, source in sources if out and is_same(source.path, out)]

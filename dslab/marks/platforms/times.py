@@ -35,6 +35,15 @@ _NUMBERED_WORK = re.compile(  # its number is not an hour
 )
 _VAGUE_HOUR = re.compile(r"(?i)\b(morning|afternoon|evening|lunch\w*|o.clock|[ap]\.m|pm|(?-i:AM)|cob|business)\b")
 _VAGUE_ZONE = re.compile(r"(?i)\b(eastern|central|mountain|pacific|aoe|anywhere)\b|\w+ time\b(?!:)")
+_WEEKDAYS = {  # in English, German, French and Spanish, without abbreviations that are also months or common words
+    "Monday": "mon|monday|montag|(?-i:Mo)|lundi|lunes",
+    "Tuesday": "tues?|tuesday|dienstag|(?-i:Di)|mardi|martes",
+    "Wednesday": "wed|wednesday|mittwoch|(?-i:Mi)|mercredi|mi[eé]rcoles",
+    "Thursday": "thu|thurs?|thursday|donnerstag|(?-i:Do)|jeudi|jueves",
+    "Friday": "fri|friday|freitag|(?-i:Fr)|vendredi|viernes",
+    "Saturday": "sat|saturday|samstag|(?-i:Sa)|samedi|s[aá]bado",
+    "Sunday": "sun|sunday|sonntag|(?-i:So)|dimanche|domingo",
+}
 _EXAMPLE = 'write it as "2026-03-31 23:59"'
 ZONE_HINT = 'is not the full name of a time zone; use a name such as "America/New_York" or "Asia/Kolkata"'
 
@@ -86,6 +95,15 @@ def read_time(text: str) -> datetime:
     if zone and time.tzinfo:
         raise ValueError("it names more than one time zone; keep one")
     return time.replace(tzinfo=zone or time.tzinfo)
+
+
+def weekday_conflict(text: str, time: datetime) -> str:
+    """Says how a weekday in `text` contradicts the `time` that was read from it, and what to do; "" if none does."""
+    named = {day: found[0] for day, names in _WEEKDAYS.items() if (found := re.search(rf"(?i)\b({names})\b", text))}
+    actual = list(_WEEKDAYS)[time.weekday()]
+    if not named or actual in named:
+        return ""
+    return f'says "{next(iter(named.values()))}", but {time:%Y-%m-%d} is a {actual}; correct the weekday or the date'
 
 
 def _split_zone(text: str) -> tuple[str, tzinfo | None]:
