@@ -22,7 +22,7 @@ from dslab.grading.download import Download
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
-from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unread, notes_on_versions
+from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unread, notes_on_versions, wrong_uploads
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
@@ -315,7 +315,7 @@ def _class(options: argparse.Namespace) -> int:
             _note(options, note)
         if not found:
             raise UsageError("no .ipynb files were found: pass the folder that contains the hand-ins")
-        return _graded(options, found)
+        return _graded(options, sorted(found + wrong_uploads(unread, found), key=lambda hand_in: hand_in.name))
     except HandInError as error:
         print(f"{options.source}: {error}", file=sys.stderr)
     except (UsageError, ClassroomError, OutputError) as error:

@@ -275,3 +275,25 @@ def test_a_student_fetches_the_feedback_through_nbgrader(course, tmp_path):
     (fetched,) = Path("student/hw1/feedback").glob("*/hw1.html")
     (written,) = Path("reports/students").glob("*.html")
     assert fetched.read_bytes() == written.read_bytes()
+
+
+@pytest.mark.slow
+def test_a_document_in_a_plain_folder_is_no_final_zero(course):
+    Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0"))
+    files = {"good.ipynb": RIGHT, "good.pdf": "%PDF-1.7", "document.pdf": "%PDF-1.7"}
+    assert "1 not graded" in course.week(files)
+    course.semester()
+    assert course.marks["document"] == ("provisional", "not graded yet")
+    assert course.marks["absent"] == ("final", "not handed in")
+    Path("mail").mkdir()
+    Path("mail/document.ipynb").write_text(RIGHT)
+    course.week(files, "mail")
+    course.semester()
+    assert course.marks["document"] == course.marks["good"] == ("final", "100.00")
+
+
+@pytest.mark.slow
+def test_a_semester_file_with_a_wrong_weekday_opens_with_a_warning(course):
+    Path("semester.toml").write_text(PLAN.replace("2026-10-30 12:00", "Thu 30 Oct 2026, 23:59"))
+    for said in (course.week({"good.ipynb": RIGHT}), course.semester()):
+        assert said.count('`due` says "Thu", but 2026-10-30 is a Friday') == 1

@@ -438,6 +438,17 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
     return sorted(unique, key=lambda one: one.name)
 
 
+def wrong_uploads(unread: Sequence[Path], hand_ins: Sequence[Found]) -> list[Found]:
+    """Returns the documents that `on_unread` got as hand-ins with a problem, so that nobody counts as absent.
+
+    A document is left out if a hand-in or a student's folder already has its name.
+    """
+    taken = {part for hand_in in hand_ins for part in hand_in.name.split("/")}
+    documents = {_UNSEEN.sub("\N{REPLACEMENT CHARACTER}", path.stem.removesuffix(".tar")): path
+                 for path in unread if not is_zip(path)}
+    return [Found(name, path, f"{NOT_A_NOTEBOOK}: {_ADVICE}") for name, path in documents.items() if name not in taken]
+
+
 def notes_on_unread(paths: Sequence[Path]) -> Iterator[str]:
     """Tells the lecturer of the files that `on_unread` got."""
     for path in filter(is_zip, paths):
