@@ -26,12 +26,21 @@ class WrongFormError(Exception):
 
 # A blank is right (True), not filled in (False), wrong or unreadable.
 Result = bool | CheckFailed | WrongFormError
+Mistakes = Sequence[tuple[Any, str]] | Mapping[Any, str]
 
 
 def quote(answer: Any) -> str:
     """Return an answer as code, shortened to fit into a sentence."""
     text = repr(answer).replace("`", "'")
     return f"`{text if len(text) <= _LONGEST_QUOTATION else text[: _LONGEST_QUOTATION - 1] + '…'}`"
+
+
+def read_mistakes(mistakes: Mistakes) -> list[tuple[Any, str]]:
+    """Return mistakes as pairs of an answer and a text, whether they were given as pairs or as a dictionary."""
+    pairs = list(mistakes.items() if isinstance(mistakes, Mapping) else mistakes)
+    if not all(isinstance(pair, tuple | list) and len(pair) == 2 and isinstance(pair[1], str) for pair in pairs):
+        raise DslabError('`mistakes` must give a text for each wrong answer, as in [(4, "Why?")] or {4: "Why?"}')
+    return pairs
 
 
 class Blank:
@@ -44,7 +53,7 @@ class Blank:
     """
 
     prompt: str
-    mistakes: Sequence[tuple[Any, str]] = ()
+    mistakes: Mistakes = ()
     text = ""
 
     def stub(self, problem_id: str) -> str:
@@ -78,7 +87,7 @@ class Blank:
         if (result := self.result(name, self.model())) is not True:
             reason = getattr(result, "__cause__", None) or result  # a bug in a judge looks like an unreadable answer
             yield f"the model answer for `{name}` does not pass: {reason or 'it counts as unanswered'}"
-        for answer, words in self.mistakes:
+        for answer, words in read_mistakes(self.mistakes):
             result = self.result(name, answer)
             if isinstance(result, bool) or " ".join(words.split()) not in " ".join(str(result).split()):
                 outcome = "passes" if result is True else f"gets: {result or 'no verdict'}"
@@ -101,10 +110,10 @@ class Judged(Blank):
         prompt: str,
         model: Callable[[], Any],
         judge: Callable[[Any], str | None],
-        mistakes: Sequence[tuple[Any, str]] = (),
+        mistakes: Mistakes = (),
         stub: str = "...",
     ) -> None:
-        self.prompt, self.mistakes = prompt, mistakes
+        self.prompt, self.mistakes = prompt, read_mistakes(mistakes)
         self._model, self._judge, self._stub = model, judge, stub
 
     def stub(self, problem_id: str) -> str:

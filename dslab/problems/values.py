@@ -12,7 +12,7 @@ from typing import Any
 from zlib import crc32
 
 from dslab.check.exercises.feedback import wrong_answer
-from dslab.problems.problem import Blank, WrongFormError, quote
+from dslab.problems.problem import Blank, Mistakes, WrongFormError, quote, read_mistakes
 from dslab.sim import DslabError
 
 _WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
@@ -96,12 +96,13 @@ class Value(Blank):
         prompt: str,
         right: Any,
         question: str,
-        mistakes: Sequence[tuple[Any, str]] = (),
+        mistakes: Mistakes = (),
         *,
         within: float = 0,
         also: Sequence[Any] = (),
     ) -> None:
-        self.prompt, self.right, self.question, self.mistakes = prompt, right, question, mistakes
+        self.prompt, self.right, self.question = prompt, right, question
+        self.mistakes: list[tuple[Any, str]] = read_mistakes(mistakes)
         self.within, self.also = within, also
 
     def model(self) -> Any:

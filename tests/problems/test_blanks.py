@@ -11,6 +11,7 @@ from dslab.check.exercises.feedback import CheckFailed
 from dslab.problems import Choice, Judged, Problem, ProofLines, Run, Value
 from dslab.problems.keys import run_key
 from dslab.problems.problem import WrongFormError
+from dslab.sim import DslabError
 
 NUMBER = Value("a share", 0.19, "General?", [(0.1, "Aimed?")], within=0.005)
 TRUTH = Value("yes or no", False, "General?")
@@ -153,3 +154,10 @@ def test_a_run_must_break_the_flawed_design_within_the_model():
 )
 def test_a_planted_flaw_in_a_key_is_found(blanks, flaw):
     assert flaw in "\n".join(Problem(**blanks).flaws("planted"))
+
+
+def test_mistakes_may_be_a_dictionary_and_another_form_is_explained():
+    for blank in (Value("n", 2, "General?", {3: "Aimed?"}), Judged("n", EVEN.model, EVEN._judge, {3: "Aimed?"})):
+        assert "Aimed?" in str(blank.result("n", 3)) and not list(blank.flaws("n"))
+    with pytest.raises(DslabError, match="`mistakes` must give a text"):
+        Value("n", 2, "General?", (3, "Aimed?"))
