@@ -10,12 +10,18 @@ from pathlib import Path
 from types import FunctionType, ModuleType, SimpleNamespace
 
 from dslab.arguments import number, whole_number
+from dslab.commands.environment import Environment, inside
+from dslab.places import PACKAGE
 
 SYSTEM_HELP = "a protocol in dslab.protocols (such as paxos), a FILE.py that defines `system`, or FILE.py:NAME"
 
 
 class WrongArgumentError(Exception):
     """An argument names something that is not there; one sentence says what is accepted."""
+
+
+class MissingPackageError(Exception):
+    """A user's file needs a package that this Python lacks and the course's may have. The text is its name."""
 
 
 def add_system_arguments(parser: argparse.ArgumentParser, nodes: str) -> None:
@@ -39,11 +45,21 @@ def is_file_name(argument: str) -> bool:
     return argument.endswith(".py") or ".py:" in argument
 
 
+def _may_be_in_course_python(error: ModuleNotFoundError) -> bool:
+    """Whether to look for a module in the course's Python. Only dslab's own imports are worth setting that up."""
+    environment = Environment()
+    if inside(environment):
+        return False
+    importer = Path(traceback.extract_tb(error.__traceback__)[-1].filename)
+    return importer.is_relative_to(PACKAGE) or (environment.can_be_made() and environment.is_installed())
+
+
 def load_system(argument: str) -> SimpleNamespace:
     """Runs the file, and returns what stands in for a protocol's module: an object with a `cluster`.
 
     Raises:
         WrongArgumentError: the file fails, or the name is neither a System nor a function that returns one.
+        MissingPackageError: the command should start again in the course's Python.
     """
     from dslab.sim import System
 
@@ -59,6 +75,8 @@ def load_system(argument: str) -> SimpleNamespace:
             named = getattr(module, name, None)
             system = named() if isinstance(named, FunctionType) else named
     except (Exception, SystemExit) as error:
+        if isinstance(error, ModuleNotFoundError) and error.name and _may_be_in_course_python(error):
+            raise MissingPackageError(error.name) from None
         lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)]
         place = f"{file}, line {lines[-1]}" if lines else argument
         raise WrongArgumentError(

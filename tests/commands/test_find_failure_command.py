@@ -73,3 +73,14 @@ def test_a_right_protocol_passes_and_saves_nothing():
 def test_a_wrong_argument_is_explained_and_loses_nothing(command, advice, capsys):
     assert main(command.split()) == 2
     assert advice in capsys.readouterr().err and Path("mine.json").read_text("utf-8") == "[]"
+
+
+@pytest.mark.parametrize("command", ["run", "explore", "find-failure"])
+def test_a_file_that_needs_the_courses_packages_goes_on_in_its_python(command, tmp_path, monkeypatch):
+    file, entered = tmp_path / "needs.py", []
+    file.write_text("import only_in_the_course")
+    monkeypatch.setattr("dslab.commands.system_arguments.inside", lambda _: False)
+    monkeypatch.setattr("dslab.commands.environment.Environment.is_installed", lambda _: True)
+    monkeypatch.setattr("dslab.commands.main.provide", lambda *arguments: entered.append(arguments) or 0)
+    assert main([command, str(file)]) == 0
+    assert entered == [([command, str(file)], ["only_in_the_course"])]
