@@ -115,9 +115,12 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
         "e": "order,email,total",
         "f": "username,op" + "\nu1,get\nu2,put" * 3,
         "g": "login,sheet,result" + "\ns1,1,7\ns2,1,5" * 3,
+        "h": "Name,Grade\nAnna Smith,3",
+        "i": "Name;Punkte\nLi Wei;7",
+        "j": "name,port\nn1,8000",
     }
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
-    assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f"]
+    assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f", "notebooks/j"]
 
 
 def test_the_files_of_an_unpacked_hand_in_stay_with_it_and_a_handout_beside_it_does_not(tmp_path):

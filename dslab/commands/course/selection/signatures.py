@@ -88,6 +88,7 @@ _RECORD = re.compile(rb'{"kind": "[^"]*", "of": "[^"]*", "key": "')
 _STUDENT = re.compile(rb"student([ _]?(id|number|name))?|matrikel\w*|id number|maximum grade|semester total")
 _OF_A_TRACE = re.compile(rb"op|operation|event|request|key")
 _PERSON = re.compile(rb"(e ?)?mail( add?resse?)?|adresse de courriel|user ?name|login|(sur|last |full |nach)name")
+_NAME = re.compile(rb"(first ?|given |family |vor)?name")  # things have names too, so this counts only beside marks
 _MARK = re.compile(rb"\b(grade|marks?|points|pts|score|bonus|bewertung|punkte|note)\b")
 
 
@@ -166,4 +167,5 @@ def _is_gradebook(text: bytes) -> bool:
     if _PERSON.fullmatch(headings[0]) and not any(map(_OF_A_TRACE.fullmatch, headings)):
         return True
     personal = list(filter(_PERSON.fullmatch, headings))
-    return len(personal) > 1 or (bool(personal) and any(map(_MARK.search, headings)))
+    has_names = bool(personal) or any(map(_NAME.fullmatch, headings))
+    return len(personal) > 1 or (has_names and any(map(_MARK.search, headings)))
