@@ -70,6 +70,11 @@ def test_a_new_lab_is_in_view_with_its_steps(laptop: Page, write_notebook: Calla
         expect(lab.locator("[data-tab=log]")).to_have_attribute("aria-selected", "true")
         step.get_by_text("leader").hover()
         expect(laptop.locator(".ds-definition")).to_be_visible()
+        lab.press("w")
+        expect(lab).to_contain_class("is-presenting")
+        for needed in step, row.get_by_role("button", name="Next instruction"), lab.locator("[data-control=over]"):
+            expect(needed).to_be_in_viewport(ratio=1)
+        lab.press("w")
         row.get_by_role("button", name="Next instruction").click()
         step.get_by_role("button", name="Events").click()
         expect(lab.locator("[data-tab=events]")).to_have_attribute("aria-selected", "true")
