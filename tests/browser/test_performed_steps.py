@@ -81,6 +81,15 @@ def test_a_student_who_follows_the_advice_gets_every_tick(page):
     assert student.finish() == ""
 
 
+def test_a_crash_that_comes_too_late_is_undone_as_the_step_says(page):
+    student = Student(page, "lost-own")
+    drop, crash = GESTURES["lost-own"]
+    student.perform(0, drop)
+    with pytest.raises(AssertionError, match=r"no tick for \[2\]"):
+        student.perform(1, "click n1; Crash and restart")
+    student.perform(1, f"Undo; Undo; {crash}")
+
+
 def test_a_drag_stops_at_the_split_brain_that_a_second_election_ends(page):
     student = Student(page, "election-break")
     student.perform(0, GESTURES["election-break"][0])

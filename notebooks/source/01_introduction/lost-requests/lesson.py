@@ -220,7 +220,7 @@ dslab.judge_runs("remember-replies", RememberingServer, dslab.lost_requests.step
 #
 # 1. Click the reply and choose *Drop*, as in the previous lab. The counter now stops at 15.
 # 2. Click n1's lane between the lost reply and the retry, and choose *Crash and restart*. Why is the counter wrong
-#    again?
+#    again? If it stays at 15, press *Undo* twice and crash n1 before the retry arrives.
 #
 # <details><summary>With the keyboard</summary>
 #
