@@ -18,11 +18,11 @@ def build_parser() -> Parser:
     parser = Parser(
         prog="python -m dslab find-failure",
         description="Run a protocol many times with random faults until a run violates a property, then shorten that "
-                    "run. If the playground offers the protocol, the search uses the playground's default settings, "
-                    "which you can change with --set. To test a program written in any language, see "
-                    "dslab/docs/testing-programs.md.",
+        "run. If the playground offers the protocol, the search uses the playground's default settings, "
+        "which you can change with --set. To test a program written in any language, see "
+        "dslab/docs/testing-programs.md.",
         epilog="The exit status is 0 if the search passed, and 1 otherwise, as when it found a failure, missed a "
-               "goal or could not decide. An invalid argument gives status 2, and Ctrl-C gives 130.",
+        "goal or could not decide. An invalid argument gives status 2, and Ctrl-C gives 130.",
     )
     add_system_arguments(parser, nodes="as in the playground, otherwise 5")
     parser.add_argument(

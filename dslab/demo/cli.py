@@ -106,9 +106,11 @@ def _show(page: Path, browser: bool) -> None:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Return the exit status of `week`, or 2 if the sample cannot be made or graded here."""
-    parser = Parser(prog="python -m dslab demo",
-                    description="Try out grading on a made-up class. The command creates sample hand-ins, grades them "
-                                "and opens the reports in your browser.")
+    parser = Parser(
+        prog="python -m dslab demo",
+        description="Try out grading on a made-up class. The command creates sample hand-ins, grades them "
+        "and opens the reports in your browser.",
+    )
     parser.add_argument("folder", type=Path, metavar="FOLDER", help="a new or empty folder, such as ../sample")
     parser.add_argument("--no-browser", action="store_true", help="only print the page's address")
     options = parser.parse_args(argv)

@@ -41,8 +41,8 @@ def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab week",
         description="Grade a class's hand-ins for one assignment and enter the points in the gradebook. To bring the "
-                    "gradebook up to date, run the command again whenever a late hand-in arrives or you have marked "
-                    "answers by hand.",
+        "gradebook up to date, run the command again whenever a late hand-in arrives or you have marked "
+        "answers by hand.",
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, or a workshop")
