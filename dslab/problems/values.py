@@ -16,6 +16,7 @@ from dslab.problems.problem import Blank, Mistakes, WrongFormError, quote, read_
 from dslab.sim import DslabError
 
 _WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
+_NO_ITEMS = {"nothing", "none", "nobody", "empty"}
 _OTHER_UNITS = (100, 1 / 100, 1000, 1 / 1000)  # per cent or a fraction, and milliseconds or seconds
 _LONGEST_WORD_OPTION = 16  # characters; longer options get letters, so that nobody has to type them
 
@@ -40,10 +41,11 @@ def plain(value: Any) -> Any:
 
 
 def _as_collection(answer: Any) -> Any:
-    """Read "n1, n2" as two items, and a single value as one."""
+    """Read "n1, n2" or "n1 and n2" as two items, a single value as one, and "nothing" as none."""
     if isinstance(answer, str):
         text = answer.strip("[](){} ")
-        return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
+        items = re.split(r",(?: *and )?| and (?=[^,]*$)" if "," in text else r"\s+(?:and\s+)?", text)
+        return [] if text.casefold() in _NO_ITEMS else [item.strip("'\" ") for item in items if item]
     return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
 
 

@@ -30,7 +30,9 @@ EVEN = Judged("an even number", lambda: 2, lambda answer: "Aimed?" if answer % 2
     [
         (NUMBER, [0.19, "0.19", "19/100", Fraction(19, 100), 1 - 0.9**2, np.float32(0.19), 0.194]),
         (TRUTH, [False, "No", "false", np.False_]),
-        (SERVERS, [{"n2", "n1"}, ["N2", "n1"], "n1, n2", "n2 n1", "{'n1', 'n2'}"]),
+        (SERVERS, [{"n2", "n1"}, ["N2", "n1"], "n1, n2", "n2 n1", "{'n1', 'n2'}", "n1 and n2"]),
+        (Value("the steps", [], "General?"), [[], "[]", "nothing", "None"]),
+        (ORDER, ["1, 2 and 2", "1, 2, and 2"]),
         (ORDER, [(1, 2, 2), "1, 2, 2", [1.0, "2", 2], np.array([1, 2, 2])]),
         (PAIRS, [[(2, 4), (3, 3)], [[3, 3], [2, 4]]]),
         (TABLE, [{"b": (1, 2), "a": "1"}]),
