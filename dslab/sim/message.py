@@ -51,6 +51,7 @@ _OF_A_CLASS = ("__dict__", "__weakref__", "__annotations__", "__annotate_func__"
 STAY_FROZEN = 0     # in the memo of `copy.deepcopy`, where no object has this id: the copy is not one to work with
 NEVER_COPIED: set[type] = set()     # classes of messages that have been sent, and are not `_changeable`
 
+TEMPLATE_HEADING = "Labs describe it as:"  # lets a message's docstring open with help for its reader
 T = TypeVar("T")
 
 
@@ -257,7 +258,17 @@ def message(cls: type[T]) -> type[T]:
     bases = tuple(base for base in cls.__bases__ if issubclass(base, Message))
     made: Any = type(cls.__name__, bases or (Message,), body)
     made.__annotations__ = {field: Any for field in fields}
+    made.__doc__ = _help(made)
     return made
+
+
+def _help(cls: type[Message]) -> str | None:
+    """Return a message's docstring. If one of the course's own opens with a template, say so, for Shift-Tab."""
+    text = cls.__doc__ or ""
+    if not cls.__module__.startswith("dslab.") or "{" not in text.partition("\n")[0]:
+        return cls.__doc__
+    fields = ", ".join(f"`{field}`" for field in cls.fields) or "no fields"
+    return f"A message that carries {fields}.\n\n{TEMPLATE_HEADING}\n    {inspect.cleandoc(text)}"
 
 
 def _read(cls: type) -> tuple[dict[str, Any], dict[str, Any], dict[str, Any]]:

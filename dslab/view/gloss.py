@@ -8,6 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from dslab.sim import Message, MessageRecord
+from dslab.sim.message import TEMPLATE_HEADING
 from dslab.sim.shown_as import drawing_words
 
 from .scene import Reading, term_of
@@ -17,7 +18,6 @@ ANSWERS = re.compile(r"(Reply|Response|Result|Ack|Acknowledged?|Answer|Kept|Pong
 CONSENT = ("ok", "granted", "success", "accepted")      # other flags of a reply are data, not a yes or no
 PLACE = re.compile(r"\{(\w+)\}")       # in a docstring that is a template
 BRACE = re.compile(r"[{}]")             # one that is not
-TEMPLATE_HEADING = "Labs describe it as:"       # lets a docstring open with help for its reader
 TERM_FIELD = re.compile(r"(^|_)(term|view|epoch)$")
 NO_NOUN = re.compile(r".*(ed|ing|s)(?<!Ping)|Kept|Held|Behind|Found|Done|Chosen|Alive|Keep|Store|Notify|Ask"
                      r"|Invalidate|Acquire|Ready|Election|Put|Fill|Save|View|Accept|Prepare|Read|State")

@@ -51,11 +51,8 @@ _ARGUMENTS = {
 }
 _CLOSING = """
 If you have already watched the run beyond the time `at`, or the run has a later action, the lab
-keeps that run and continues in a new branch.
-
-Until the lab is displayed or moved with `seek`, the new branch keeps your later actions. After
-that, it keeps only the later actions of the scenario, except those that name a message by its
-number. When the lab is first displayed, all its actions so far become part of the scenario.
+keeps that run and continues in a new branch. The branch may lack later actions that you added after
+the lab was displayed; `lab.code()` shows which actions it has.
 
 Raises:
     ScheduleError: an argument is invalid, or this lab does not allow the action.

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from dslab.protocols import broadcast, chandy_lamport, chat, raft
+from dslab.protocols import broadcast, chandy_lamport, chat, raft, transfer
 from dslab.sim import MessageRecord, simulate
 from dslab.view import read
 from dslab.view.gloss import gloss, message_class, message_classes, reply_types, short_name, template_of
@@ -67,6 +67,11 @@ def test_the_docstring_of_a_message_becomes_a_sentence() -> None:
 )
 def test_the_template_is_the_first_line_unless_a_heading_marks_another(docstring):
     assert template_of(type("Vote", (), {"__doc__": docstring})) == "{source} votes."
+
+
+def test_help_on_a_message_of_the_course_does_not_open_with_its_template():
+    assert "{" not in transfer.Decision.__doc__.partition("\n")[0]
+    assert template_of(transfer.Decision).startswith("{source}")
 
 
 def test_without_a_usable_docstring_the_fields_are_listed() -> None:

@@ -26,11 +26,12 @@ def try_out(configuration: str, *, crash: str = "", pause: str = "", drain: str 
     A client retries once if it has not received a successful reply within two seconds.
 
     Args:
-        configuration: the text of an HAProxy configuration. If HAProxy is not installed, a stand-in reads it.
+        configuration: the text of an HAProxy configuration. If HAProxy is not installed, a stand-in balances the load
+            according to this configuration.
         crash: the server that is killed after one second.
         pause: the server that freezes after one second.
         drain: the server that, after one second, asks the balancer through its /health page for no more requests.
-        slow: the server that needs five times as long as the others.
+        slow: the server that takes five times as long as the others to handle a request.
         seconds: how long new clients keep arriving.
         predict: a question to answer before the run is shown.
     """

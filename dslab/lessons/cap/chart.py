@@ -20,7 +20,8 @@ def show_cut(pair: Callable[[Cut | None], Compared], *, cut_off: str = NOBODY,
 
     Args:
         pair: the stores to compare, from `shop.comparison.two_stores()` or `shop.comparison.two_shops(decide)`.
-        cut_off: the server that is cut off initially: "n1", "n2", "n3" or "nobody".
+        cut_off: the server that the partition cuts off: "n1", "n2", "n3" or "nobody". You can choose another in the
+            chart's menu *Cut off*.
         predict: a question that must be answered before the run can be played.
     """
     if not callable(pair):

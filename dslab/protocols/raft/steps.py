@@ -164,6 +164,7 @@ class Skeleton(Node):
         """Handles the request `m` from the client `sender`.
 
         In the skeleton's version, a leader only replies with its own name, and any other server redirects the client.
+        The exception is a request such as `log 1 1 2`, which gives any server a log with entries from those terms.
         """
         if re.fullmatch(r"log( \d+)+", str(m.command)):  # "log 1 1 2": three entries, of these terms
             self.log = [raft.Entry(int(term), "x=1") for term in m.command.split()[1:]]
