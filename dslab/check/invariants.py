@@ -106,8 +106,7 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
 
     Returns:
         A list with one `Verdict` per property, in order. A verdict's `status` is "held", "violated", "not yet",
-            "reached" or
-        "not evaluable", and its `violation` describes the first violation, if there is one.
+        "reached" or "not evaluable", and its `violation` describes the first violation, if there is one.
 
     Raises:
         ScheduleError: you passed no property and the trace has none, as when it was read from a file.

@@ -75,7 +75,8 @@ class Looking:
             What the condition returned.
 
         Raises:
-            LiveError: the condition did not become true in time. NodeError: a node failed.
+            LiveError: the condition did not become true in time.
+            NodeError: a node failed.
         """
         def look() -> Any:
             self._raise_failure()                            # the states of a run that has failed may lack anything

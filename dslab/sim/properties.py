@@ -169,7 +169,7 @@ class World:
     Attributes:
         nodes: maps each name to the node's state. The state has the attributes in `Node.shows`, the node's `id`, its
             `status` ("up", "crashed", "paused" or "absent") and `traitor`, which is True if the node has ever been
-            Byzantine. Nothing is promised about such a node.
+            Byzantine. A protocol promises nothing about a node whose `traitor` is True.
         servers: the server nodes, in order.
         clients: the client nodes, in order.
         event: the id of the latest event.

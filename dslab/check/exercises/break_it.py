@@ -32,7 +32,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the most actions that still earn full points, or None for no limit. Put a check without `par` before the
+        par: the most actions that this check accepts, or None for no limit. Put a check without `par` before the
             one with `par`, so that the student hears about other mistakes before the schedule's length.
         minutes: how many minutes the exercise is expected to take.
         question: the question to ask if the schedule violates nothing.

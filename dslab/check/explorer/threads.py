@@ -38,7 +38,7 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
 
     Returns:
         An `Orders` object, whose `text` says what went wrong and whose `order` names the thread of each step. Pass this
-            object to `show_counterexample` to watch the run.
+        object to `show_counterexample` to watch the run.
 
     Raises:
         DslabError: an argument is wrong, or a property cannot be judged.

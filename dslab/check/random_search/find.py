@@ -41,12 +41,12 @@ def find_failure(
 
     To pass, a system must fail in no run, reach each `eventually` goal in some run, and meet each `after_faults` goal
     in all. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost disk.
+    A system without goals must answer every request in the first run, which has no faults, or it is "inconclusive".
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program
             in any language, pass `programs.cluster(...)`, which has its own kinds and workload.
-        runs: the maximum number of random runs.
-        seed: any integer; equal arguments give equal results.
+        runs, seed: the maximum number of random runs, and their seed (any integer). Equal arguments give equal results.
         until: the length of each run in ms. For `after_faults` properties, repairs and a fault-free period follow.
         kinds: the actions that may occur, as in `random_schedule`. By default, requests and the protocol's standard
             faults, or else the default of `random_schedule`. Only "timeout" lets a timer run out early.

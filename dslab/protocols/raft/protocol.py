@@ -345,7 +345,7 @@ def cluster(nodes=5, *, server=Server, clients=1, latency=LATENCY, disk=DISK, **
         options: attributes of the server class, such as election_timeout=(150, 300).
 
     In a cluster of only one server, the server commits an entry before the entry is on disk, but replies to the client
-    only after the write has finished.
+    only once the entry has reached the disk.
     """
     return System(server, nodes, clients=clients, network=Network(latency=latency), disk=disk, options=options,
                   always=ALWAYS, eventually=EVENTUALLY, name="raft")
