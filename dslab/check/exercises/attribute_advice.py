@@ -19,8 +19,8 @@ MAX_ADVICE = 1000  # characters that are accepted from a student's process
 LISTING = re.compile(r" This (?:node|message|object) has `.*")
 _CLOSE = 0.7
 # Python names these types when code iterates over, indexes or computes with a method instead of with its result.
-_METHOD_TYPE = re.compile(r"(?:'|not )(?:builtin_function_or_method|method)(?:'|$)")
-_ABOUT_ARGUMENTS = re.compile(r"\(\) (?:missing|got) ")  # where "method" may be the name of a parameter
+_METHOD = "(?:builtin_function_or_method|method)"
+_UNCALLED = re.compile(rf"\b{_METHOD}'? (?:object|found)|(?:type|not|operand .*|instances of.*) ['\"]?{_METHOD}\b")
 _NODE_API = {"id", "peers", "now", "random", "send", "broadcast", "set_timer", "cancel_timer"}
 _DECLARATIONS = {*dir(Node), *DECLARATIONS, "caption", "at_rest_after", "named_in_task"} - _NODE_API
 # These methods of the course's servers solve an exercise, and an answer that calls one can lose its points.
@@ -42,8 +42,7 @@ def attribute_advice(error: BaseException) -> str:
     if hasattr(error, "answer_advice"):  # the object is in the student's process, which has sent the advice
         return str(error.answer_advice)
     if isinstance(error, TypeError):
-        is_uncalled = _METHOD_TYPE.search(str(error)) and not _ABOUT_ARGUMENTS.search(str(error))
-        return "A method was used without being called. Is a `()` missing?" if is_uncalled else ""
+        return "A method was used without being called. Is a `()` missing?" if _UNCALLED.search(str(error)) else ""
     with suppress(Exception):  # a student's own `__dir__` must not hide the original error
         if error.name and error.obj is not None and str(error).endswith(f"has no attribute {error.name!r}"):
             return _advice(error, error.obj, error.name)
