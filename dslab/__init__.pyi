@@ -144,7 +144,7 @@ def judge_calls(name: str, answer: Callable[..., Any], situations: Iterable[tupl
     Raises:
         CheckFailed: a result is wrong, or the function raises an exception or does not return. During grading, a
             missing answer fails too.
-        DslabError: there is no situation, or the arguments of one are not a tuple.
+        DslabError: `situations` is empty, or a situation's `arguments` are not a tuple.
 
     The function's printed output is shown only for the failing call, or else for the last one.
     """
@@ -183,7 +183,7 @@ def judge_schedule(name: str, schedule: Any, broken: System, sound: System, *, s
         broken: a system that lacks a safeguard.
         sound: the same system with the safeguard.
         seed: the seed of both runs.
-        par: the most actions that still earn full points, or None for no limit. Put a check without `par` before the
+        par: the most actions that this check accepts, or None for no limit. Put a check without `par` before the
             one with `par`, so that the student hears about other mistakes before the schedule's length.
         minutes: how many minutes the exercise is expected to take.
         question: the question to ask if the schedule violates nothing.
@@ -225,9 +225,9 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 
     Args:
         name: the exercise's id.
-        trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure,
-            such as "livelock" or a property's name, to a hint. Pass a generator, so that a function which `Threads`
-            refuses is reported as a wrong answer.
+        trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure, such as
+            "livelock" or a property's name, to a hint. Yield the tuples from a generator. If `Threads` refuses the
+            student's function, the check can then report a wrong answer.
         right: the text that a student sees after a correct answer.
         minutes: how many minutes the exercise is expected to take.
 
@@ -318,8 +318,8 @@ else:
 
         Attributes:
             name: a name in lower case with hyphens, such as "early-crash".
-            shows: a description of what happens in the run. If a case has a description or a `question`, a check shows a
-                failure in the run as you wrote it, instead of shortening the run first.
+            shows: a description of what happens in the run. If a case has a description or a `question`, a check does not
+                shorten the run before showing it to a student whose answer has failed.
             schedule: the list of actions, such as requests and faults.
             until: the simulated time at which the run ends, in ms.
             nodes: how many servers.
@@ -350,7 +350,7 @@ else:
         """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
         A subclass's `staging` adds to that of its parents. Only `role` is specific to the class's own nodes; the other
-        attributes apply to the whole system. To extend these attributes for one system without changing the class, write
+        attributes apply to the whole system. To add to the staging of one system without changing the class, write
         `system.staging = Staging(...)`.
 
         Attributes:
@@ -382,9 +382,11 @@ else:
     def message(cls):
         """Turns a class with annotated fields into a message type.
 
-        Declare the fields and their defaults as in a dataclass. The first line of the class's docstring is the sentence
-        with which a lab describes the message, after filling in `{source}`, `{target}` and any field names in braces. To
-        open the docstring with help instead, put that sentence further down, below the line `Labs describe it as:`.
+        Declare the fields and their defaults as in a dataclass.
+
+        A lab describes the message with the first line of the class's docstring, in which it fills in `{source}`,
+        `{target}` and any field names in braces. If your docstring should begin with other text, put the description
+        further down, below the line `Labs describe it as:`.
 
         A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
         {candidate}"` to the class; `dslab.view.captions` explains the format.
@@ -396,6 +398,6 @@ else:
             An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
         Raises:
-            MessageError: a field's name is not usable or a field without a default follows one with a default.
+            MessageError: a field's name is not usable, or a field without a default follows one with a default.
         """
         return dataclass(cls)

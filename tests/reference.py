@@ -72,7 +72,7 @@ Import each from `dslab`, as in `from dslab import Node`. The workshop `your-own
 
 Three things determine a simulated run: the *system* (the nodes and their network), the *seed* of its random choices,
 and the *schedule* (a list of timed actions, such as requests and crashes). The same three always give the same run.
-The record of a run is called its *trace*.
+The record of a run is called its *trace*, and a *lab* is a widget that animates a run in a notebook.
 
 Pass times in simulated milliseconds, as in `until=500`. A trace records them in whole microseconds, so 500 ms appears
 there as `500000`.
@@ -80,6 +80,13 @@ there as `500000`.
 Each example is complete, so you can run it on its own, and a test runs them all. Many examples use one of the course's
 protocols, which you import in the same way as the other names: `from dslab import raft`.
 """
+GROUP_INTRODUCTIONS = {
+    "Write an exercise": """\
+The functions in this section are the checks that you put into an exercise. Students read these descriptions as help in
+their notebooks, so "your function", "your answer" and similar phrases refer to the student's work.""",
+}
+# The paragraph of a check's docstring that makes sense only in a notebook.
+FOR_STUDENTS = "Run the cell as it is"
 PUBLIC = """\
 ## What is public
 
@@ -92,16 +99,18 @@ These parts are public:
   `dslab.widgets` and `dslab.programs`.
 - Every name that a course notebook of any edition imports from dslab or uses as an attribute, such as `raft.cluster`.
   This includes the names in solutions and hidden checks, and some of the names in `dslab.lessons`.
-- The methods of all the classes above.
+- The methods of all the classes that the two items above cover.
 - [The commands and their flags](commands.md).
 - The names that the following had in edition 2026.12 or earlier, including the methods that their classes had then:
   - `dslab.protocols`, `dslab.experiments` and `dslab.services`;
   - the modules and packages directly inside those three;
   - `dslab.live.downtime` and `dslab.lessons.quorums.half_write`.
 
-From edition 2027.1 on, a new name is public only if it appears on this page, in one of the `__all__` lists above, or in
-a course notebook. All other names, and all names that begin with an underscore, are internal and may change in any
-edition.
+A function or class that was added in edition 2027.1 or later is therefore public only if it appears on this page, in
+one of the `__all__` lists above, or in a course notebook.
+
+Any name that the list above does not cover is internal and may change in any edition. So is every name that begins with
+an underscore.
 
 Before you move to a new edition, read [the changelog](changelog.md) for the steps that you need to take.
 """
@@ -128,6 +137,8 @@ def page() -> str:
     blocks = [f"<!-- {MADE} -->", INTRODUCTION.strip(), "\n".join(["| group | names |", "|---|---|", *rows])]
     for group, names in GROUPS.items():
         blocks.append(f"## {group}")
+        if group in GROUP_INTRODUCTIONS:
+            blocks.append(GROUP_INTRODUCTIONS[group])
         for name in names:
             blocks += _entry(name, getattr(dslab, name))
     return "\n\n".join([*blocks, PUBLIC])
@@ -213,7 +224,7 @@ def _text(thing: Any) -> Iterator[str]:
             yield "\n".join(map(_item, errors))
         elif head in ("Returns:", "Shows:", "Raises:"):
             yield f"*{head}* {' '.join(body.split())}"
-        else:
+        elif not block.startswith(FOR_STUDENTS):
             yield block
 
 

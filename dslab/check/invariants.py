@@ -32,7 +32,8 @@ class Verdict(NamedTuple):
         kind: "always", "eventually" or "after faults".
         status: "held", "violated", "not yet", "reached" or "not evaluable".
         event: the id of the event that decided the status, or None.
-        time_us: the time of that event in microseconds. If a deadline was missed, it is that later time instead.
+        time_us: the time of that event in microseconds. If the property failed later, merely because time had passed,
+            it is the time of the failure instead.
         violation: what went wrong, or None. Its `text` also explains why a property is "not evaluable", or why an
             "after faults" goal is "not yet" decided.
     """
@@ -91,8 +92,8 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
 
     The status of a goal in `after_faults` depends on the system's `patience`, a time in ms:
 
-    - It is "held" if `patience` ms have passed since the last action, and the goal has been true for the last fifth
-      of that time. If the goal became false again after the faults, it must have been true for longer.
+    - It is "held" if `patience` ms have passed since the schedule's last action, and the goal has been true for the
+      last fifth of that time. If the goal became false again after the faults, it must have been true for longer.
     - It is "violated" if it has been false for the last `patience` ms, all of them after the last action, or if it
       keeps becoming false.
     - It is "not yet" otherwise, and while a fault lasts. A run in which nothing more can happen is judged at once.

@@ -14,8 +14,8 @@ class Case(NamedTuple):
 
     Attributes:
         name: a name in lower case with hyphens, such as "early-crash".
-        shows: a description of what happens in the run. If a case has a description or a `question`, a check shows a
-            failure in the run as you wrote it, instead of shortening the run first.
+        shows: a description of what happens in the run. If a case has a description or a `question`, a check does not
+            shorten the run before showing it to a student whose answer has failed.
         schedule: the list of actions, such as requests and faults.
         until: the simulated time at which the run ends, in ms.
         nodes: how many servers.
@@ -50,7 +50,7 @@ def at(ms: float, do: VerbName, *values: Any, **arguments: Any) -> dict[str, Any
     """Returns one action for a schedule, as a dict. The action happens at the simulated time `ms`.
 
     `do` names the action, such as "crash", "partition" or "request". The remaining arguments are those of the `Lab`
-    method with that name, such as `node="n1"`.
+    method with the same name. For example, `at(500, "crash", node="n1")` corresponds to `lab.crash("n1", at=500)`.
 
     Example:
         >>> from dslab import at

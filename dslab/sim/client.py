@@ -84,8 +84,8 @@ class Client(Node):
     `ClientRequest` and waits 300 ms for the `ClientReply` before it tries the next server. Each command and its result
     are recorded as one operation in `Trace.history`.
 
-    After a restart, the client abandons the operation that it was waiting for. Its next request gets the next `number`,
-    even if its disk was wiped.
+    After a restart, the client abandons the operation that it was waiting for. It continues to number its requests from
+    where it left off, even if its disk was wiped.
 
     To use a client of your own, write a subclass and pass it as `System(..., client=MyClient)`.
 

@@ -14,7 +14,7 @@ class DslabError(Exception):
         trace: the trace up to the error, if the error ended a run, and otherwise None. You can pass this trace to
             `check_trace`.
         place: if the error ended a run, where it happened: the node, the handler, the time and the message being
-            handled. The error's text begins with these words.
+            handled. The error's text begins with this description.
 
     Example:
         >>> from dslab import DslabError, at, raft, simulate

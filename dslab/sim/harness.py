@@ -38,7 +38,8 @@ class Harness:
     No message arrives and no timer expires until your test calls a method, such as `deliver` or `request`. If the
     server's handler raises an exception, the call passes it on to your test.
 
-    Each method runs one handler and returns its effects, as an object with these attributes:
+    The methods `deliver(sender, m)`, `request(command)`, `timeout(timer)` and `restart()` each run one handler. They
+    return the handler's effects, as an object with these attributes:
 
     - `sent` has a pair (receiver, message) for each message, in order.
     - `replies` has only the messages that go back to the node whose message was handled.

@@ -207,9 +207,11 @@ def _listed(part: Any) -> Any:
 def message(cls: type[T]) -> type[T]:
     """Turns a class with annotated fields into a message type.
 
-    Declare the fields and their defaults as in a dataclass. The first line of the class's docstring is the sentence
-    with which a lab describes the message, after filling in `{source}`, `{target}` and any field names in braces. To
-    open the docstring with help instead, put that sentence further down, below the line `Labs describe it as:`.
+    Declare the fields and their defaults as in a dataclass.
+
+    A lab describes the message with the first line of the class's docstring, in which it fills in `{source}`,
+    `{target}` and any field names in braces. If your docstring should begin with other text, put the description
+    further down, below the line `Labs describe it as:`.
 
     A lab labels the message with the name of its class. For a different label, add a line such as `label = "vote for
     {candidate}"` to the class; `dslab.view.captions` explains the format.
@@ -221,7 +223,7 @@ def message(cls: type[T]) -> type[T]:
         An immutable class. For example, `RequestVote(3, last_index=7)` creates a message, and `m.term` reads a field.
 
     Raises:
-        MessageError: a field's name is not usable or a field without a default follows one with a default.
+        MessageError: a field's name is not usable, or a field without a default follows one with a default.
 
     Example:
         >>> from dslab import message

@@ -50,15 +50,15 @@ class Node:
     the timer "retry" expires.
 
     The simulator sets `id`, `peers` and `random`. The other attributes below are optional, and you set them in your
-    class.
+    class. A *lab* is the widget that animates a run (see `Lab`).
 
     Attributes:
         id: this node's name, such as "n1".
-        peers: the names of the other servers, including any that have not joined yet (see `System.absent`). If the
+        peers: the names of the other servers, including any that have not joined yet (see `absent` in `System`). If the
             system has a topology, they are only this server's neighbours.
         random: this node's own `random.Random`, which the run seeds.
         durable: the attributes that survive a crash, with their initial values, such as `{"term": 0}`. A crash erases
-            all others. A subclass's `durable` replaces its parent's, so to add to it, write
+            all other attributes. A subclass's `durable` replaces its parent's, so to add to it, write
             `{**Parent.durable, "extra": 0}`. If you use a type checker, also declare `term: int` in the class.
         shows: the names of the attributes that traces record and labs draw. By default, all public attributes.
         private: the names of attributes and message fields that a check must not compare, because their values may
@@ -69,7 +69,7 @@ class Node:
             Without `shown_as`, a lab describes messages, timers and changed values, and draws `shows` beside the node.
         caption: the text that a lab writes under the node, such as "{role}, term {term}". `dslab.view.captions`
             explains the syntax, and three further attributes for drawing: `tint`, `subject` and `staging`. Your class
-            may also use any of these four names for its own purposes.
+            may also use `caption` or any of those three names for its own purposes.
 
     Example:
         >>> from dslab import Node, System, message, simulate
@@ -116,7 +116,7 @@ class Node:
         """Runs instead of `on_start` when a schedule makes this absent server join the system.
 
         Args:
-            contact: the name of a server to ask, or None if no other server is running.
+            contact: the name of the server through which this one joins, or None if no other server is running.
         """
         self.on_start()
 
@@ -144,7 +144,7 @@ class Node:
             m: an instance of a class decorated with @message.
 
         Raises:
-            NodeError: the target does not exist, there is no link to it, or `m` is not a message.
+            NodeError: the node `to` does not exist, there is no link to it, or `m` is not a message.
         """
         if type(m) not in NEVER_COPIED:
             m = _to_send(m)
@@ -172,9 +172,9 @@ class Node:
         Raises:
             NodeError: the timer has no handler, or you did not pass exactly one of `after` and `between`.
 
-        In a tuple, the values after the name may be text, numbers, None or tuples of these. Traces and labs show such a
-        timer as `retry('n2')`. This text identifies the timer, so the values 1, 1.0 and True give three different
-        timers.
+        If `name` is a tuple, its items after the first may be text, numbers, None or tuples of these. Traces and labs
+        show the timer `("retry", "n2")` as `retry('n2')`. This text identifies the timer, so the items 1, 1.0 and True
+        give three different timers.
         """
         self._host.set_timer(name if type(name) is str else timer_name(name), after, between)
 

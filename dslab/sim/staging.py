@@ -16,7 +16,7 @@ class Staging(NamedTuple):
     """Describes how a lab draws the nodes of a class. The class declares it as `staging = Staging(...)`.
 
     A subclass's `staging` adds to that of its parents. Only `role` is specific to the class's own nodes; the other
-    attributes apply to the whole system. To extend these attributes for one system without changing the class, write
+    attributes apply to the whole system. To add to the staging of one system without changing the class, write
     `system.staging = Staging(...)`.
 
     Attributes:

@@ -10,7 +10,7 @@ from .lab import Lab
 
 
 def show_finding(finding: Finding | str) -> Lab | None:
-    """Prints the result of a search, such as `two_generals.search(3)`, and opens its run if it has one.
+    """Prints a `Finding`, such as the result of `two_generals.search(3)`, and opens its run if it has one.
 
     Example:
         >>> from dslab import show_finding, two_generals

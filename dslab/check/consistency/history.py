@@ -156,9 +156,9 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
 
     The result's `verdict` is "ok", "violation" or "unknown", and its `why` explains the verdict.
 
-    In a trace, the text of each command says what it does. "x=1" writes 1 to x, "x" reads x, and "x:1>2" sets x to 2
-    if it is 1. "x+=a" appends a to x, and "x|=a" adds a to the set x. "acquire x" and "release x" lock and unlock the
-    mutex x. Any other text is taken as a read of the key with that name.
+    If you pass a trace, the checker works out each operation from the text of its command. "x=1" writes 1 to x, "x"
+    reads x, and "x:1>2" sets x to 2 if it is 1. "x+=a" appends a to x, and "x|=a" adds a to the set x. "acquire x" and
+    "release x" lock and unlock the mutex x. Any other text is taken as a read of the key with that name.
 
     Args:
         history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`.

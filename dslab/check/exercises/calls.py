@@ -99,7 +99,7 @@ def judge_calls(
     Raises:
         CheckFailed: a result is wrong, or the function raises an exception or does not return. During grading, a
             missing answer fails too.
-        DslabError: there is no situation, or the arguments of one are not a tuple.
+        DslabError: `situations` is empty, or a situation's `arguments` are not a tuple.
 
     The function's printed output is shown only for the failing call, or else for the last one.
 

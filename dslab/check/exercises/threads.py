@@ -26,9 +26,9 @@ def judge_threads(name: str, trials: Iterable[tuple[str, System, Mapping[str, st
 
     Args:
         name: the exercise's id.
-        trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure,
-            such as "livelock" or a property's name, to a hint. Pass a generator, so that a function which `Threads`
-            refuses is reported as a wrong answer.
+        trials: tuples (story, system of threads, questions), where the dict `questions` maps a kind of failure, such as
+            "livelock" or a property's name, to a hint. Yield the tuples from a generator. If `Threads` refuses the
+            student's function, the check can then report a wrong answer.
         right: the text that a student sees after a correct answer.
         minutes: how many minutes the exercise is expected to take.
 

@@ -35,8 +35,8 @@ class Stage(NamedTuple):
 class Exploration:
     """The result of `explore`.
 
-    To find out whether the search passed, write `if found.passed:`. A plain `if found:` is always true, and shows a
-    warning if the search did not pass.
+    After `found = explore(...)`, write `if found.passed:` to find out whether the search passed. A plain `if found:` is
+    always true, and shows a warning if the search did not pass.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
@@ -103,7 +103,7 @@ class Exploration:
         return f"No run produced a reply to {request}." if request else ""
 
     def where(self, goal: str) -> Stage:
-        """Returns the states in which `goal` was met, to pass as the `start` of another search.
+        """Returns the states in which the goal named `goal` was met, to pass as the `start` of another search.
 
         Raises:
             ScheduleError: the search had no goal of this name, or no run reached it.

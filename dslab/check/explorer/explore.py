@@ -74,7 +74,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
             progress: Callable[[Exploration], None] | None = None) -> Exploration:
     """Searches a system's states for a safety violation, or for a dead end where an `after_faults` goal is unmet.
 
-    It tries every order of events within the limits below. A property must not depend on the order of a dict's keys.
+    The search tries every order of events within the limits below. No property may depend on the order of dict keys.
 
     Args:
         system: the system to explore. Its delays are ignored, but a `fifo` network still delivers messages in order.
@@ -92,7 +92,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         states, depth: the most states to visit (a random walk counts steps), and the most steps from the start.
         memory: the bytes that states may use. The default is 2 GB, or less if less is free (always 2 GB in grading).
         seed: the seed of a random walk.
-        symmetry: True visits only one of the states that differ merely by swapping nodes in `System(interchangeable=)`.
+        symmetry: True treats two states as one if they differ only by a swap of the system's `interchangeable` nodes.
         copying: "deepcopy" copies every node at every step and caches nothing. It gives the same results, but slowly.
         progress: a function that is called periodically with the result so far.
 

@@ -39,9 +39,9 @@ def find_failure(
 ) -> SearchResult:
     """Searches random runs for one that breaks a property or makes a handler fail, and shortens that run.
 
-    To pass, a system must fail in no run, reach each `eventually` goal in some run, and meet each `after_faults` goal
-    in all. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost disk.
-    A system without goals must answer every request in the first run, which has no faults, or it is "inconclusive".
+    To pass, a system must never fail, and must reach each `eventually` goal in some run and each `after_faults` goal in
+    every run. A failure does not count if it needs a fault that the protocol's assumptions rule out, such as a lost
+    disk. A system without goals is "inconclusive" unless it answers every request in the first, fault-free run.
 
     Args:
         system: the system to run, with its properties. A course protocol's standard properties are added. For a program

@@ -87,15 +87,16 @@ class Threads(System):
     these is one step: reading `memory["x"]`, writing `memory["x"] = 1`, calling `memory.test_and_set("x")` or
     `memory.compare_and_set("x", old, new)`, and entering or leaving `with memory.lock("x"):`.
 
-    Every read sees the latest write. Real processors do not guarantee this.
+    In this system, every read sees the latest write. Real processors do not guarantee this.
 
     Args:
         cells: a dict that maps the name of each memory cell to its initial value. A thread can build a name from parts:
             `memory["wants", 1]` is the cell "wants 1".
         ends: the values that cells must have when all threads have ended.
-        alone: the name of a critical section: a function that two threads must never be in at once. It must take at
-            least one step.
-        lines: True also counts local computation as a step, so `memory["x"] += 1` takes three. Results are unchanged.
+        alone: the name of a critical section: a function that two threads must never be in at once. The function must
+            take at least one step.
+        lines: True also counts local computation as a step, so `memory["x"] += 1` takes three steps. The results are
+            unchanged.
         threads: one keyword argument per thread, such as `t1=add`. Its value is a function, a tuple (function,
             argument, ...), or a list of these for the thread to run.
 
