@@ -90,6 +90,18 @@ def test_a_crash_that_comes_too_late_is_undone_as_the_step_says(page):
     student.perform(1, f"Undo; Undo; {crash}")
 
 
+def test_a_drag_of_the_wrong_commit_is_not_ticked_but_gets_advice(page):
+    student = Student(page, "transfer-break")
+    advice = page.locator(".ds-task-advice:visible")
+    with pytest.raises(AssertionError, match=r"no tick for \[1\]"):
+        student.perform(0, "play; watch; drag n1>n2:Commit below timer at n2 as Commit")
+    assert advice.inner_text().startswith("Step 1 was not finished")
+    student._press("Start over")
+    answer(page, student.lab)
+    student.perform(0, GESTURES["transfer-break"][0])
+    assert advice.count() == 0
+
+
 def test_a_drag_stops_at_the_split_brain_that_a_second_election_ends(page):
     student = Student(page, "election-break")
     student.perform(0, GESTURES["election-break"][0])

@@ -267,7 +267,11 @@ CASES: dict[str, list[Step | None]] = {
         ),
     ],
     "transfer-break": [
-        Step("40 delay n1 n3 90", "start delay n1 n2 200", misses=["40 delay n1 n3 40", "25 delay n1 n2 200"])
+        Step(
+            "40 delay n1 n3 90",
+            "start delay n1 n3 200",
+            misses=["40 delay n1 n3 40", "25 delay n1 n2 200", "start delay n1 n2 200"],
+        )
     ],
     "transfer-own": [Step("= 60 => = 35", "= 60 => = 25", misses=[PLAY, "= 60 => = 10", "= 60 => = 45"])],
     "spanner-play": [

@@ -93,6 +93,12 @@ function followOvertaking(conditions, step, spec, scripted) {
   };
 }
 
+/** Follows whether a task's only step has been carried out on another target. No later step can show that it was missed. */
+function followMistake(conditions, spec) {
+  const anywhere = conditions.length === 1 && conditions[0].replace(/^(did\('\w+') where [^()]*\)/, "$1)");
+  return anywhere && anywhere !== conditions[0] ? followStep(anywhere, spec) : () => null;
+}
+
 /** @param {HTMLElement} root */
 export function createProgress(root, { store, spec }) {
   const open = new Map();
@@ -115,6 +121,7 @@ export function createProgress(root, { store, spec }) {
         open.set(step, {
           follow: followStep(condition, spec), foresee: foreseeStep(condition, spec),
           isOvertaken: followOvertaking(task.conditions, step, spec, scripted), followGesture: gesture && followStep(gesture, spec),
+          isMistaken: followMistake(task.conditions, spec),
         });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
         readable.add(condition);
@@ -135,7 +142,8 @@ export function createProgress(root, { store, spec }) {
   /** The steps that the reader has left behind, and that more play would not complete. */
   function missedSteps() {
     const hasSettled = !store.playing || hasShownEffect();
-    const isMissed = (step, { isOvertaken, foresee }) => (step < latestDone || (hasSettled && isOvertaken(store))) && !foresee(store);
+    const isMissed = (step, { isOvertaken, isMistaken, foresee }) =>
+      (step < latestDone || isMistaken(store) || (hasSettled && isOvertaken(store))) && !foresee(store);
     return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
   }
 

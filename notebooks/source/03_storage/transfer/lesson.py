@@ -62,7 +62,7 @@ Lab(transfer.bank(), schedule=transfer.questions.AFTER_THE_VOTES, start=35, unti
 #
 # </details>
 
-# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('delay' where type == 'Decision') then violated() then end"] fold=true targets=["*Play*; n1>n3:Commit below timer at n3"]
+# %% name="transfer-break" tags=["play"] catalogue="T17" done=["did('delay' where type == 'Decision' and target == 'n3') then violated() then end"] fold=true targets=["*Play*; n1>n3:Commit below timer at n3"]
 Lab(transfer.bank(transfer.variants.Impatient), start=44, until=300, title="Accounts that give up")
 
 # %% [markdown] name="transfer-break-answer" tags=["play"]
