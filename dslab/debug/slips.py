@@ -28,7 +28,7 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
     slips: dict[str, list[Slip]] = {}
     for function, tree in definitions(exercise, answers):
         found = slips.setdefault(function.__code__.co_filename, [])
-        found += [*_unused_results(tree), *_loop_slips(tree)]
+        found += [_guarded(slip, tree) for slip in (*_unused_results(tree), *_loop_slips(tree))]
         for line, name, value in changed_defaults(function, tree):
             reason = f"All calls share the default value of `{name}`, so it keeps what earlier calls put there."
             if f"return {name}[" not in ast.unparse(tree):  # a cache is meant to be shared
@@ -63,6 +63,19 @@ def _may_hold(witness: str, frame: FrameType) -> bool:
     with suppress(Exception):
         return bool(eval(witness, {**frame.f_globals, **frame.f_locals}))
     return True  # `x == 0` raises if it was meant to create x, and an iterator has no `len`
+
+
+def _guarded(slip: Slip, tree: ast.FunctionDef) -> Slip:
+    """Adds to the witness a header on the statement's line, since that line also runs if the statement is skipped."""
+    line, reason, statement, witness = slip
+    for node in ast.walk(tree):
+        match node:
+            case ast.If(test) | ast.While(test) if statement in node.body and test.end_lineno == statement.lineno:
+                witness = f"({ast.unparse(test)}) and ({witness})"
+            case ast.For(item, items) if statement in node.body and items.end_lineno == statement.lineno:
+                first = f"zip(range(1000), ({ast.unparse(items)}))"  # the items may have no end
+                witness = f"any(({witness}) for _, ({ast.unparse(item)}) in {first})"
+    return line, reason, statement, witness
 
 
 def _unused_results(tree: ast.FunctionDef) -> Iterator[Slip]:

@@ -107,10 +107,10 @@ def find_hint(system: System, case: Case, *, event: int | None = None, stalled: 
               monitor: Monitor | None = None, is_students: Callable[[str], bool] | None = None,
               error: DslabError | None = None, divergence: Divergence | None = None,
               exercise: str = "", budget: int = MOST_EVENTS, is_wrong_by: Callable[[float], bool] | None = None,
-              ignored: tuple[type[Exception], ...] = (Exception,)) -> Hint | None:
+              said: str = "", ignored: tuple[type[Exception], ...] = (Exception,)) -> Hint | None:
     """Replays a failed run for `hint_in`. It gives None if that fails, because no verdict may be lost over a hint."""
     if is_wrong_by:
-        monitor = partial(judged_symptoms, is_wrong_by)
+        monitor = partial(judged_symptoms, is_wrong_by, said)
     with suppress(*ignored):        # an error brings its own run, so that an endless loop is not waited for again
         recording = (replay(system, error.trace, error=error, window=WINDOW) if error else
                      record(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=budget,

@@ -128,14 +128,17 @@ def safety_symptoms(recording: Recording, event: int) -> list[Symptom]:
     return [Symptom(max((number for number in recording.executions if number <= event), default=event))]
 
 
-def judged_symptoms(is_wrong_by: Callable[[float], bool], recording: Recording, _: int | None) -> list[Symptom]:
+def judged_symptoms(is_wrong_by: Callable[[float], bool], said: str, recording: Recording,
+                    _: int | None) -> list[Symptom]:
     """A monitor for a judge that names no event. It bisects for the first step after which the judge says the same.
 
     Args:
         is_wrong_by: whether the judge finds the same fault in the run if that ends at this time, in ms.
+        said: the judge's words. Among the steps of one instant, that of a node which they name is preferred.
     """
-    times = {recording.trace.events[step.event].time_us / 1000: step.event for step in recording.steps
-             if course_module(step.file) is None}
+    words = set(re.findall(r"\w+", said))
+    events = [recording.trace.events[step.event] for step in recording.steps if course_module(step.file) is None]
+    times = {one.time_us / 1000: one.id for one in [*events, *(one for one in events if one.node in words)]}
     # The judge may notice a step only when its message arrives, so each run lasts until just before the next step.
     ends = [ms - 0.001 for ms in list(times)[1:]]
     event = list(times.values())[bisect_left(ends, True, key=is_wrong_by)]

@@ -48,11 +48,13 @@ SLIPS = [
     ("def f(xs):\n n = 0\n for x in xs:\n  n += x\n  return n  # <-", [([], 0)], "inside the loop"),
     (ODD.format("  # <-", ""), [([1, 3, 4], [4])], "Line 5 changes `xs`"),
     ("def f(d):\n for k, v in d.items():  # <-\n  if v:\n   del d[k]\n return d", [({1: 1}, {})], "changes `d`"),
+    ("def f(xs):\n if not xs: xs.sort\n if xs: xs.sort  # <-\n return xs", [([2, 1], [1, 2])], "not called"),
+    ("def f(xs):\n for x in xs: x.sort  # <-\n return xs", [([[2, 1]], [[1, 2]])], "not called"),
     ("def f(x, xs=[]):  # <-\n xs.append(x)\n return xs", [(1, [1]), (2, [2])], "share the default value of `xs`"),
 ]
 
 
-@pytest.mark.parametrize("use", ["list(d.values)", "len(d.keys)", "d.get[1]", "d.copy + 1", "[1][d.pop]", "1 < d.pop"])
+@pytest.mark.parametrize("use", ["len(d.keys)", "d.get[1]", "d.copy + 1", "[1][d.pop]", "1 < d.pop", "[1] + d.pop"])
 def test_a_method_whose_result_was_meant_is_asked_for_its_brackets(use):
     answer = run_cell(f"{HEADING}def f(d):\n return {use}")["f"]
     with pytest.raises(CheckFailed, match=r"Is a `\(\)` missing"):
@@ -76,6 +78,8 @@ def test_a_slip_is_named_with_its_line(code, calls, words):
 
 HARMLESS = [
     ("def f(x):\n if x < 0:\n  x == 0\n return x - 1", 1),
+    ("def f(x):\n while x < 0: x == 0\n return x - 1", 1),
+    ("def f(xs):\n for i, x in enumerate(xs): x.sort\n return xs", []),
     ("def f(x):\n x == 1\n return x - 1", 1),
     ("def f(x):\n x\n return x - 1", 1),
     ("def f(xs):\n sorted(xs)\n return xs[1:]", [1, 2]),
@@ -101,6 +105,25 @@ def test_a_slip_is_found_in_a_run_and_tracing_is_restored():
         verify("task", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
     assert caught.value.pointer.lines[0].code == "reply == command" and "`=`" in caught.value.pointer.reason
     assert sys.gettrace() is before
+
+
+def pointer_for_account(**bodies):
+    heads = {"on_prepare": ", sender, m", "on_decision": ", sender, m", "on_wait_timeout": "", "on_start": ""}
+    methods = "".join(f" def {name}(self{heads[name]}):\n  {body}\n" for name, body in bodies.items())
+    answer = run_cell(f"{HEADING}class Account(dslab.transfer.Patient):\n{methods}")["Account"]
+    with pytest.raises(CheckFailed) as caught:
+        dslab.judge_runs("task", answer, dslab.transfer.steps)
+    return str(caught.value), caught.value.pointer
+
+
+def test_a_slip_that_its_header_skips_is_not_blamed_in_a_run():
+    _, pointer = pointer_for_account(on_wait_timeout="self.ask", on_start="if self.state == 'prepared': self.ask")
+    assert [line.code for line in pointer.lines] == ["self.ask"]
+
+
+def test_the_values_are_those_of_the_node_that_the_check_names():
+    said, pointer = pointer_for_account(on_prepare="pass", on_decision="pass", on_wait_timeout="pass", on_start="pass")
+    assert "n2 does not vote" in said and "n2 receives" in pointer.reason and "n3" not in pointer.reason
 
 
 def test_a_slip_in_given_code_is_not_presented_as_the_students():

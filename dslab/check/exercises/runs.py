@@ -118,7 +118,7 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
         if len(trace) >= MOST_EVENTS:  # the exercise may have ended a busy run early, and its lab must end there too
             shown = shown._replace(until=min(shown.until, trace.until_us // 1000 + 1))
         failed = wrong_answer(name, case.shows, *wrong, system=system, case=shown)
-        failed.clues = {"is_wrong_by": partial(_is_wrong_by, exercise, system, shown, wrong)}
+        failed.clues = {"is_wrong_by": partial(_is_wrong_by, exercise, system, shown, wrong), "said": " ".join(wrong)}
     attempt = Attempt(system, shown, failed, recorded=trace)
     if failed:
         failed.retry = Retry(attempt, lambda edited, *_: _attempt(name, edited, exercise, case), "timed")
