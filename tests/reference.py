@@ -106,8 +106,8 @@ These parts are public:
   - the modules and packages directly inside those three;
   - `dslab.live.downtime` and `dslab.lessons.quorums.half_write`.
 
-A function or class that was added in edition 2027.1 or later is therefore public only if it appears on this page, in
-one of the `__all__` lists above, or in a course notebook.
+A name that was added in edition 2027.1 or later is public only if it appears on this page, in one of the `__all__`
+lists above, or in a course notebook.
 
 Any name that the list above does not cover is internal and may change in any edition. So is every name that begins with
 an underscore.
