@@ -116,9 +116,10 @@ def test_what_cannot_run_here_is_understood(command, monkeypatch):
     found = SimpleNamespace(version="1", class_path=[Path("a.jar")], java=SimpleNamespace(version="17"))
     monkeypatch.setattr(ONLY_PARSED[name][0], work := Mock(return_value=found if name == "fetch" else 0))
     monkeypatch.setattr("dslab.commands.main.provide", lambda *_: None)
-    monkeypatch.setattr("dslab.extras.provide", lambda _: "")
+    monkeypatch.setattr("dslab.extras.provide", install := Mock(return_value=""))
     monkeypatch.setattr("dslab.commands.main.on_hub", lambda: False)
-    assert exit_status([name, *arguments]) == 0 and work.called
+    assert exit_status([name, *arguments]) == 0
+    assert work.called or (name == "fetch" and install.called)  # an extra is installed, not downloaded
     assert all((ROOT / word).exists() for word in arguments if word.startswith("tests/"))
 
 
