@@ -48,7 +48,7 @@ ONLY_PARSED = {
 }
 OF_OTHER_PROGRAMS = {"--delete", "--nthreads", "--nbval", "--nbval-lax", "--from", "--cap-add",
                      "--security-opt", "--collect-only", "--markers", "--checkout", "--whole-package", "--no-deps",
-                     "--constraint", "--edits", "--play-first", "--brisk"}
+                     "--constraint", "--edits", "--play-first", "--brisk", "--to"}
 WORKSHOP = '# %% [markdown] name="topic-title"\n# # My topic\n\n# %% name="topic-sum" tags=["explain"]\n1 + 1\n'
 
 needs_sandbox = pytest.mark.skipif(sys.platform != "linux", reason="the grader's sandbox needs Linux")

@@ -127,8 +127,9 @@ class HistoryVerdict(NamedTuple):
         why: a sentence that explains the verdict. If a register's history was read from a file, further sentences say
             what the checker assumed about it.
         tried: how much was searched, such as {"steps": 120, "keys": 3}.
-        details: further results that depend on the consistency model, such as {"anomalies": ["G-single"]} for
-            transactions, or {"views": {"c1": [0, 2]}}.
+        details: further results that depend on the consistency model. For transactions, {"anomalies": ["G-single"]}
+            names the anomalies found. For causal consistency, {"views": {"c1": [0, 2]}} says that c1 could have seen
+            operation 0 and then operation 2.
     """
 
     verdict: str
@@ -166,7 +167,7 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
         consistency: the consistency model to check, such as "linearizable", "sequential", "causal", "read your writes",
             "eventual" or "serializable".
         options: further keyword arguments for the checker, such as `initial=0` for each object's initial value. Without
-            `initial`, a register starts empty; if the history came from a file, it may also start at 0.
+            `initial`, a register starts empty. For a history from a file, the checker also accepts a first value of 0.
 
     Raises:
         HistoryError: there is no such model or consistency, or the history is malformed.

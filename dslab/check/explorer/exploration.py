@@ -43,8 +43,8 @@ class Exploration:
         why: the budget that ran out, if the result is "budget spent".
         states: how many different states of the system were seen.
         transitions: how many steps were tried. The steps from each state are counted once.
-        histories: like `states`, but a state counts again if it is reached with different contents of `World.memory`.
-            These combinations are what the search visits. The two numbers are equal if no property remembers anything.
+        histories: how many combinations of a state and the contents of `World.memory` the search visited. If no
+            property remembers anything, this number equals `states`.
         depth: the largest number of steps from the start.
         handler_runs: how often a handler was executed, not counting the steps for which an earlier result was reused.
         memory_bytes: roughly how many bytes the states occupied.
@@ -52,15 +52,17 @@ class Exploration:
         goals: maps the name of each goal to whether some run reached it.
         not_evaluable: maps the name of each property that could not be checked to the reason.
         bounds: a dict of the limits on a run, such as the number of crashes.
-        verdict, case, system: the verdict on the violated property, the steps that lead to the violation, and the
-            system on which to replay them. They are None if nothing was violated.
+        verdict: the verdict on the violated property, or None if nothing was violated.
+        case, system: the steps that lead to the violation, and the system on which to replay them. Both are None if
+            nothing was violated.
         space: the state space that was searched.
         symmetry: the rule by which states that differ only in node names were merged, or None.
         start: the states of an earlier search from which this search began, or None if it began in the initial state.
         parents: maps each state to the state from which it was first reached. After a random walk, it covers only the
             last walk.
         roots: maps each state taken from `start` to the earlier search and the state's number in that search.
-        roots_real: maps each starting state to the original state, whose nodes `symmetry` may have renamed.
+        roots_real: with `symmetry`, the search may begin in a copy of the initial state in which the nodes are
+            renamed. This dict maps that copy to the actual initial state.
     """
 
     def __init__(self, space: Space, search: str, bounds: dict[str, Any], start: Stage | None,

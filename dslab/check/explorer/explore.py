@@ -78,7 +78,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
 
     Args:
         system: the system to explore. Its delays are ignored, but a `fifo` network still delivers messages in order.
-        requests: dicts such as {"command": "x=1", "to": "n1", "client": "c1"}. Each client sends its own in this order.
+        requests: dicts such as {"command": "x=1", "to": "n1", "client": "c1"}. Each client sends them in list order.
         timeouts: how many timers may expire. Pass a total, {timer: number} for a limit per timer, or None for no limit.
         crashes, restarts, losses, duplicates: the maximum number of each of these faults in one run.
         joins: which absent servers may join, each once and at any time, such as {"node": "n4", "to": "n1"}.
@@ -90,7 +90,7 @@ def explore(system: System, *, requests: Sequence[Mapping[str, Any]] = (),
         start: states of an earlier search of this system to start from, such as `earlier.where("has_leader")`. The new
             search is exhaustive only if the earlier one was. Traitors stay traitors, but lie only as `traitors` allows.
         states, depth: the most states to visit (a random walk counts steps), and the most steps from the start.
-        memory: the bytes that states may use. The default is 2 GB, or less if less is free (always 2 GB in grading).
+        memory: the bytes that states may use. The default is 2 GB; outside grading, at most the free memory.
         seed: the seed of a random walk.
         symmetry: True treats two states as one if they differ only by a swap of the system's `interchangeable` nodes.
         copying: "deepcopy" copies every node at every step and caches nothing. It gives the same results, but slowly.
