@@ -41,12 +41,18 @@ def plain(value: Any) -> Any:
 
 
 def _as_collection(answer: Any) -> Any:
-    """Read "n1, n2" or "n1 and n2" as two items, a single value as one, and "nothing" as none."""
+    """Read "n1, n2" as two items, and a single value as one."""
     if isinstance(answer, str):
         text = answer.strip("[](){} ")
-        items = re.split(r",(?: *and )?| and (?=[^,]*$)" if "," in text else r"\s+(?:and\s+)?", text)
-        return [] if text.casefold() in _NO_ITEMS else [item.strip("'\" ") for item in items if item]
+        return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
     return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
+
+
+def _as_spoken_list(answer: Any) -> Any:
+    """Read "n1 and n2" as two items, and "nothing" as none."""
+    if not isinstance(answer, str):
+        return _as_collection(answer)
+    return [] if answer.strip().casefold() in _NO_ITEMS else _as_collection(re.sub(r",? and ", ", ", answer))
 
 
 def _same(given: Any, right: Any, within: float) -> bool:
@@ -111,7 +117,8 @@ class Value(Blank):
         return self.right
 
     def judge(self, name: str, answer: Any) -> None:
-        readings = [answer, _as_collection(answer)] if _form(plain(self.right)) == "a list" else [answer]
+        is_list = _form(plain(self.right)) == "a list"
+        readings = [answer, _as_collection(answer), _as_spoken_list(answer)] if is_list else [answer]
         if any(self._matches(reading, right) for reading in readings for right in (self.right, *self.also)):
             return
         for mistake, question in self.mistakes:

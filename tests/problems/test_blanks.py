@@ -32,6 +32,8 @@ EVEN = Judged("an even number", lambda: 2, lambda answer: "Aimed?" if answer % 2
         (TRUTH, [False, "No", "false", np.False_]),
         (SERVERS, [{"n2", "n1"}, ["N2", "n1"], "n1, n2", "n2 n1", "{'n1', 'n2'}", "n1 and n2"]),
         (Value("the steps", [], "General?"), [[], "[]", "nothing", "None"]),
+        (Value("the state", ["empty"], "General?"), ["empty"]),
+        (Value("the calls", ["get", "compare and set"], "General?"), ["get, compare and set"]),
         (ORDER, ["1, 2 and 2", "1, 2, and 2"]),
         (ORDER, [(1, 2, 2), "1, 2, 2", [1.0, "2", 2], np.array([1, 2, 2])]),
         (PAIRS, [[(2, 4), (3, 3)], [[3, 3], [2, 4]]]),
