@@ -280,7 +280,7 @@ def test_a_student_fetches_the_feedback_through_nbgrader(course, tmp_path):
 @pytest.mark.slow
 def test_a_document_in_a_plain_folder_is_no_final_zero(course):
     Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0"))
-    files = {"good.ipynb": RIGHT, "good.pdf": "%PDF-1.7", "document.pdf": "%PDF-1.7"}
+    files = {"good.ipynb": RIGHT, "Good.pdf": "%PDF-1.7", "good.ipynb.pdf": "%PDF-1.7", "document.pdf": "%PDF-1.7"}
     assert "1 not graded" in course.week(files)
     course.semester()
     assert course.marks["document"] == ("provisional", "not graded yet")

@@ -443,10 +443,13 @@ def wrong_uploads(unread: Sequence[Path], hand_ins: Sequence[Found]) -> list[Fou
 
     A document is left out if a hand-in or a student's folder already has its name.
     """
-    taken = {part for hand_in in hand_ins for part in hand_in.name.split("/")}
-    documents = {_UNSEEN.sub("\N{REPLACEMENT CHARACTER}", path.stem.removesuffix(".tar")): path
-                 for path in unread if not is_zip(path)}
-    return [Found(name, path, f"{NOT_A_NOTEBOOK}: {_ADVICE}") for name, path in documents.items() if name not in taken]
+    taken = {part.casefold() for hand_in in hand_ins for part in hand_in.name.split("/")}
+    documents: dict[str, Found] = {}
+    for path in unread:
+        name = _UNSEEN.sub("\N{REPLACEMENT CHARACTER}", path.stem.removesuffix(".tar").removesuffix(".ipynb"))
+        if not is_zip(path) and name.casefold() not in taken:
+            documents.setdefault(name.casefold(), Found(name, path, f"{NOT_A_NOTEBOOK}: {_ADVICE}"))
+    return list(documents.values())
 
 
 def notes_on_unread(paths: Sequence[Path]) -> Iterator[str]:
