@@ -117,7 +117,8 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
         "g": "login,sheet,result" + "\ns1,1,7\ns2,1,5" * 3,
         "h": "Name,Grade\nAnna Smith,3",
         "i": "Name;Punkte\nLi Wei;7",
-        "j": "name,port\nn1,8000",
+        "j": "name,port,note\nn1,8000,leader",
+        "k": "Name;Note\nLi Wei;1,3",
     }
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
     assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f", "notebooks/j"]
