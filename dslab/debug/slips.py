@@ -17,6 +17,7 @@ from dslab.sim.frames import values_in
 # A line, what to say about it, a statement, and an expression that is true before that statement if the slip does harm.
 Slip = tuple[int, str, ast.stmt, str]
 MOST_EVENTS = 1_000_000  # of a traced replay, so that an endless loop is not waited for a second time
+_PURE = {"len", "range", "enumerate", "isinstance", "get", "items", "keys", "values"}
 
 
 class _Ended(BaseException):
@@ -71,11 +72,17 @@ def _guarded(slip: Slip, tree: ast.FunctionDef) -> Slip:
     for node in ast.walk(tree):
         match node:
             case ast.If(test) | ast.While(test) if statement in node.body and test.end_lineno == statement.lineno:
-                witness = f"({ast.unparse(test)}) and ({witness})"
+                witness = f"({_repeatable(test)}) and ({witness})"
             case ast.For(item, items) if statement in node.body and items.end_lineno == statement.lineno:
-                first = f"zip(range(1000), ({ast.unparse(items)}))"  # the items may have no end
+                first = f"zip(range(1000), ({_repeatable(items)}))"  # the items may have no end
                 witness = f"any(({witness}) for _, ({ast.unparse(item)}) in {first})"
     return line, reason, statement, witness
+
+
+def _repeatable(header: ast.expr) -> str:
+    """Returns a header's code, or the empty tuple's if evaluating it a second time could change the run."""
+    called = {ast.unparse(node.func).rpartition(".")[2] for node in ast.walk(header) if isinstance(node, ast.Call)}
+    return ast.unparse(header) if called <= _PURE else "()"
 
 
 def _unused_results(tree: ast.FunctionDef) -> Iterator[Slip]:

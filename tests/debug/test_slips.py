@@ -81,6 +81,7 @@ HARMLESS = [
     ("def f(x):\n while x < 0: x == 0\n return x - 1", 1),
     ("def f(xs):\n for i, x in enumerate(xs): x.sort\n return xs", []),
     ("def f(x):\n x == 1\n return x - 1", 1),
+    ("def f(xs):\n n = 0\n if xs.pop(): n == 2\n if not xs:\n  n == 1\n return n", [5, 0]),
     ("def f(x):\n x\n return x - 1", 1),
     ("def f(xs):\n sorted(xs)\n return xs[1:]", [1, 2]),
     ("def f(xs):\n for x in xs:\n  return x - 1", [1]),
