@@ -1,6 +1,5 @@
 """Packages at their first use: real installers, a small course, and an index that is a folder of made-up wheels."""
 
-import importlib
 import os
 import shutil
 import subprocess
@@ -142,6 +141,7 @@ def test_every_extra_has_its_bounds_and_its_pins():
 
 
 def test_a_program_that_only_imports_ipykernel_gets_a_plain_line(capsys):
-    importlib.import_module("ipykernel")  # as the build does
+    import ipykernel  # noqa: F401  (as the build does)
+
     extras._progress_line("Installing gRPC.")("Installed gRPC.")
     assert capsys.readouterr() == ("", "Installing gRPC.\n")
