@@ -198,4 +198,5 @@ def test_in_a_notebook_one_answers_crashes_and_cuts_while_presenting(page: Page,
     lab.get_by_role("button", name="Cut 4 links").click()
     expect(lab.locator(".ds-tools [data-verb=heal]")).to_be_in_viewport(ratio=1)
     expect(lab.locator(".ds-act-bar:visible")).to_have_count(0)
+    expect(lab.locator(".ds-stage.is-sliding")).to_have_count(0)  # the sides move apart, and captions cross on the way
     assert unreadable(page, *NEEDED) == []
