@@ -117,8 +117,10 @@ def test_a_gradebook_is_known_whatever_its_column_of_marks_is_called(tmp_path):
         "g": "login,sheet,result" + "\ns1,1,7\ns2,1,5" * 3,
         "h": "Name,Grade\nAnna Smith,3",
         "i": "Name;Punkte\nLi Wei;7",
-        "j": "name,port,note\nn1,8000,leader",
+        "j": "name,port\nn1,8000",
         "k": "Name;Note\nLi Wei;1,3",
+        "l": "Name;Vorname;Note\nLi;Wei;1,3",
+        "m": "Nr;Name;Note;\n1;Li Wei;bestanden;",
     }
     selection = decide(tmp_path, {f"notebooks/{name}": text for name, text in tables.items()})
     assert selection.own == ["notebooks/d", "notebooks/e", "notebooks/f", "notebooks/j"]

@@ -167,7 +167,6 @@ def _is_gradebook(text: bytes) -> bool:
     if _PERSON.fullmatch(headings[0]) and not any(map(_OF_A_TRACE.fullmatch, headings)):
         return True
     personal = list(filter(_PERSON.fullmatch, headings))
-    if not personal:  # "note" is a mark in German, but in a wider table of things it is more likely a remark
-        marks = [heading for heading in headings if heading != b"note" or len(headings) == 2]
-        return any(map(_NAME.fullmatch, headings)) and any(map(_MARK.search, marks))
-    return len(personal) > 1 or any(map(_MARK.search, headings))
+    # "Note" is German for a mark. A table of remarks is then withheld too, which does less harm than a leak.
+    has_names = bool(personal) or any(map(_NAME.fullmatch, headings))
+    return len(personal) > 1 or (has_names and any(map(_MARK.search, headings)))
