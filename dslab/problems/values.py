@@ -52,7 +52,9 @@ def _as_spoken_list(answer: Any) -> Any:
     """Read "n1 and n2" as two items, and "nothing" as none."""
     if not isinstance(answer, str):
         return _as_collection(answer)
-    return [] if answer.strip().casefold() in _NO_ITEMS else _as_collection(re.sub(r",? and ", ", ", answer))
+    if answer.strip("[](){} ").casefold() in _NO_ITEMS:
+        return []
+    return _as_collection(re.sub(r",? and ", ", ", answer))
 
 
 def _same(given: Any, right: Any, within: float) -> bool:
@@ -215,6 +217,8 @@ class Choice(Blank):
         """Return the options that an answer names, by their letters or their words."""
         options = {plain(name): option for option, spelling in self.spellings.items() for name in (option, spelling)}
         items = [answer] if plain(answer) in options else _as_collection(answer)
+        if not all(plain(item) in options for item in items):
+            items = _as_spoken_list(answer)
         if self.text and isinstance(answer, str) and len(items) == 1 and plain(answer) not in options:
             items = list(items[0].rstrip("."))  # "AC"
         if not all(plain(item) in options for item in items) or (len(items) != 1 and not self.is_list):
