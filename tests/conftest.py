@@ -322,6 +322,14 @@ def _shared_services_end():
         kafka.stop()
 
 
+@pytest.fixture(autouse=True)
+def _predictions_are_forgotten():
+    """A process counts the predictions that were answered in it, and the count adds a line to later outcomes."""
+    yield
+    if predict := sys.modules.get("dslab.widgets.predict"):
+        predict._first_answers.clear()
+
+
 @pytest.fixture(scope="module")
 def one_grader():
     """Commands that a file runs in this process share the processes that grade, which take seconds to start."""

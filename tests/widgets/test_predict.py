@@ -1,15 +1,7 @@
 """Changing an answer, the moment of the outcome, and the count of how often one was right."""
 
-import pytest
-
 from dslab import Lab, Prediction, show_reads
 from dslab.protocols import ring
-from dslab.widgets import predict
-
-
-@pytest.fixture(autouse=True)
-def _fresh_kernel(monkeypatch):
-    monkeypatch.setattr(predict, "_first_answers", {})
 
 
 def question(text="Who leads?", reveal=5):
