@@ -11,6 +11,9 @@ A folder is written through `Output`, which is opened before anything in it is r
         out.check(["grades.csv"])
         out.write("grades.csv", text)
 
+Pass `private=True` for keys, model answers and marks. Only its owner can then read a new folder or a new lone file,
+whereas one that exists keeps the rights that its owner gave it.
+
 Whatever can't be done raises `OutputError`. Only the standard library is used, and Windows is served too.
 """
 
@@ -26,6 +29,7 @@ import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from functools import partial
 from itertools import count
 from pathlib import Path, PurePosixPath
 from typing import BinaryIO, NamedTuple, Self
@@ -78,6 +82,14 @@ def is_same(one: Place, other: Place) -> bool:
         return os.path.normcase(os.path.realpath(one)) == os.path.normcase(os.path.realpath(other))
 
 
+def make_folder(path: Path, *, private: bool) -> None:
+    """Creates a folder and its parents, unless it exists. Only its owner can enter a new folder that is `private`.
+
+    What is written inside follows the umask, so one `chmod` shares the folder, and a copy for students is readable.
+    """
+    path.mkdir(0o700 if private else 0o777, parents=True, exist_ok=True)
+
+
 def check_file(path: Place, *, inputs: Iterable[Place | None] = (), others: Iterable[Place | None] = (),
                ours: Callable[[Path], bool] | None = None, receipt: bool = False) -> None:
     """Refuses a file that may not be written. One that is there is replaced only if it is empty or dslab's own.
@@ -116,7 +128,7 @@ def check_file(path: Place, *, inputs: Iterable[Place | None] = (), others: Iter
 
 def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None] = (),
                others: Iterable[Place | None] = (), ours: Callable[[Path], bool] | None = None,
-               receipt: bool = False) -> None:
+               receipt: bool = False, private: bool = False) -> None:
     """Writes one file in one step, if `check_file` allows it or the file has these very bytes. Text becomes UTF-8.
 
     An edit leaves the marks of `ours` in place. So such a file gets a receipt too, and a version that the receipt does
@@ -134,7 +146,7 @@ def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None]
             Path(path).write_bytes(content)
             return
         target = Path(os.path.realpath(path))
-        with _replacing(target) as (file, _):
+        with _replacing(target, private=private) as (file, _):
             file.write(content)
             file.flush()
             if ours and not receipt and target.is_file() and target.stat().st_size:
@@ -203,6 +215,7 @@ class Output:
         earlier: for a folder without a record, which an earlier version may have written. It returns what the
             folder belongs to, as `of`, and the names of dslab's files in it; or None.
         wait: wait for another command that writes there, and do not refuse.
+        private: if the folder is new, only its owner can enter it.
 
     Attributes:
         path: the folder, to read from.
@@ -214,7 +227,8 @@ class Output:
 
     def __init__(self, path: Place, kind: str, of: str | None = "", *, key: str = "",
                  inputs: Iterable[Place | None] = (),
-                 earlier: Callable[[Path], tuple[str, Iterable[str]] | None] | None = None, wait: bool = False) -> None:
+                 earlier: Callable[[Path], tuple[str, Iterable[str]] | None] | None = None, wait: bool = False,
+                 private: bool = False) -> None:
         self.path, self._descriptor = Path(path), -1
         self._inputs = {identity for one in inputs if one is not None and (identity := _identity(Path(one)))}
         if _identity(self.path) in self._inputs:
@@ -222,7 +236,7 @@ class Output:
                               f"{kind}")
         with _explained(path):
             self._made = [folder for folder in (self.path, *self.path.parents) if not folder.exists()]
-            self._descriptor = _locked(self.path, wait)
+            self._descriptor = _locked(self.path, wait, private)
         _OPEN.add(self)
         try:
             with _explained(path):
@@ -365,12 +379,12 @@ if sys.platform != "win32" and hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_leave_locks_to_parent)
 
 
-def _locked(folder: Path, wait: bool) -> int:
+def _locked(folder: Path, wait: bool, private: bool) -> int:
     """The folder's record, open and locked."""
     flags = os.O_RDWR | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0) | getattr(os, "O_NOFOLLOW", 0)
     said = False
     while True:
-        folder.mkdir(parents=True, exist_ok=True)
+        make_folder(folder, private=private)
         descriptor = os.open(folder / RECORD, flags, 0o666)
         if (free := _lock(descriptor)) and _identity(folder / RECORD) == _identity(descriptor):
             return descriptor
@@ -397,7 +411,7 @@ def _lock(descriptor: int) -> bool:
 
 
 @contextmanager
-def _replacing(path: Path, tidy: bool = True) -> Iterator[tuple[BinaryIO, Path]]:
+def _replacing(path: Path, tidy: bool = True, private: bool = False) -> Iterator[tuple[BinaryIO, Path]]:
     """A draft beside `path`, which takes its place at the end. With `tidy`, drafts left an hour ago are removed."""
     for old in path.parent.glob(f".*{_DRAFT}") if tidy else ():
         with suppress(OSError):
@@ -405,7 +419,7 @@ def _replacing(path: Path, tidy: bool = True) -> Iterator[tuple[BinaryIO, Path]]
                 old.unlink()
     draft = path.with_name(f".{secrets.token_hex(8)}{_DRAFT}")
     try:
-        with draft.open("xb") as file:
+        with open(draft, "xb", opener=partial(os.open, mode=0o600 if private else 0o666)) as file:
             with suppress(OSError):
                 draft.chmod(stat.S_IMODE(path.stat().st_mode) | stat.S_IRUSR | stat.S_IWUSR)
             yield file, draft

@@ -212,10 +212,10 @@ def test_a_run_that_ends_after_any_file_is_finished_by_the_next(tmp_path, monkey
     (tmp_path / "appeal.csv").write_text("anna,2\n")
     replacing, count = outputs._replacing, iter(range(100))
 
-    def failing(path, tidy=True):
+    def failing(path, **options):
         if next(count) == done:
             raise OSError(27, "File too large")
-        return replacing(path, tidy)
+        return replacing(path, **options)
 
     with monkeypatch.context() as patch:
         patch.setattr(outputs, "_replacing", failing)
