@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import shutil
 import sys
 from collections.abc import Sequence
 from pathlib import Path
@@ -17,7 +18,7 @@ from dslab.authoring.pictures import picture
 from dslab.commands.course.files import SOURCES, CourseError
 from dslab.commands.environment import say
 from dslab.contents import why_outdated
-from dslab.outputs import Output, OutputError
+from dslab.outputs import Output, OutputError, keep
 from dslab.publishing.course import Course, Files
 from dslab.publishing.front.pages import front_pages
 from dslab.publishing.lab import packages
@@ -58,6 +59,11 @@ def _parser() -> Parser:
     parser.add_argument("--lecturer", type=_name, default="", metavar="NAME",
                         help="the name to show on the title pages")
     parser.add_argument("--no-lab", dest="lab", action="store_false", help="omit the notebooks and the playground")
+    parser.add_argument("--replace", action="store_true",
+                        help="remove from an existing site whatever --parts or --no-lab leaves out")
+    parser.add_argument("--presenter", type=Path, metavar="FOLDER",
+                        help="the private folder for the decks with speaker's notes (default: next to the site, with "
+                             "-presenter added to its name)")
     return parser
 
 
@@ -94,9 +100,56 @@ def _fetch_systems(parts: Sequence[Part]) -> None:
             say(f"Using a stand-in for {system}: {error}")
 
 
+def _check_nothing_is_dropped(folder: Path, parts: Sequence[Part], lab: bool, notebooks: Path) -> None:
+    """Raise OutputError if the site contains something that the course still has, but this run would leave out."""
+    chosen = {part.number for part in parts}
+    dropped = [part.number for part in parts_in(notebooks)
+               if part.number not in chosen and (folder / "notes" / f"{part.number}.html").is_file()]
+    if dropped:
+        raise OutputError(f"{folder}: this would remove {' '.join(dropped)} from the site. Add them to --parts, choose "
+                          "another folder, or pass --replace to remove them")
+    if not lab and (folder / "lab" / "jupyter-lite.json").is_file():
+        raise OutputError(f"{folder}: this would remove the notebooks from the site. Leave out --no-lab, choose "
+                          "another folder, or pass --replace to remove them")
+
+
+def _presenters_folder(site: Path, chosen: Path | None) -> Output:
+    """Open the folder for the decks with speaker's notes. Raises OutputError if it is inside the site or unusable."""
+    folder = chosen or Path(f"{site.resolve()}-presenter")
+    if folder.resolve().is_relative_to(site.resolve()):
+        raise OutputError(f"{folder} is inside the site, where everybody could read the speaker's notes; pass "
+                          "--presenter with a folder elsewhere")
+    try:
+        return Output(folder, "notes and slides", "the presenter", private=True)
+    except OutputError as error:
+        raise OutputError(f"{error} for the presenter's decks with --presenter") from None
+
+
+def _replace_contents(out: Output, files: Files) -> None:
+    out.renew(files)
+    for name in sorted(out.record.files.keys() - files.keys()):
+        out.remove(name)
+
+
+def _write_presenters(out: Output, course: Course, site: Path, files: Files) -> None:
+    """Write the decks with their notes and their own copy of the site's runs, so that the folder plays anywhere."""
+    presented = decks(course, with_notes=True, site=site.resolve().as_uri())
+    if presented:
+        presented |= {name: data for name, data in files.items() if name.startswith("runs/")}
+        presented[".gitignore"] = b"*\n"    # the site may be a folder of a public repository
+        print(f"The decks with speaker's notes are in {out.path / 'slides'}, outside the site.")
+    _replace_contents(out, presented)
+    for edited in sorted(site.glob("slides/*.html.kept*")):     # a deck that somebody edited may contain notes
+        target = out.path / edited.name
+        if target.exists():
+            keep(target)
+        shutil.move(edited, target)
+        say(f"Moved {edited} out of the site, to {target}")
+
+
 def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab: bool = True,
-            notebooks: Path = NOTEBOOKS) -> None:
-    """Nothing is written until all is made. `lab` adds the notebooks for a browser."""
+            notebooks: Path = NOTEBOOKS, presenter: Path | None = None) -> None:
+    """Nothing is written until all is made. `lab` adds the notebooks for a browser; `presenter` is as --presenter."""
     plans, lectures = [plan_of(part) for part in parts], []
     for part, plan in zip(parts, plans):    # a mistake is told before the long work
         choices(part)
@@ -106,6 +159,7 @@ def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab:
             picture(plan.picture(name))
     abbreviations(notebooks)    # likewise
     with (Output(folder, "notes and slides", inputs=[notebooks, notebooks / "source"]) as out,
+          _presenters_folder(folder, presenter) as presenters,
           packages.selecting(notebooks) as selection):
         if not lab:
             selection.check(below=SOURCES)
@@ -132,9 +186,8 @@ def publish(folder: Path, parts: Sequence[Part], title: str, lecturer: str, lab:
             chosen = {(part.path, cell.name) for part in parts for cell in (*part.opening, *part.cells)}
             recordings = record_notebooks(given, None if len(parts) == len(parts_in(notebooks)) else chosen, notebooks)
             files |= site(given, recordings, title, notebook_place(sources_in(notebooks)[0]).as_posix())
-        out.renew(files)
-        for name in sorted(out.record.files.keys() - files.keys()):
-            out.remove(name)
+        _replace_contents(out, files)
+        _write_presenters(presenters, course, folder, files)
     print(f"open: {folder / 'index.html'}")
 
 
@@ -153,8 +206,10 @@ def main(argv: Sequence[str] | None = None) -> int:
             return 2
         if not parts and not options.lab:
             parser.error("this course has no part with notes or slides: leave out --no-lab to publish its notebooks")
+        if not options.replace:
+            _check_nothing_is_dropped(options.folder, parts, options.lab, notebooks)
         publish(options.folder, parts, options.course or "Distributed Systems", options.lecturer, options.lab,
-                notebooks)
+                notebooks, options.presenter)
     except (BuildError, CourseError, OutputError, ToolError) as error:
         say(str(error))
         return 2

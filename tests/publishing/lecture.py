@@ -22,11 +22,13 @@ SETTLED = """(frame) => new Promise((done) => {
 
 def check(site, page):
     page.add_init_script(ECHO)
-    deck = site / "slides" / "2.4.html"
+    deck = site.with_name(f"{site.name}-presenter") / "slides" / "2.4.html"
     page.emulate_media(reduced_motion="reduce")     # a lab then stands at its next moment as soon as it has the key
     there_and_back(deck, page)
     page.emulate_media(reduced_motion="no-preference")
     the_speakers_window_leads(page)
+    page.get_by_role("link", name="Notes", exact=True).filter(visible=True).last.dispatch_event("click")
+    page.wait_for_url((site / "notes" / "2.4.html").as_uri())
     for one in sorted(site.glob("slides/*.html")):
         open_deck(page, one)
         assert [slide for slide in slides_of(page) if slide["faults"]] == []

@@ -26,13 +26,17 @@ from tests.publishing import lecture, reader, student
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900), pytest.mark.notebook("02-consensus", "04-fault-tolerance")]
 SOURCE = NOTEBOOKS / "source"
 COURSE, LECTURER = 'Systems <b>&amp; #1 $x$ "*II*"', "Zoë O'Brien </title> \\ @ref ]"
+OLD_NOTE = '<aside class="notes">Question 3 of the midterm</aside>'
 
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("a site")
     with Output(folder, "notes and slides") as earlier:
-        earlier.write("slides/1.1.html", "")
+        earlier.write("slides/1.99.html", OLD_NOTE)
+        earlier.write("slides/2.4.html", OLD_NOTE)
+        earlier.write("slides/4.2.html", OLD_NOTE)
+    (folder / "slides" / "4.2.html").write_text(f"{OLD_NOTE} edited")
     (folder / "mine.txt").write_text("mine")
     assert main(["publish", str(folder), "--parts", "4.2,", "2.4", "--course", COURSE, "--lecturer", LECTURER]) == 0
     return folder
@@ -107,6 +111,27 @@ def test_it_holds_the_chosen_parts_and_keeps_other_files(site):
     assert (site / "mine.txt").read_text() == "mine"
 
 
+def test_only_the_presenters_decks_have_the_speakers_notes(site):
+    presenter, note = site.with_name(f"{site.name}-presenter"), b"Point to index 2, where the terms agree."
+    assert note in (presenter / "slides" / "2.4.html").read_bytes()
+    assert (presenter / "4.2.html.kept").read_text() == f"{OLD_NOTE} edited"
+    assert presenter.stat().st_mode & 0o777 == 0o700
+    for path in filter(Path.is_file, site.rglob("*")):
+        assert not any(text in path.read_bytes() for text in (note, b'<aside class="notes">')), path
+
+
+@pytest.mark.parametrize(("options", "refusal"), [
+    (["--parts", "2.4"], "would remove 4.2 from the site"),
+    (["--parts", "2.4", "4.2", "--no-lab"], "would remove the notebooks from the site"),
+    (["--presenter", "slides/mine"], "is inside the site"),
+])
+def test_publishing_again_neither_removes_nor_reveals_anything(site, options, refusal, monkeypatch, capsys):
+    monkeypatch.chdir(site)
+    before = sorted(site.rglob("*"))
+    assert main(["publish", ".", *options]) == 2
+    assert refusal in capsys.readouterr().err and sorted(site.rglob("*")) == before
+
+
 def test_every_link_leads_somewhere(site, tmp_path):
     assert list(dead_links(site)) == []
     (tmp_path / "a.html").write_text('<a href="b.html"></a><a href="#c"></a><script src="//d.test/e.js"></script>')
@@ -152,7 +177,10 @@ def test_the_notes_and_the_slides_lead_to_their_part_in_the_lab(site, tmp_path):
 
 
 def test_a_flag_leaves_the_lab_out(tmp_path):
-    assert main(["publish", str(tmp_path), "--parts", "4.2", "--no-lab"]) == 0
+    with Output(tmp_path, "notes and slides") as earlier:
+        earlier.write("notes/2.4.html", "")
+    assert main(["publish", str(tmp_path), "--parts", "4.2", "--no-lab", "--replace"]) == 0
+    assert not (tmp_path / "notes" / "2.4.html").exists()
     assert not (tmp_path / "lab").exists() and list(dead_links(tmp_path)) == []
     assert (tmp_path / ".nojekyll").is_file()
 

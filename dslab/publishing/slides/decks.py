@@ -34,13 +34,18 @@ _PAGE = """<!doctype html>
 """
 
 
-def decks(course: Course) -> Files:
+def decks(course: Course, *, with_notes: bool = False, site: str = "..") -> Files:
     """All that stands in slides/.
+
+    Args:
+        with_notes: include the speaker's notes, which only the presenter may read.
+        site: the address of the site to which the footers link.
 
     Raises:
         BuildError: a plan has a mistake.
     """
-    files = {f"{one.part.number}.html": _deck(course, one).encode() for one in course.lectures if one.plan.slides}
+    files = {f"{lecture.part.number}.html": _deck(course, lecture, with_notes, site).encode()
+             for lecture in course.lectures if lecture.plan.slides}
     if files:
         here = Path(__file__).parent
         for name in ("dist/reveal.js", "dist/reveal.css", "LICENSE"):
@@ -56,12 +61,12 @@ def _script() -> str:
     return classic_script(join(Path(__file__).with_name("deck.js")))
 
 
-def _deck(course: Course, lecture: Lecture) -> str:
+def _deck(course: Course, lecture: Lecture, with_notes: bool, site: str) -> str:
     part, pieces = lecture.part, Pieces(lecture.plan.path)
     name = escape(part.heading)
-    lab = f'<a href="../{escape(part.in_lab)}">Notebook</a> ' * course.lab
-    footer = f'<footer><span>{name}</span> {lab}<a href="../notes/{part.number}.html">Notes</a></footer>'
-    slides = "\n".join(_section(one, footer) for one in _screens(course, lecture, pieces))
+    lab = f'<a href="{site}/{escape(part.in_lab)}">Notebook</a> ' * course.lab
+    footer = f'<footer><span>{name}</span> {lab}<a href="{site}/notes/{part.number}.html">Notes</a></footer>'
+    slides = "\n".join(_section(one, footer, with_notes) for one in _screens(course, lecture, pieces))
     return _PAGE.format(title=f"{name} · {escape(course.title)}", slides=pieces.filled(slides, course.tools))
 
 
@@ -76,10 +81,11 @@ def _screens(course: Course, lecture: Lecture, pieces: Pieces) -> Iterator[Scree
         yield Screen("reading", "<h2>Reading</h2>", reading)
 
 
-def _section(screen: Screen, footer: str) -> str:
+def _section(screen: Screen, footer: str, with_notes: bool) -> str:
+    notes = f'<aside class="notes">{screen.said}</aside>' if with_notes else ""
     page = f' data-page="../{quote(screen.page)}"' if screen.page else ""
     return (f'<section data-line="{screen.line}"{page}><div class="sheet {screen.kind}">'
             f'<header>{box("label", screen.label)}{screen.title}</header>'
             f'<div class="body">{box("text", screen.text)}{box("figure", screen.figure)}</div>'
             f'{box("handout", _HANDOUT) + box("keys", _KEYS) if screen.kind == "title" else ""}{footer}</div>'
-            f'<aside class="notes">{screen.said}</aside></section>')
+            f'{notes}</section>')

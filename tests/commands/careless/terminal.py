@@ -73,7 +73,7 @@ def replace_publishing_tools(folder):
 
     for module, name, stand_in in [
         (cli, "installed", lambda: None),
-        (cli, "decks", lambda course: {}),
+        (cli, "decks", lambda course, **options: {}),
         (cli, "book", lambda course: b""),
         (cli, "pages", notes),
         (cli, "front_pages", lambda *arguments: {}),
