@@ -8,20 +8,24 @@ from dataclasses import replace
 from dslab.authoring.cells import Source, SourceCell
 from dslab.check.exercises.stubs import stub_digest
 from dslab.grading.reading import regions
+from dslab.grading.reading.assignment import is_bare_test
 
 _DEFAULT_MINUTES = 10  # of `plain_check`
 
 
 def as_run(source: Source, cell: SourceCell) -> SourceCell:
     """Returns a visible check with an `assert` inside `with dslab.plain_check(...)`, and any other cell as it is."""
-    if not cell.is_code("check") or "assert" not in cell.text:
+    if not cell.is_code("check"):
         return cell
     try:
-        nodes = list(ast.walk(ast.parse(cell.text)))
+        tree = ast.parse(cell.text)
     except SyntaxError:  # it has a magic
         return cell
-    if not any(isinstance(node, ast.Assert) for node in nodes) or any(map(_minds_stubs, nodes)):
+    nodes = list(ast.walk(tree))
+    is_plain = any(isinstance(node, ast.Assert) for node in nodes) or any(map(is_bare_test, tree.body[-1:]))
+    if not is_plain or any(map(_minds_stubs, nodes)):
         return cell
+    cell = replace(cell, text=_with_last_value_asserted(cell.text, tree.body[-1]))
     answer = next(answer for answer in source.tagged("exercise", cell.exercise) if answer.kind == "code")
     stub = stub_digest(regions.with_marker(cell.exercise, regions.stub_of(answer.text)))
     arguments = f'"{cell.exercise}", stub="{stub}"'
@@ -33,6 +37,16 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
         if line != "import dslab" or number in in_texts:
             lines.append(f"    {line}" if line and number not in in_texts else line)
     return replace(cell, text="\n".join(lines))
+
+
+def _with_last_value_asserted(text: str, last: ast.stmt) -> str:
+    """A last value of False fails a check, but inside a `with` statement nobody would see that value."""
+    code = ast.get_source_segment(text, last) or ""
+    if not isinstance(last, ast.Expr) or code.startswith(("print(", "display(", "dslab.")):
+        return text
+    start = text.index(code, sum(len(line) + 1 for line in text.split("\n")[: last.lineno - 1]))
+    before, after = text[:start], text[start + len(code) :]
+    return f"{before}assert {code if is_bare_test(last) else f'({code}) is not False'}{after}"
 
 
 def _minds_stubs(node: ast.AST) -> bool:

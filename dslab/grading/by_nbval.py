@@ -22,6 +22,7 @@ from dslab.grading.own_assignment import duplicates_in, own_assignment
 from dslab.grading.reading.cell_code import names_in
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, hand_in_of
 from dslab.grading.running.merge import asked_names, merge
+from dslab.grading.scoring.partial_credit import ENDS_IN_FALSE
 from dslab.marks.assignment import Assignment, Cell
 from dslab.services.java.installed import PRODUCTS, NotInstalledError, provide
 from dslab.terminal import command_line
@@ -167,7 +168,11 @@ def pytest_runtest_call(item: Any) -> Generator[None, None, None]:
     if not _is_cell(item):
         return (yield)
     try:
-        return (yield)
+        yield
+        values = [output.data.get("text/plain") for output in item.test_outputs or () if "execution_count" in output]
+        if _is_check(item.cell) and values[-1:] in (["False"], ["np.False_"]):
+            item.raise_cell_error(ENDS_IN_FALSE, ENDS_IN_FALSE)
+        return None
     except Exception:
         if _is_elective(item.cell) and not item.parent.timed_out:
             said = [output["evalue"] for output in item.test_outputs or () if output["output_type"] == "error"]

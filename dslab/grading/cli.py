@@ -19,8 +19,7 @@ from dslab.arguments import Parser, whole
 from dslab.contents import OUTLINE, read_outline
 from dslab.disk_space import why_no_room
 from dslab.grading.download import Download
-from dslab.grading.reading.always_true import always_true
-from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment, read_instructors
+from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unread, notes_on_versions, wrong_uploads
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
@@ -32,15 +31,15 @@ from dslab.grading.running.batch import Graded, OwnAnswersError, grade_class
 from dslab.grading.running.dask_executor import Cluster
 from dslab.grading.running.executors import ClassroomError, Here, Machine
 from dslab.grading.running.worker_pool import CallError, DiedError, Processes
-from dslab.grading.self_grade import CAN_FORK, standing, working_layers
-from dslab.grading.trial import cannot_be_graded
+from dslab.grading.self_grade import CAN_FORK, standing
+from dslab.grading.trial import faults_in_text
 from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
 from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.text import points_text
+from dslab.marks.text import points_text, visible
 from dslab.memory import free_bytes
 from dslab.outputs import OutputError
 from dslab.places import ROOT
@@ -108,10 +107,10 @@ def add_grading_options(parser: Parser) -> None:
     places.add_argument("--scheduler", metavar="ADDRESS", help="grade on the Dask cluster with this scheduler")
     add_timeout(parser)
     parser.add_argument(
-        "--allow-reduced", action="store_true", help="grade even if hand-ins cannot be fully isolated"
+        "--allow-reduced", action="store_true", help="run notebooks even if they cannot be fully isolated"
     )
     parser.add_argument(
-        "--grade-anyway", action="store_true", help="grade even if your own answers do not earn full points"
+        "--grade-anyway", action="store_true", help="grade even if your answers lose points or a check tests too little"
     )
     parser.add_argument(
         "--again", action="append", default=[], metavar="EXERCISE", help="regrade only this exercise, after fixing it"
@@ -189,12 +188,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     assignment = assignment_of(notebook, options.assignment.stem)
     beside = read_beside_assignment(options.assignment, notebook)
     own = None if options.grade_anyway else read_bytes(options.assignment)
-    for check in assignment.checks:
-        if check.points and cannot_fail(check):
-            words = f'the check "{check.title}" ({points_text(check.points)} points) can never fail'
-            print(f"{options.source}: {words}: it contains no assert", file=sys.stderr)
-    for sentence in cannot_be_graded(always_true(assignment, beside)):
-        print(f"{options.source}: {sentence}", file=sys.stderr)
+    if not options.grade_anyway and (faults := faults_in_text(assignment, beside)):
+        raise OwnAnswersError("\n".join(faults))
     exercises = list(dict.fromkeys(check.exercise for check in assignment.checks))
     if unknown := [one for one in options.again if one not in exercises]:
         raise UsageError(f'{options.source} has no exercise "{unknown[0]}": choose one of {", ".join(exercises)}')
@@ -226,8 +221,6 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
         waiting += download.waiting if download else []
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
-    for sentence in graded.empty_tests:
-        _note(options, f"{options.source}: {sentence}")
     if not download:
         _print_points(graded)
     for name, why in sorted(graded.unmarked.items()):
@@ -347,15 +340,24 @@ def _is_in_own_course(path: Path) -> bool:
     return False
 
 
-def _why_not_run(found: Found, is_trusted: bool) -> str:
-    """Says why a notebook is not checked as the user's own; "" if it is."""
+def _is_confirmed_as_own(path: Path) -> bool:
+    """Asks the person at the terminal, if there is one."""
+    if not (sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()):
+        return False
+    print(f"{visible(str(path))} will run outside the sandbox, where it can read and change all your files. Is it your "
+          "own work? [y/N] ", end="", file=sys.stderr, flush=True)
+    return sys.stdin.readline().strip().lower() in ("y", "yes")
+
+
+def _why_not_run(found: Found, is_trusted: bool, may_ask: bool) -> str:
+    """Says why a notebook is not checked as the user's own; "" if it is. No system confines its check cells."""
     if found.entry is not None:
         return "this is a zip file: unpack it and pass the .ipynb file"
-    if found.problem or is_trusted or working_layers() or _is_in_own_course(found.path):
+    if found.problem or is_trusted or _is_in_own_course(found.path) or (may_ask and _is_confirmed_as_own(found.path)):
         return found.problem
-    return ("not run, because it is not stored with your course notebooks, and on this machine it could read and "
-            "change all your files. If it is your own work, pass --allow-reduced. To grade hand-ins, see "
-            "dslab/docs/grading.md")
+    return ("not run, because it is not stored with your course notebooks, and its cells could read and change all "
+            "your files. To grade hand-ins safely, add --assignment INSTRUCTOR.ipynb --out REPORTS. If it is your own "
+            "work, pass --allow-reduced")
 
 
 def _own(options: argparse.Namespace) -> int:
@@ -369,7 +371,7 @@ def _own(options: argparse.Namespace) -> int:
         wanted = [one for one in everything if not is_course_folder(one) and not is_program_folder(one, everything)]
         is_one_file = len(options.hand_ins) == 1 and Path(options.hand_ins[0]).is_file()  # more may be a class
         for found in wanted or everything:
-            lines, problem = list[str](), _why_not_run(found, options.allow_reduced or is_one_file)
+            lines, problem = list[str](), _why_not_run(found, options.allow_reduced, may_ask=is_one_file)
             if not problem and not CAN_FORK:
                 lines, problem = _standing(found.path, options.timeout)
             elif not problem:

@@ -14,6 +14,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
@@ -22,7 +23,7 @@ from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of, read_notebook
 from dslab.grading.reading.support_files import Beside, read_beside_assignment
-from dslab.grading.trial import trial_warnings
+from dslab.grading.trial import try_assignment
 from dslab.outputs import Output, OutputError
 
 _TEXT_STUB = ("YOUR ANSWER HERE",)
@@ -35,7 +36,7 @@ Cell = dict[str, Any]
 
 
 class ReleaseError(Exception):
-    """An assignment that cannot be released; the text is one sentence."""
+    """An assignment that cannot be released; the text has a line for each cause."""
 
 
 def _squeezed(text: str) -> str:
@@ -81,12 +82,33 @@ def _given_out(cell: Cell) -> str:
     return regions.stub_of(text, stub) if regions.has_solution(text) else "\n".join(stub)
 
 
-def _released(cell: Cell, text: str) -> Cell:
+def _run_before_answers(cells: Sequence[Cell]) -> int:
+    """Counts the cells at the top whose outputs can owe nothing to a model answer or a hidden check.
+
+    Standing above the answers is not enough, because a cell may have been run again later. Its count tells.
+    """
+    runs = 0
+    for index, cell in enumerate(cells):
+        if cell["cell_type"] == "code":
+            runs += 1
+            is_secret = _is_answer(cell) or _is_check(cell) or _is_kept_out(cell) or regions.has_mark(cell["source"])
+            if is_secret or cell.get("execution_count") != runs:
+                return index
+    return len(cells)
+
+
+def _shows(text: str, attachment: str) -> bool:
+    return bool(re.search(rf"""attachment:{re.escape(unquote(attachment))}(?![^\s)"'>])""", unquote(text)))
+
+
+def _released(cell: Cell, text: str, keeps_outputs: bool) -> Cell:
     cell = copy.deepcopy(cell)
     cell["source"] = text
     metadata, keys = cell["metadata"], _keys(cell, "nbgrader")
-    if cell["cell_type"] == "code" and (_is_answer(cell) or _is_check(cell)):
+    if cell["cell_type"] == "code" and not keeps_outputs:
         cell["outputs"], cell["execution_count"] = [], None
+    if shown := {name: data for name, data in (cell.pop("attachments", None) or {}).items() if _shows(text, name)}:
+        cell["attachments"] = shown
     if _is_answer(cell) or _is_check(cell):
         metadata["deletable"] = False
     if _is_answer(cell) and _keys(cell, "dslab"):
@@ -184,7 +206,9 @@ def student_version(notebook: dict[str, Any], files: Sequence[tuple[str, bytes]]
     if isinstance(ours, dict):
         ours["kind"] = "student"
     result = {key: value for key, value in notebook.items() if key not in ("cells", "metadata")}
-    kept = [_released(cell, text) for cell, text in zip(cells, texts, strict=True) if text is not None]
+    metadata.pop("widgets", None)  # the saved state of every widget, including those that show a model answer
+    harmless = _run_before_answers(cells)
+    kept = [_released(cells[at], text, at < harmless) for at, text in enumerate(texts) if text is not None]
     result |= {"cells": kept, "metadata": metadata}
     leak = _leak(cells, texts, result, files)
     if leak:
@@ -231,6 +255,11 @@ def release(path: Path, folder: Path) -> list[str]:
     target = folder / path.name
     if target.resolve() == path.resolve():
         raise ReleaseError("--out is the folder that contains the instructor notebook: choose a different one")
+    faults, remarks = try_assignment(notebook, beside)
+    if faults:
+        raise ReleaseError("\n  ".join(["not released, because it would be graded wrongly:", *faults]))
+    for remark in remarks:
+        print(f"warning: {path}: {remark}", file=sys.stderr)
     lines = [cell | {"source": cell["source"].splitlines(keepends=True)} for cell in made["cells"]]
     text = json.dumps(made | {"cells": lines}, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
     files = dict(beside.files[: beside.given])
@@ -265,8 +294,6 @@ def main(argv: Sequence[str] | None = None) -> int:
     for path in options.notebooks:
         try:
             print("\n".join(release(path, options.out)), flush=True)
-            for sentence in trial_warnings(*_read(path)):
-                print(f"warning: {path}: {sentence}", file=sys.stderr)
         except (ReleaseError, HandInError) as error:
             print(f"{path}: {error}", file=sys.stderr)
             good = False

@@ -3,17 +3,25 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
 from dslab.grading.reading.always_true import always_true
-from dslab.grading.reading.assignment import assignment_of
+from dslab.grading.reading.assignment import assignment_of, missing_assert
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.support_files import Beside
 from dslab.grading.scoring.own_exercises import PROVED as PROVED
 from dslab.grading.scoring.own_exercises import fingerprints as fingerprints
 from dslab.grading.scoring.own_exercises import unproved as unproved
 from dslab.limits import ANSWER_SECONDS
+from dslab.marks.assignment import Assignment
+
+
+class Trial(NamedTuple):
+    """What a trial found, in sentences: `faults` would make marks wrong, whereas `remarks` would not."""
+
+    faults: list[str]
+    remarks: list[str]
 
 
 def cannot_be_graded(reasons: Mapping[str, str]) -> list[str]:
@@ -21,24 +29,40 @@ def cannot_be_graded(reasons: Mapping[str, str]) -> list[str]:
     return [f'the check "{check}" cannot be graded, because {reason}' for check, reason in reasons.items()]
 
 
-def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
+def faults_in_text(assignment: Assignment, beside: Beside) -> list[str]:
+    """Returns a sentence for each check with points that lets wrong answers pass, as far as its text shows."""
+    marked = {check.id: check for check in assignment.checks if check.points}
+    faults = [f'the check "{name}" {fault}' for name, check in marked.items() if (fault := missing_assert(check))]
+    reasons = always_true(assignment, beside)
+    return faults + cannot_be_graded({name: reason for name, reason in reasons.items() if name in marked})
+
+
+def trial_warnings(notebook: dict[str, Any], beside: Beside) -> list[str]:
+    """Returns all that a trial finds, for a draft that is not given out yet."""
+    faults, remarks = try_assignment(notebook, beside)
+    return faults + remarks
+
+
+def try_assignment(notebook: dict[str, Any], beside: Beside) -> Trial:
     """Says what can't be graded of an instructor's notebook, and which model answers this machine could not try."""
     assignment = assignment_of(hand_in_of(notebook), "")
+    trial = Trial(faults_in_text(assignment, beside), [])
     if not (exercises := unproved(assignment)):
-        return
+        return trial
     from dslab.grading.reading.required_programs import lacking  # these are slow to load
     from dslab.grading.running.executors import Here
     from dslab.grading.running.worker import Task
     from dslab.grading.scoring.regrade import part_for
     from dslab.sandbox import confinement
 
-    yield from cannot_be_graded(always_true(assignment, beside))
     with Here(1) as machine:
         missing = lacking(assignment, machine.missing())
         for name in sorted(missing.keys() & exercises):
-            yield f'the model answer to "{name}" was not tested in the grader, because {missing[name]} is not installed'
+            trial.remarks.append(
+                f'the model answer to "{name}" was not tested in the grader, because {missing[name]} is not installed'
+            )
         if not (exercises := [name for name in exercises if name not in missing]):
-            return
+            return trial
         layers = tuple(layer.name for layer in machine.layers() if layer.works)
         if not (problem := confinement.why_too_reduced(layers)):
             machine.take(beside)
@@ -46,9 +70,12 @@ def trial_warnings(notebook: dict[str, Any], beside: Beside) -> Iterator[str]:
             task = Task(part_for(assignment, exercises), "", data, ANSWER_SECONDS, layers, beside.key, own=True)
             result, problem, *_ = machine.submit(task).result()
     if problem or result is None:
-        yield f"the model answers were not tested in the grader: {problem}"
-        return
-    yield from cannot_be_graded(result.get("ungradable", {}))
-    yield from result.get("empty_tests", [])
+        trial.remarks.append(f"the model answers were not tested in the grader: {problem}")
+        return trial
+    points = {check.id: check.points for check in assignment.checks}
+    for name, reason in result.get("ungradable", {}).items():
+        (trial.faults if points[name] else trial.remarks).extend(cannot_be_graded({name: reason}))
+    trial.faults.extend(result.get("empty_tests", []))
     if result["why"] and "cannot be graded" not in result["why"]:
-        yield f"your model answers lose points in the grader: {result['why']}"
+        trial.faults.append(f"your model answers lose points in the grader: {result['why']}")
+    return trial

@@ -25,6 +25,7 @@ NBGRADER_STUB = ("# YOUR CODE HERE", "raise NotImplementedError()")
 # nbgrader makes tests of such comments when it makes the students' version: by itself each is a check that all pass.
 _AUTOTEST = re.compile(r"^[ \t]*#.*\bAUTOTEST\b[ \t]*(.*)", re.MULTILINE)
 _HEADING = re.compile(r"^#{1,6}[ \t]+(.*[^#\s])", re.MULTILINE)
+_ONLY_REPORT = ("check_history", "check_trace", "explore", "explore_threads", "find_failure")  # they raise no failure
 _VALID_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 
@@ -234,22 +235,34 @@ def read_assignment(path: Path) -> Assignment:
     return assignment_of(read_instructors(path), path.stem)
 
 
-def cannot_fail(check: Cell) -> bool:
-    """Whether a check gives its points to every answer: it asserts nothing, calls nothing and ends with no value.
+def is_bare_test(statement: ast.stmt) -> bool:
+    """Whether a statement computes a verdict, but does not assert it."""
+    match statement:
+        case ast.Expr(ast.Compare() | ast.UnaryOp(ast.Not())):
+            return True
+        case ast.Expr(ast.BoolOp(values=[*_, last])):  # whereas `ok or fail()` acts on its verdict
+            return is_bare_test(ast.Expr(last))
+    return False
 
-    `f(3) == 9` without `assert` is one of these, unless the answer raises an error.
-    """
-    if check.by_hand:
-        return False
+
+def _only_shows(statement: ast.stmt) -> bool:
+    match statement:
+        case ast.Expr(ast.Call(ast.Name(name) | ast.Attribute(attr=name))):
+            return name in _ONLY_REPORT
+    return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
+
+
+def missing_assert(check: Cell) -> str:
+    """Says how a check gives its points to wrong answers for lack of an `assert`; "" if its text does not show that."""
     try:
-        body = ast.parse(without_magics(check.text)).body
+        body = [one for one in ast.parse(without_magics(check.text)).body if not _only_shows(one)]
     except (SyntaxError, ValueError, RecursionError):
-        return False
-    thrown_away = (ast.Compare, ast.BoolOp, ast.Constant)
-    acts = [one for one in body if not (isinstance(one, ast.Expr) and isinstance(one.value, thrown_away))]
-    if acts and isinstance(acts[-1], ast.Expr) and acts[-1] is body[-1]:
-        return False  # a call, or a number of points
-    return not any(isinstance(node, ast.Assert | ast.Raise | ast.Call) for one in acts for node in ast.walk(one))
+        return ""
+    if ignored := [one for one in body[:-1] if is_bare_test(one)]:
+        return f"ignores the result of its line {ignored[0].lineno}: put `assert` in front of that line"
+    has_value = bool(body) and isinstance(body[-1], ast.Expr)  # it may be False, or a number of points
+    may_raise = any(isinstance(node, ast.Assert | ast.Raise | ast.Call) for one in body for node in ast.walk(one))
+    return "" if check.by_hand or has_value or may_raise else "can never fail: add an `assert`"
 
 
 keep_names(__name__, {"dslab.marks.assignment": "total"})

@@ -28,7 +28,7 @@ from dslab.services import confined
 
 
 class OwnAnswersError(Exception):
-    """The instructor's own answers do not get all points, so no hand-in can; the text is one sentence."""
+    """The instructor's own answers lose points, or a check tests too little, so the marks would be wrong."""
 
 
 @dataclass
@@ -42,7 +42,6 @@ class Graded:
         interrupted: it was Ctrl-C.
         unmarked: why the machine could not judge a hand-in, by name.
         before: the earlier points of the hand-ins that were graded again, by name.
-        empty_tests: a sentence for each check that tests less than it seems to.
     """
 
     results: list[Result] = field(default_factory=list)
@@ -51,7 +50,6 @@ class Graded:
     interrupted: bool = False
     unmarked: dict[str, str] = field(default_factory=dict)
     before: dict[str, int | float] = field(default_factory=dict)
-    empty_tests: list[str] = field(default_factory=list)
 
 
 def _answer(future: Future[Answer]) -> Answer:
@@ -92,7 +90,7 @@ class _Class:
         """Makes sure that the instructor's own answers get all points; once they did, that is remembered.
 
         Raises:
-            OwnAnswersError: they do not.
+            OwnAnswersError: they do not, or they show that a check tests too little.
         """
         key = self.journal.key("", data)
         if self.journal.has_passed(key):
@@ -108,9 +106,9 @@ class _Class:
             checks = [check for check in answer.result["json"]["checks"] if check["id"] not in by_hand]
             points, most = sum(check["points"] for check in checks), sum(check["max_points"] for check in checks)
             raise OwnAnswersError(f"Your own answers score {points:.10g} of {most:.10g}: {answer.result['why']}")
-        self.graded.empty_tests = answer.result.get("empty_tests", [])
-        if not self.graded.empty_tests:  # otherwise the next run must name them again
-            self.journal.keep_passed(key)
+        if faults := answer.result.get("empty_tests"):
+            raise OwnAnswersError("\n".join(faults))
+        self.journal.keep_passed(key)
 
     def start(self, found: Found, machine: Machine, timeout: float, layers: tuple[str, ...]) -> None:
         """Takes what was finished before, or hands over to the machine."""

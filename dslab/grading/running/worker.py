@@ -84,7 +84,8 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
     if task.own:
         result["why"] = why_not_all(task.assignment, result["json"], ran)
         result["ungradable"] = ungradable_checks(runnable, ran)
-        result["empty_tests"] = empty_tests(runnable, ran[0].feedback) if ran else []
+        notes = {check.id: ran[0].feedback.get(check.id, {}) for check in runnable.checks if ran and check.points}
+        result["empty_tests"] = empty_tests(runnable, notes)
     return result
 
 

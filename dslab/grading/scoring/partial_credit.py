@@ -15,6 +15,7 @@ from typing import Any
 from dslab.marks.assignment import Points, number
 
 Value = bool | float | None  # None: the last line has no value, or one that is no number
+ENDS_IN_FALSE = "the check's last line is False"
 
 
 class LastValue(ast.NodeTransformer):
@@ -36,6 +37,13 @@ def plain_value(value: Any) -> Value:
     return float(value) if isinstance(value, Real) else None
 
 
+def passing_value(value: Any) -> Value:
+    """As `plain_value`, but raises AssertionError for False, to which nbgrader would award all points."""
+    if (plain := plain_value(value)) is False:
+        raise AssertionError(ENDS_IN_FALSE)
+    return plain
+
+
 def credit(value: Value, most: Points) -> tuple[Points, str]:
     """The points of a check that came to its end, and what is odd about them; as nbgrader's `determine_grade`.
 
@@ -45,7 +53,7 @@ def credit(value: Value, most: Points) -> tuple[Points, str]:
     """
     if value is None or value is True:
         return most, ""
-    if value is False or not value >= 0:
+    if not value >= 0:
         return most, f"does not return a number from 0 to {most:g}, so full points were awarded, as in nbgrader"
     if value > most:
         return 0, f"returns more than the {most:g} points that the check is worth, so it was not counted"

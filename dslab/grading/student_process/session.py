@@ -29,7 +29,7 @@ from dslab.check.exercises.modules import NO_MODULES, Modules
 from dslab.check.grading_mode import FAILED_RUN, GRADING, HIDDEN_CHECK
 from dslab.children import die_with_parent
 from dslab.grading.reading.cell_names import defined_names, function_code
-from dslab.grading.scoring.partial_credit import LastValue, plain_value
+from dslab.grading.scoring.partial_credit import LastValue, passing_value
 from dslab.grading.student_process import proxies, wire_format
 from dslab.grading.student_process.cell_feedback import Feedback, say_nothing
 from dslab.grading.student_process.connection import Connection, StudentGone
@@ -269,10 +269,11 @@ class Session:
         Raises:
             StudentGone: the student's process ended, and the check did not mind.
             TypeError: it cannot be graded, and the check did not mind.
+            AssertionError: the value is False.
         """
         if self.gone:
             raise StudentGone(f"the answer's process has ended: {self.gone}")
-        self._feedback.end_check(plain_value(value))
+        self._feedback.end_check(passing_value(value))
 
     def next_hand_in(self, folder: str) -> None:
         """Makes a kernel that has graded a hand-in as good as new.

@@ -1,5 +1,6 @@
 """Runs a student's own answers and checks in the calling process, with no sandbox. It needs no `fork`."""
 
+import ast
 import os
 import sys
 from collections.abc import Callable, Mapping, Sequence
@@ -19,6 +20,7 @@ from dslab.grading.reading.program_answers import names_program
 from dslab.grading.reading.support_files import Beside, write_beside
 from dslab.grading.running.merge import asked_names
 from dslab.grading.running.outcome import Outcome, Ran
+from dslab.grading.scoring.partial_credit import passing_value
 from dslab.grading.scoring.shipped_solutions import OFFERED, watched_in
 from dslab.grading.student_process.answer_server import Student
 from dslab.marks.assignment import Assignment, Cell
@@ -112,9 +114,17 @@ def _run_cell(student: Student, cell: Cell, text: str, asked: set[str]) -> dict[
             if isfunction(names.get(name)) and names[name].__module__.startswith("dslab."):
                 names[name] = eval(f"lambda *arguments, **named: {name}(*arguments, **named)", student.names)
         try:
-            exec(without_magics(text), names)
+            value = passing_value(_last_value(without_magics(text), names))
         except NotCheckedHere as error:
             return {"error": type(error).__name__, "not_checked": str(error)}
         except BaseException as error:
             return {"error": type(error).__name__, "said": str(error)}
-    return {"checked": True}
+    return {"checked": True, "value": value}
+
+
+def _last_value(text: str, names: dict[str, Any]) -> object:
+    """Runs a check, and returns the value of its last line, as a notebook would show it."""
+    body = ast.parse(text, "<string>").body
+    last = body.pop() if body and isinstance(body[-1], ast.Expr) else None
+    exec(compile(ast.Module(body, []), "<string>", "exec"), names)
+    return eval(compile(ast.Expression(last.value), "<string>", "eval"), names) if isinstance(last, ast.Expr) else None
