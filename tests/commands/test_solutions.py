@@ -225,10 +225,15 @@ def test_a_misspelt_exercise_in_the_explanations_is_named(give, root, tmp_path, 
     assert 'generals.md, line 2: "majority" is not an exercise' in capsys.readouterr().err
 
 
-def test_a_warning_names_the_marked_work_that_is_given_away(give, monkeypatch, capsys):
+def test_answers_that_give_away_open_work_are_refused_until_it_is_confirmed_closed(give, tmp_path, monkeypatch, capsys):
     monkeypatch.setitem(GIVES_AWAY, "00-start-here", ("an echo", ("generals",)))
-    assert give(*ADD) == 0 and "show an echo, which gives away part of generals" in capsys.readouterr().out
-    assert give(*ADD, "generals") == 0 and "Warning" not in capsys.readouterr().out
+    assert give(*ADD) != 0 and not tree(tmp_path / "out")
+    refusal = capsys.readouterr().err
+    assert "show an echo, which gives away part of generals" in refusal and "`--closed generals`" in refusal
+    assert give(*ADD, "--closed", "09-midterm") != 0 and not tree(tmp_path / "out")
+    assert give(*ADD, "--closed", "generals") == 0 and give() == 0
+    assert [name for name in tree(tmp_path / "out") if name.endswith("-solutions.ipynb")] == [MODEL]
+    assert give(*WITHDRAW) == 0 and give(*ADD, "generals") == 0
 
 
 def test_a_model_answer_earns_no_tick(tmp_path, monkeypatch):

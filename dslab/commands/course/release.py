@@ -177,7 +177,9 @@ def main(argv: Sequence[str]) -> int:
                                                       "already have them"
     )
     for flag, words in (("--solutions", "add the model answers for these notebooks, such as 01-introduction"),
-                        ("--withdraw", "withdraw the model answers for these notebooks")):
+                        ("--withdraw", "withdraw the model answers for these notebooks"),
+                        ("--closed", "confirm that these notebooks can no longer be handed in for marks, so that "
+                                     "--solutions may give away part of them")):
         parser.add_argument(flag, nargs="+", action="extend", default=[], metavar="NAME", help=words)
     parser.add_argument("--binder", metavar="ADDRESS",
                         help="add a Binder link to the README, given the release's public Git URL; `none` removes it")
@@ -197,7 +199,7 @@ def main(argv: Sequence[str]) -> int:
                           "folder")
     try:
         refuse_stale(ROOT / "notebooks")
-        solutions = Solutions.asked(ROOT, options.solutions, options.withdraw)
+        solutions = Solutions.asked(ROOT, options.solutions, options.withdraw, options.closed)
         selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
         files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
         warnings = [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]

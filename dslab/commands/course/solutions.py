@@ -30,6 +30,7 @@ class Solutions:
     Attributes:
         sources, places: by each notebook's name, its source and the path of its model answers in a release.
         omitted: the notebooks that course.toml leaves out. Their model answers leave the release with them.
+        closed: the notebooks of which the instructor has confirmed that nobody can still hand them in for marks.
     """
 
     sources: dict[str, Path]
@@ -37,9 +38,11 @@ class Solutions:
     add: frozenset[str]
     withdraw: frozenset[str]
     omitted: frozenset[str] = frozenset()
+    closed: frozenset[str] = frozenset()
 
     @classmethod
-    def asked(cls, root: Path, add: Collection[str] = (), withdraw: Collection[str] = ()) -> Solutions:
+    def asked(cls, root: Path, add: Collection[str] = (), withdraw: Collection[str] = (),
+              closed: Collection[str] = ()) -> Solutions:
         """The choice that these names make. A notebook's path counts as its name.
 
         Raises:
@@ -66,7 +69,8 @@ class Solutions:
                 raise CourseError(f"There is no notebook {text!r}: use the full name, such as {[*near, *sources][0]}")
             return name
 
-        choice = cls(sources, places, frozenset(map(known, add)), frozenset(map(known, withdraw)), omitted)
+        choice = cls(sources, places, frozenset(map(known, add)), frozenset(map(known, withdraw)), omitted,
+                     frozenset(map(known, closed)))
         for name in sorted(choice.add):
             if name in choice.withdraw:
                 raise CourseError(f"{name} was passed to both --solutions and --withdraw: remove it from one")
@@ -86,10 +90,26 @@ class Solutions:
         from dslab.authoring.worked import worked_file
 
         names = sorted({*self.among(released), *self.add} - self.withdraw - self.omitted)
+        self._refuse_open_work(names)
         try:
             return {self.places[name]: worked_file(read_source(self.sources[name], with_moved=True)) for name in names}
         except BuildError as error:
             raise CourseError(f"Nothing was released: {error}") from None
+
+    def _refuse_open_work(self, released: Collection[str]) -> None:
+        """Raise CourseError if the added answers solve part of other work that may still be handed in."""
+        open_work = self.sources.keys() - {*released, *self.omitted, *self.closed}
+        reasons, to_confirm = [], set()
+        for name in sorted(self.add & GIVES_AWAY.keys()):
+            what, later = GIVES_AWAY[name]
+            if affected := [work for work in later if work in open_work]:
+                reasons.append(f"The model answers for {name} show {what}, which gives away part of "
+                               f"{', '.join(affected)}.")
+                to_confirm.update(affected)
+        if reasons:
+            confirmation = " ".join(sorted(to_confirm | self.closed))
+            raise CourseError("\n".join([*reasons, "Nothing was released. Once all deadlines for that work have "
+                                         f"passed, or if it is not marked, add `--closed {confirmation}`"]))
 
     def report(self, paths: Collection[str]) -> Iterator[str]:
         """What an instructor must know about the model answers of a release with these paths."""
@@ -97,12 +117,6 @@ class Solutions:
         if names:
             yield (f"Model answers in this release: {', '.join(names)}. They remain until you remove them with "
                    "--withdraw.")
-        for name in (name for name in names if name in self.add):
-            what, later = GIVES_AWAY.get(name, ("", ()))
-            if still_open := [work for work in later if work in self.sources and work not in {*names, *self.omitted}]:
-                yield (f"Warning: the model answers for {name} show {what}, which gives away part of "
-                       f"{', '.join(still_open)}. If that work is marked and has not been handed in, release with "
-                       f"`--withdraw {name}` before you give the folder to students.")
         if self.withdraw:
             yield (f"This release does not include the model answers for {', '.join(sorted(self.withdraw))}. Students "
                    "who already have them can keep them.")
