@@ -45,7 +45,7 @@ class Course:
     Attributes:
         settings, catalogue: course.toml and catalogue.toml, which have no keys if they are missing.
         sources, omitted: the sources of the notebooks that it has, in its order, and of all others.
-        unlisted: those of `sources` that neither file names. They are a lecturer's own sources in one file.
+        unlisted: those of `omitted` that neither file names. They are a lecturer's drafts in one file.
         parts, all_parts: by name, the folders that it lists, in its order, and all that there are.
     """
 
@@ -116,7 +116,7 @@ def read_course(folder: Path = NOTEBOOKS, file: Path | None = None) -> Course:
         if not part.number:
             all_parts[part.name] = replace(part, number=_free_number(part, all_parts, catalogue), elective=False)
             parts[at] = replace(part, number=all_parts[part.name].number)
-    chosen = sorted([*listed, *unlisted], key=is_workshop)
+    chosen = sorted(listed, key=is_workshop)
     omitted = [path for path in sources if path not in chosen]
     return Course(folder, settings, catalogue, chosen, omitted, unlisted, {part.name: part for part in parts},
                   all_parts)

@@ -178,12 +178,11 @@ def _dead_references(course: Course) -> Iterator[BuildError]:
 
 
 def _sources_outside_the_list(course: Course) -> Iterator[BuildError]:
-    for path in course.sources:
+    for path in course.sources + course.unlisted:
         if path in course.unlisted:
             where = "`workshops`" if is_workshop(path) else "a [[section]]"
-            yield BuildError(path, 1, "course.toml does not list this source, but students still get it: add "
-                                      f'"{notebook_name(path)}" to {where}, or prefix the file name with "_" and '
-                                      "delete its notebook")
+            yield BuildError(path, 1, "course.toml does not list this source, so students do not get it: when it is "
+                                      f'ready, add "{notebook_name(path)}" to {where}')
         elif path.is_file() and course.all_parts_of(path):
             yield BuildError(path, 1, f"this file is built in place of the folder {path.stem}, regardless of `parts`: "
                                       "move your changes to the folder, and then delete the file")

@@ -117,7 +117,8 @@ def test_sources_in_one_file_stay_in_the_course(folder):
     write(folder, "01_trees.py", f"{lesson('yew')}\n{anchored}")
     write(folder, "workshops/mine.py", lesson("fir"))
     course = read_course(folder)
-    assert [path.name for path in course.sources] == ["01_trees.py", "mine.py"]
+    assert [path.name for path in course.sources] == ["01_trees.py"]
+    assert folder / "source/workshops/mine.py" in course.omitted
     assert [warning.partition(",")[0] for warning in warnings_of(course)] == ["01_trees.py", "mine.py"]
     assert numbers(folder, "01_trees.py") == [("1.4", "The yew"), ("1.3", "The ash")]
 

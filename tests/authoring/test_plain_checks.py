@@ -242,5 +242,6 @@ def test_a_module_that_only_hidden_checks_import_is_not_given_out(tmp_path):
     beside = read_beside(folder / "hello.ipynb", hand_in_of(instructor_notebook(source)))
     assert set(dict(beside.files)) == set(files)
     assert list(dict(beside.files[: beside.given])) == ["questions/given.py"]
+    (folder / "source/public.txt").write_text("notebooks/")
     given = select(tmp_path, ["notebooks"]).files
     assert [name for name in given if name.endswith(".py")] == ["notebooks/questions/given.py"]

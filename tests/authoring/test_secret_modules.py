@@ -10,6 +10,7 @@ from dslab.authoring.beside import files_beside
 from dslab.authoring.source import read_source
 from dslab.commands.course.selection.decision import select
 from dslab.grading import release
+from tests.commands.test_solutions import build_unrun
 from tests.grading.assignments.sheet import answer, cell, check
 from tests.grading.test_one_verdict import graded, write_notebook
 from tests.places import ROOT
@@ -74,7 +75,8 @@ def write_course(root, init=False, **texts):
 
 def given_by_each_route(notebooks):
     """Return the modules in the selection for release, site and wheel, and those given with the assignment."""
-    selected = {name.removeprefix("notebooks/") for name in select(notebooks.parent, ["notebooks"]).files}
+    build_unrun(notebooks)
+    selected = {name.removeprefix("notebooks/") for name in select(notebooks.parent, ["notebooks"]).own}
     beside = files_beside(read_source(notebooks / "source/11_votes.py"))
     return [selected, set(dict(beside.files[: beside.given]))]
 

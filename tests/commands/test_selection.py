@@ -36,6 +36,7 @@ def needed(servers):
 {CHECK}# %% [markdown] name="half-problem" tags=["problem", "solution"]
 # {RESERVED}"""
 SOURCE = "notebooks/source/12_own/half/lesson.py"
+PUBLIC = "notebooks/source/public.txt"
 MARKS = "student;name;id;login;email;total\r\ns1;;;;;50\r\n"
 
 
@@ -47,7 +48,8 @@ def put(root, files):
 
 
 def decide(root, files):
-    return select(put(root, {SOURCE: LESSON} | files), parts_for_students(package=True))
+    """The folders are listed, so that only the search for secrets holds a file back."""
+    return select(put(root, {SOURCE: LESSON, PUBLIC: "notebooks/\ndslab/\nbinder/"} | files), parts_for_students(package=True))
 
 
 def zipped(data, name="a"):
@@ -171,7 +173,7 @@ def test_a_secret_in_a_file_that_the_course_needs_is_refused(tmp_path, name, sta
 
 def test_a_leak_leaves_an_earlier_release_unless_somebody_has_changed_it(tmp_path):
     leak = {"notebooks/marks.csv": MARKS.encode()}
-    root = put(tmp_path / "root", leak | {"notebooks/a.md": "a"})
+    root = put(tmp_path / "root", leak | {"notebooks/a.md": "a", PUBLIC: "notebooks/"})
     out = put(tmp_path / "out", {RELEASED: to_json(given_in(leak)), "notebooks/marks.csv": MARKS + "more"})
     with pytest.raises(CourseError, match="not meant for students"):
         release_course(root, out, package=True)
@@ -198,7 +200,8 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
             "dslab/widgets/labextensions/leak.js": MARKS,
             "dslab/widgets/labextensions/a.js": "",
             "notebooks/a.old": "",
-            "notebooks/source/public.txt": "notebooks/a.old",
+            PUBLIC: "notebooks/a.old\nnotebooks/private/\ndslab/widgets/",
+            "notebooks/unnamed-leak.md": "mine",
             ".gitignore": "private/\n*.old\n",
             "notebooks/private/leak.md": "mine",
         },
@@ -219,5 +222,6 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
 @pytest.mark.landing
 @pytest.mark.slow
 def test_no_file_of_the_package_is_held_back():
+    """If this fails for a new file, run `git ls-files .readme dslab` into selection/package_files.txt."""
     files = select(ROOT, ["dslab"]).check().files
     assert files.keys() == {name for name in names_below(ROOT, "dslab") if "/." not in name}

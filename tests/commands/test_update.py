@@ -91,6 +91,7 @@ def git(folder, *arguments):
 
 
 ONE, TWO, RING = "notebooks/01-one.ipynb", "notebooks/02-two.ipynb", "notebooks/workshops/ring.ipynb"
+LISTED = {"notebooks/source/public.txt": "dslab/\nnotebooks/data/"}
 OLD = {
     ONE: [cell("one-setup", "import math", "setup"), cell("one-demo"), *exercise("vote"), *exercise("ring")],
     TWO: [cell("two-demo"), *exercise("log")],
@@ -129,7 +130,7 @@ def quick(monkeypatch):
 
 @pytest.fixture
 def mine(tmp_path):
-    release_course(course(tmp_path / "old", OLD), tmp_path / "mine", package=True)
+    release_course(course(tmp_path / "old", OLD | LISTED), tmp_path / "mine", package=True)
     return work_in(tmp_path / "mine")
 
 
@@ -335,10 +336,11 @@ def test_the_command_finds_the_course_from_inside(mine, new, monkeypatch):
 
 
 def test_a_second_release_replaces_the_first_and_nothing_else(tmp_path, mine, new):
-    out = tmp_path / "out"
+    out, expected = tmp_path / "out", tree(new) | {"syllabus.md": b"x"}
+    course(new, LISTED)
     release_course(tmp_path / "old", out, package=True)
     release_course(new, course(out, {"syllabus.md": "x"}), package=True)
-    assert tree(out) == tree(new) | {"syllabus.md": b"x"}
+    assert tree(out) == expected
     for root, folder, words in [(mine, out, "contains an answer"), (new, mine, "was changed"),
                                 (new, tmp_path, "neither empty")]:
         with pytest.raises(CourseError, match=words):

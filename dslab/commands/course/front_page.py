@@ -46,6 +46,11 @@ _PAGES = {
 }
 
 
+def has_own_readme(files: Files) -> bool:
+    """Tell whether the lecturer has written a README for students, which a release keeps."""
+    return README in files and not any(sign in files[README] for sign in _SIGNS_OF_OURS)
+
+
 def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Files:
     """Return the files for a release of `root` into `folder`, with pages that speak only of what is among them.
 
@@ -53,7 +58,7 @@ def with_front_page(files: Files, root: Path, folder: Path, package: bool) -> Fi
     """
     if not (contents := contents_in(root / "notebooks")):
         return files
-    own = README in files and not any(sign in files[README] for sign in _SIGNS_OF_OURS)
+    own = has_own_readme(files)
     present = read(folder / README)
     written_there = present is not None and (README, file_hash(present)) not in from_json(read(folder / RELEASED))
     if not own and (package or not written_there):

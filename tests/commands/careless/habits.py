@@ -235,6 +235,8 @@ def add_a_handout(history):
     target = free_place(history, name)
     history.handouts[target] = history.type("handout", target)
     target.write_bytes(HANDOUTS[name](history.handouts[target]))
+    # A whole folder, so that the search for secrets alone must tell the handouts from the clutter.
+    history.course.toml.with_name("public.txt").write_text("notebooks/\n", "utf-8")
 
 
 def build(history):

@@ -62,6 +62,8 @@ def test_students_do_not_get_a_lecturers_program(tmp_path):
     (notebooks := tmp_path / "notebooks").mkdir()
     LESSON.write(notebooks, with_dslab=True)
     (notebooks / "handout.txt").write_text("for students")
+    (notebooks / "source").mkdir()
+    (notebooks / "source/public.txt").write_text("notebooks/")
     assert list(select(tmp_path, ["notebooks"]).files) == ["notebooks/handout.txt"]
 
 

@@ -11,13 +11,18 @@ from pathlib import Path
 
 from dslab.commands.course.cells import has_name, is_answered, key, parse
 from dslab.commands.course.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
+from dslab.commands.course.front_page import README, has_own_readme
 from dslab.commands.course.selection import hand_ins, signatures
+from dslab.commands.course.selection.named import named_files, paths_in_page
 from dslab.commands.course.selection.secret_text import Secrets, secrets_in
 from dslab.commands.course.selection.unpacking import UnreadableError, members_of
+from dslab.contents import contents_in, read_outline
 from dslab.outputs import record_of
 from dslab.terminal import command_line
 
-PUBLIC = "source/public.txt"  # the lecturer's list of files that only look secret
+PUBLIC = "source/public.txt"  # the lecturer's list of further files and folders for students
+NOT_NAMED = "no cell, page or module for students links to it, opens it or imports it"
+_PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
@@ -35,10 +40,6 @@ _COURSE_FILES = re.compile(
 )
 _COURSE_FOLDERS = re.compile(
     r"[^/]+|notebooks/(workshops|data|data/projects(/(weak|fair|strong))?)|dslab/(docs|project/skeleton)"
-)
-_PACKAGE_FILES = re.compile(
-    r"dslab/(.*\.pyi?|py\.typed|reference\.md|notebooks\.sha256|.*/run_autograder|docs/pictures/[^/]+\.(png|svg)"
-    r"|.*/.*\.(js|ts|css|html|json|md|txt|toml|typ|lua|cfg|sh|bash))|\.readme/.*\.gif"
 )
 _PICTURE = re.compile(rb'"(?:iVBOR|<svg )[^"]*(?:(?<=\\)"[^"]*)*')  # most of a notebook's bytes
 _WITH_COPIES = ("instructor's notebooks", "students' notebooks", "notes and slides")  # of the course's data
@@ -95,7 +96,7 @@ class Selection:
         if self.held:
             yield "Withheld from students and left in place:"
             yield from (_printable(f"  {name}: {reason}") for name, reason in sorted(self.held.items()))
-            yield f"If one of these is meant for students, list it in notebooks/{PUBLIC}: {_SEE}."
+            yield f"If one of these is meant for students, add its path as a line of notebooks/{PUBLIC}: {_SEE}."
 
 
 def _printable(text: str) -> str:
@@ -147,6 +148,30 @@ class _Selector:
         self.selection = Selection(secrets_in(notebooks), self.public)
         self.candidates: Files = {}
         self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
+        self.package = set(_PACKAGE_LIST.read_text("utf-8").splitlines())
+        self._omit_drafts()
+
+    def _omit_drafts(self) -> None:
+        """Leave out the sources that course.toml does not list. The course's data must not quote their cells."""
+        from dslab.authoring.cells import BuildError
+        from dslab.authoring.course import read_course
+        from dslab.authoring.folders import notebook_place
+
+        try:
+            drafts = read_course(self.notebooks).unlisted
+        except BuildError as error:
+            raise CourseError(str(error)) from None
+        in_contents = {notebook.place for notebook in read_outline(self.notebooks)} if drafts else set()
+        for place in (notebook_place(source).as_posix() for source in drafts):
+            name = f"notebooks/{place}"
+            self.omitted.add(name)
+            if (self.notebooks / place).exists():
+                self.selection.held[name] = "course.toml does not list it: list it there, rather than in public.txt"
+            if place in in_contents:
+                self.selection.faults[name] = (
+                    f"course.toml does not list {name}, but the course's contents still include it: list it if it is "
+                    f"meant for students, and in either case run `{command_line('build --changed')}`"
+                )
 
     def collect(self, name: str, path: Path, reason: str = "") -> None:
         """Take a file or all below a folder, unless there is a reason against it and the lecturer has not listed it."""
@@ -209,12 +234,15 @@ class _Selector:
             elif _is_module(name, data) and not (signatures.kind_of_output(data) or signatures.likely_kind(data)):
                 secrets.in_package |= (found := secrets.shingles_in(data))
                 self._refuse(name, secrets.copied(found, solutions=False))
+                if name not in self.package:
+                    selection.own.append(name)
             elif reason := why_held(data, secrets, is_public=name in self.public) or self._as_written(data):
                 selection.held[name] = reason
-            elif not _PACKAGE_FILES.fullmatch(name):
+            elif name not in self.package:
                 selection.own.append(name)
         self._hold_files_of_hand_ins()
         self._hold_secret_modules()
+        self._hold_unnamed()
         for name, reason in secrets.repeated.items():
             self._refuse(name, reason)
         left_out = selection.held.keys() | selection.faults.keys()
@@ -245,6 +273,21 @@ class _Selector:
             if name in self.built:
                 remedy = f"Run `{command_line('build')} {Path(name).stem}`, and make sure that no cell shows that text"
             self.selection.faults[name] = f"{name}: {reason}. {remedy}. If it is not confidential, {_SEE}"
+
+    def _hold_unnamed(self) -> None:
+        """Hold back each of the lecturer's files that is neither listed nor named by something that students get."""
+        own = set(self.selection.own) - self.selection.held.keys()
+        if not own:
+            return
+        files = {name: data for name, data in self.candidates.items() if name not in self.selection.held}
+        folders = tuple(line for line in self.public if line.endswith("/"))
+        roots = {name for name in own if name in self.public or name.startswith(folders)}
+        roots |= files.keys() - own - self.package
+        if not has_own_readme(files):
+            roots.discard(README)
+            if contents := contents_in(self.notebooks):
+                roots.update(paths_in_page(contents.welcome, ""))
+        self.selection.held |= dict.fromkeys(own - named_files(files, roots, self.package), NOT_NAMED)
 
     def _hold_secret_modules(self) -> None:
         """Hold back the lecturer's modules that only hidden checks, mutants and model answers import."""
