@@ -16,9 +16,9 @@ from typing import Any, NoReturn
 from tqdm import tqdm
 
 from dslab.arguments import Parser, whole
-from dslab.contents import OUTLINE, read_outline
 from dslab.disk_space import why_no_room
 from dslab.grading.download import Download
+from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
 from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unread, notes_on_versions, wrong_uploads
@@ -39,10 +39,9 @@ from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.text import points_text, visible
+from dslab.marks.text import points_text
 from dslab.memory import free_bytes
 from dslab.outputs import OutputError
-from dslab.places import ROOT
 from dslab.sandbox import confinement
 from dslab.sandbox.remedies import NO_ISOLATION, USE_LINUX
 from dslab.sandbox.toolchains import why_exposed
@@ -329,31 +328,11 @@ def _standing(path: Path, timeout: float) -> tuple[list[str], str]:
         return [], str(error)
 
 
-def _is_in_own_course(path: Path) -> bool:
-    """Whether a notebook lies beside those that `lab` opens. A hand-in's own copy of the course does not count."""
-    for course in (ROOT, Path.cwd(), *Path.cwd().parents):
-        notebooks = course / "notebooks"
-        if os.access(notebooks / OUTLINE, os.R_OK):
-            folders = {notebooks, *((notebooks / notebook.place).parent for notebook in read_outline(notebooks))}
-            if path.resolve().parent in {folder.resolve() for folder in folders}:
-                return True
-    return False
-
-
-def _is_confirmed_as_own(path: Path) -> bool:
-    """Asks the person at the terminal, if there is one."""
-    if not (sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()):
-        return False
-    print(f"{visible(str(path))} will run outside the sandbox, where it can read and change all your files. Is it your "
-          "own work? [y/N] ", end="", file=sys.stderr, flush=True)
-    return sys.stdin.readline().strip().lower() in ("y", "yes")
-
-
 def _why_not_run(found: Found, is_trusted: bool, may_ask: bool) -> str:
     """Says why a notebook is not checked as the user's own; "" if it is. No system confines its check cells."""
     if found.entry is not None:
         return "this is a zip file: unpack it and pass the .ipynb file"
-    if found.problem or is_trusted or _is_in_own_course(found.path) or (may_ask and _is_confirmed_as_own(found.path)):
+    if found.problem or is_trusted or is_in_own_course(found.path) or (may_ask and is_confirmed_as_own(found.path)):
         return found.problem
     return ("not run, because it is not stored with your course notebooks, and its cells could read and change all "
             "your files. To grade hand-ins safely, add --assignment INSTRUCTOR.ipynb --out REPORTS. If it is your own "

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
+from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
 from dslab.marks.front_page import front_page_in
@@ -17,6 +18,7 @@ from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry
 from dslab.marks.text import points_text, visible
 from dslab.outputs import OutputError, check_file, marked, write_file
+from dslab.places import ROOT
 from dslab.project.briefs import BRIEFS
 from dslab.project.classroom import default_marking, find_teams, judge_class
 from dslab.project.conflicts import describe_lost_files
@@ -71,7 +73,7 @@ def _parser() -> Parser:
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true",
                         help="with --teams: show in class.html the names of the teams that have agreed to it")
-    parser.add_argument("--allow-reduced", action="store_true", help="with --teams: run even without full isolation")
+    parser.add_argument("--allow-reduced", action="store_true", help="run projects even without full isolation")
     return parser
 
 
@@ -80,6 +82,16 @@ def _isolation() -> str:
     if sys.platform != "linux":
         return ""
     return confinement.isolation([layer.name for layer in confinement.probe() if layer.works])
+
+
+def _refuse_foreign(options: argparse.Namespace) -> None:
+    """Raises ProjectError unless the project is the user's own, because it is about to run without a sandbox."""
+    folder = options.folder.resolve()
+    is_at_home = folder == Path.cwd().resolve() or folder.parent == ROOT or is_in_own_course(folder)
+    if not (options.allow_reduced or is_at_home or is_confirmed_as_own(options.folder)):
+        raise ProjectError("not run, because it is not stored with your course notebooks, and its code could read and "
+                           "change all your files. To judge hand-ins safely, use --teams. If it is your own work, pass "
+                           "--allow-reduced")
 
 
 def _report(folder: Path) -> Path:
@@ -140,10 +152,12 @@ def _tell_figures(judged: Judged) -> None:
 
 def _own(options: argparse.Namespace) -> int:
     team, isolation = read_team(options.folder, options.marking, services(options.service)), _isolation()
-    path = _report(options.out or options.folder)
-    if isolation != "full":
+    if not (sandbox := isolation == "full" if team.program else bool(isolation)):
+        _refuse_foreign(options)
+    elif isolation != "full":
         print("This machine has no full sandbox, so run only your own code.", file=sys.stderr)
-    with Examiner(options.seed, sandbox=isolation == "full" if team.program else bool(isolation)) as examiner:
+    path = _report(options.out or options.folder)
+    with Examiner(options.seed, sandbox=sandbox) as examiner:
         judged = examiner.measure(team)
         _tell_measured_runs(judged, options, sandbox=bool(isolation))  # to be read while the search goes on
         if options.figures:
@@ -174,6 +188,7 @@ def _as_processes(options: argparse.Namespace) -> int:
         raise ProjectError(f"a service on {team.platform} always runs in real time; leave out --processes")
     if team.program:
         raise ProjectError("a program runs only in the simulator; leave out --processes")
+    _refuse_foreign(options)
     server, failed = loaded_here(team), False
     for scenario in PUBLISHED:
         runs = [broken_in(as_processes(server, team.brief, team.as_marked(scenario)), team.brief)
@@ -245,6 +260,7 @@ def main(argv: Sequence[str]) -> int:
             return 0
         if options.search:
             team = read_team(options.folder, options.marking, services(options.service))
+            _refuse_foreign(options)
             return int(not search_team(team, options.folder, options.seed, _service_file(options, team.brief.name)))
         return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
     except ServiceFileError as error:

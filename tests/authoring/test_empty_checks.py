@@ -10,10 +10,11 @@ import pytest
 from jupyter_client.manager import start_new_kernel
 
 from dslab.authoring import cli
-from dslab.authoring.beside import grading_warnings
+from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.source import read_source
 from dslab.check.expected_replies import OPTIONAL, REQUIRED
 from dslab.grading import cli as grade
+from dslab.grading import release
 from dslab.week import cli as week
 
 pytestmark = pytest.mark.slow
@@ -227,17 +228,18 @@ def test_the_proof_refuses_an_empty_test(tmp_path, capsys, check, reason):
 
 
 @pytest.mark.usefixtures("isolation")
-def test_release_grade_and_week_name_an_empty_test_and_students_keep_their_points(tmp_path, capsys):
+def test_release_and_week_refuse_an_empty_test_unless_told_to_grade_anyway(tmp_path, capsys):
     course = tmp_path / "notebooks"
     source = built(course, NUMBERED)
-    source.write_text(source.read_text("utf-8").replace(f"{REQUIRED}\n", ""), "utf-8")
-    warnings = "\n".join(grading_warnings(read_source(source)))
-    assert "by its number" in warnings and REQUIRED in warnings
     answered(course, REPLIES, "right")
-    for _ in range(2):  # also when all hand-ins are graded already
-        capsys.readouterr()
-        assert in_grader(course)["right"]["points"] == 2
-        assert "by its number" in capsys.readouterr().err
+    source.write_text(source.read_text("utf-8").replace(f"{REQUIRED}\n", ""), "utf-8")
+    nbformat.write(instructor_notebook(read_source(source)), key := tmp_path / "01-shop.ipynb")
     hand_ins = (course / "class").rename(tmp_path / "class")
-    assert week.main(["01-shop", str(hand_ins), "--notebooks", str(course), "--out", str(tmp_path / "week")]) == 0
-    assert "by its number" in capsys.readouterr().out.partition("needs your attention")[2]
+    arguments = ["01-shop", str(hand_ins), "--assignment", str(key), "--out", str(tmp_path / "week")]
+    assert week.main([*arguments, "--grade-anyway"]) == 0
+    assert "median 2 of 2" in capsys.readouterr().out
+    for command, given, status in [(release, [str(key), f"--out={tmp_path / 'given'}"], 1), (week, arguments, 2)]:
+        assert command.main(given) == status
+        said = capsys.readouterr().err
+        assert "by its number" in said and REQUIRED in said
+    assert not (tmp_path / "given").exists()

@@ -101,7 +101,7 @@ def test_marks_for_the_rows_reach_the_gradebook(text, tmp_path, monkeypatch, cap
     nbformat.write(instructor_notebook(source), "sum.ipynb")
     nbformat.write(answered(source, long), "class/anna.ipynb")
     nbformat.write(answered(source, written_pages.STUB), "class/ben.ipynb")
-    assert cli.main(["class/anna.ipynb"]) == 0
+    assert cli.main(["class/anna.ipynb", "--allow-reduced"]) == 0
     said = capsys.readouterr().out
     assert "Why it adds: marked by hand" in said and "1 of 1 passed" in said
     assert "Hidden checks are worth 3 more. Your written answers are worth 3.5 more." in said

@@ -213,7 +213,7 @@ def test_the_students_own_grade_agrees(tmp_path, capsys):
                      "b.ipynb": notebook(f"%%writefile raft.py\n{RAISES}"), "c.ipynb": notebook(IMPORT)})
     edited = notebook("MyRaft = mine.MyRaft").replace("kv_store import parse", "kv_store import parse; import mine")
     write(tmp_path, {"d.ipynb": edited, "mine.py": RAFT})
-    assert cli.main([str(tmp_path)]) == 0
+    assert cli.main([str(tmp_path), "--allow-reduced"]) == 0
     said = capsys.readouterr().out
     assert "works without faults: passed" in said
     for words in ("No faults: passed", "with the notebook: store/node.py", "line 3 of raft.py", "raft.py is neither"):

@@ -136,7 +136,7 @@ def test_a_student_and_nbval_get_feedback_and_owe_nothing(tmp_path, capsys):
     for name, parts in [("some", ["ring", "vote"]), ("all", ["ring"])]:
         notebook = answered(section(tmp_path, parts, ["ring"]), vote="2 * n", ring="5")
         put(tmp_path / f"own/{name}.ipynb", nbformat.writes(notebook))
-    assert main(["grade", str(tmp_path / "own")]) == 0
+    assert main(["grade", str(tmp_path / "own"), "--allow-reduced"]) == 0
     said = capsys.readouterr().out
     assert "ring doubles (elective): wrong" in said and "1 of 1 passed. You have 2 of the 2 visible" in said
     assert "All the exercises in this notebook are elective" in said

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from dslab.grading.reading.assignment import assignment_of, cannot_fail, read_assignment
+from dslab.grading.reading.assignment import assignment_of, missing_assert, read_assignment
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
 from dslab.grading.release import release
 from dslab.grading.running.merge import merge
@@ -140,7 +140,9 @@ def test_a_test_that_only_nbgrader_makes_is_refused(line):
     ("text", "told"),
     [
         ("# to be written", True),
-        ("square(3) == 9", True),
+        ("square(3) == 9", False),
+        ("find_failure(system)", True),
+        ("square(3) == 9 or fail()\nassert limit", False),
         ("square(3) == 9\nsquare(4) == 16", True),
         ("limit = 3", True),
         ("assert limit", False),
@@ -154,7 +156,7 @@ def test_a_test_that_only_nbgrader_makes_is_refused(line):
 def test_a_check_that_nobody_can_fail_is_known(text, told):
     """It asserts nothing, or its comparison is thrown away."""
     assignment = assignment_of(hand_in_of(nbgrader(test=text)), "hw1")
-    assert [check.id for check in assignment.checks if cannot_fail(check)] == ["test_square_more"] * told
+    assert [check.id for check in assignment.checks if missing_assert(check)] == ["test_square_more"] * told
 
 
 CONFIG = """

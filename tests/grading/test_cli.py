@@ -88,7 +88,7 @@ def test_a_class_is_graded_and_two_runs_give_the_same_bytes(course, hand_ins, ca
 def test_a_student_sees_where_the_notebook_stands(course, capsys):
     """Visible checks, points that can be seen, the first two sentences of a failure, what is not answered."""
     own = course.write("mine.ipynb", {"add": course.right["add"], "sub": "def sub(a, b):\n    return a + b"})
-    assert grade(own) == 0
+    assert grade(own, "--allow-reduced") == 0
     assert capsys.readouterr().out.splitlines() == [
         str(own),
         "  add of small numbers: passed",
@@ -223,7 +223,7 @@ def test_an_own_notebook_that_cannot_be_read_is_one_line(course, capsys, content
     """No traceback for a student."""
     path = course.folder / "mine.ipynb"
     path.write_bytes(content)
-    assert grade(path) == 1
+    assert grade(path, "--allow-reduced") == 1
     said = capsys.readouterr()
     assert said.err.startswith(f"{path}: ") and said.err.count("\n") == 1 and said.out == ""
 

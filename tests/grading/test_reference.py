@@ -115,14 +115,12 @@ def test_the_first_thing_that_went_wrong_is_told(folder):
 
 
 def test_grading_stops_before_the_first_hand_in(folder, capsys):
-    """One sentence says why, and one names a check that nobody can fail; a flag grades all the same."""
-    text = (folder / "hw.ipynb").read_text().replace("import csv", "import no_such_package")
-    (folder / "hw.ipynb").write_text(text.replace("assert count(1) == 3", "count(1) == 3").replace("assert", "#"))
+    """One sentence says why; a flag grades all the same."""
+    (folder / "hw.ipynb").write_text((folder / "hw.ipynb").read_text().replace("import csv", "import no_such_package"))
     assert grade(folder) == 2
     said = capsys.readouterr()
     assert said.out == "" and not (folder / "out" / "results.json").exists()
-    weak, why = said.err.splitlines()
-    assert weak.endswith('the check "test-count" (4 points) can never fail: it contains no assert')
+    (why,) = said.err.splitlines()
     assert why.startswith(f"Your own answers score 0 of 4: {STOPS[0][2]}, at line 1 of the cell ")
     assert " (fix this in " in why
     assert grade(folder, "--grade-anyway") == 0

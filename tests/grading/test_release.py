@@ -70,11 +70,11 @@ def test_a_cell_without_marks_is_a_solution_as_a_whole(sheet):
 
 
 def test_checks_are_locked_and_outputs_gone(sheet):
-    """Answers stay editable; what a set-up cell shows stays."""
+    """Answers stay editable; what a set-up cell showed before any answer ran stays."""
     output = {"output_type": "stream", "name": "stdout", "text": "seen"}
     for cell in sheet["cells"]:
         if cell["cell_type"] == "code":
-            cell["outputs"], cell["execution_count"] = [output], 3
+            cell["outputs"], cell["execution_count"] = [output], 1
     before = copy.deepcopy(sheet)
     cells = by_id(student_version(sheet))
     assert sheet == before
@@ -115,6 +115,7 @@ def test_a_line_that_is_left_is_named(sheet, place, text, words):
         by_id(sheet)[place]["source"] = "SCALE = 10"
         shown = ["assert squares(537)", "[530] == 281961"]
         by_id(sheet)[place]["outputs"] = [{"output_type": "stream", "name": "stdout", "text": shown}]
+        by_id(sheet)[place]["execution_count"] = 1
     with pytest.raises(ReleaseError) as error:
         student_version(sheet)
     assert words in str(error.value) and "\n" not in str(error.value)

@@ -36,7 +36,7 @@ def test_a_program_is_not_blamed_for_a_machine_without_tracing(tmp_path, worksho
     answer["source"] = f"%%program {program}.py\ninput()"
     (tmp_path / "mine.ipynb").write_text(json.dumps(notebook))
     variables = os.environ | {"DSLAB_NO_TRACING": "1", "DSLAB_BUILDS": str(tmp_path / "builds")}
-    said = subprocess.check_output([sys.executable, "-m", "dslab", "grade", tmp_path / "mine.ipynb"], env=variables,
-                                   text=True)
+    said = subprocess.check_output([sys.executable, "-m", "dslab", "grade", tmp_path / "mine.ipynb", "--allow-reduced"],
+                                   env=variables, text=True)
     assert "not run, because the program can't run in virtual time: tracing is disabled by DSLAB_NO_TRACING" in said
     assert ": error;" not in said and ": wrong;" not in said

@@ -40,24 +40,17 @@ def test_a_class_is_not_run_unasked_and_never_on_windows(home, course, system):
     assert RISK in output and (status, (home / "ran").exists()) == ((0, True) if system == "macOS" else (2, False))
 
 
-@pytest.mark.parametrize("system", ["Windows", "macOS"])
+@pytest.mark.parametrize("system", ["Linux", "Windows", "macOS"])
 def test_a_hand_in_does_not_pass_for_ones_own_notebook(home, system):
     paths = [home / "anna.ipynb", home / "notebooks/class/ben.ipynb", make_home(home / "cleo") / MINE]
     for path in paths:
         path.parent.mkdir(exist_ok=True)
         path.write_text(start_here(touches(home / "ran") + RIGHT))
-    for arguments in (paths, ["."]):
+    for arguments in (paths, paths[:1], ["."]):
         status, output = run_on(system, home, "grade", *arguments)
         assert status == 1 and RISK in output and not (home / "ran").exists()
     status, output = run_on(system, home, "grade", "notebooks/class", "--allow-reduced")
     assert status == 0 and "1 of 1 passed" in output and (home / "ran").exists()
-
-
-@pytest.mark.parametrize("system", ["Windows", "macOS"])
-def test_one_named_notebook_is_checked_wherever_it_lies(home, system):
-    (home / "downloaded.ipynb").write_text(start_here(RIGHT))
-    status, output = run_on(system, home, "grade", "downloaded.ipynb")
-    assert status == 0 and "1 of 1 passed" in output
 
 
 def test_a_mac_judges_no_teams_and_names_a_container_that_exists(home):

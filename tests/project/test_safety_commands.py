@@ -79,7 +79,7 @@ def test_the_lecturer_runs_code_only_in_the_sandbox_and_the_report_replays(tmp_p
 @pytest.mark.slow
 def test_the_printed_call_fails_until_the_repair(capsys):
     skeleton("our team's", "\nprint('noise')\n")
-    assert cli.main(["our team's", "--search"]) == 1
+    assert cli.main(["our team's", "--search", "--allow-reduced"]) == 1
     call = re.search(r"dslab\.watch_project.*", capsys.readouterr().out)[0]
     assert eval(call) and "is violated" in capsys.readouterr().out
     Path("our team's/service.py").write_text(source_of("sincere"))
@@ -169,7 +169,7 @@ class Server(Node):
 @pytest.mark.slow
 def test_a_search_that_a_flood_cuts_short_has_not_passed(capsys):
     skeleton("a", FLOODS_IN_SILENCE)
-    assert cli.main(["a", "--search"]) == 1
+    assert cli.main(["a", "--search", "--allow-reduced"]) == 1
     said = capsys.readouterr().out
     assert "UNDECIDED in 2 of 2" in said and 'In "safety 1"' in said and "timer 'spin'" in said
 

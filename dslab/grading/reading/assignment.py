@@ -255,13 +255,14 @@ def _only_shows(statement: ast.stmt) -> bool:
 def missing_assert(check: Cell) -> str:
     """Says how a check gives its points to wrong answers for lack of an `assert`; "" if its text does not show that."""
     try:
-        body = [one for one in ast.parse(without_magics(check.text)).body if not _only_shows(one)]
+        body = ast.parse(without_magics(check.text)).body
     except (SyntaxError, ValueError, RecursionError):
         return ""
     if ignored := [one for one in body[:-1] if is_bare_test(one)]:
         return f"ignores the result of its line {ignored[0].lineno}: put `assert` in front of that line"
-    has_value = bool(body) and isinstance(body[-1], ast.Expr)  # it may be False, or a number of points
-    may_raise = any(isinstance(node, ast.Assert | ast.Raise | ast.Call) for one in body for node in ast.walk(one))
+    acts = [one for one in body if not _only_shows(one)]
+    has_value = bool(acts) and acts[-1] is body[-1] and isinstance(acts[-1], ast.Expr)  # False, or a number of points
+    may_raise = any(isinstance(node, ast.Assert | ast.Raise | ast.Call) for one in acts for node in ast.walk(one))
     return "" if check.by_hand or has_value or may_raise else "can never fail: add an `assert`"
 
 
