@@ -172,7 +172,7 @@ def _write_instructors(source: Source, folder: Path) -> str:
     files = {(place.parent / name).as_posix(): data for name, data in files_beside(source).files}
     name = place.as_posix()
     files[name] = _bytes(instructor_notebook(source))
-    with Output(folder, "instructor's notebooks", wait=True) as out:
+    with Output(folder, "instructor's notebooks", wait=True, private=True) as out:
         stored = _stored(folder / place)
         about = stored.metadata.get("dslab", {}) if stored else {}
         known = (about.get("name"), about.get("kind")) == (source.name, "instructor")

@@ -15,7 +15,7 @@ from dslab.commands.environment import say
 from dslab.commands.lab import browser_at_hand
 from dslab.demo.sample_class import ASSIGNMENT, HAND_INS, INSTRUCTOR, REPORTS, SEMESTER, sample_files
 from dslab.disk_space import why_no_room
-from dslab.outputs import OutputError
+from dslab.outputs import OutputError, make_folder
 from dslab.sandbox import confinement
 from dslab.sandbox.remedies import MANUAL
 from dslab.terminal import command_line
@@ -39,6 +39,7 @@ def _make_sample(folder: Path) -> dict[str, bytes]:
         earlier = f", or open the existing reports at {page.resolve().as_uri()}" if page.is_file() else ""
         raise OutputError(f"{folder} is not empty, and `demo` never overwrites files: choose a new folder{earlier}")
     files = sample_files()
+    make_folder(folder, private=True)  # the sample contains model answers
     _write(files, folder)
     print(f"Created a sample class in {folder}, with the first exercises of {ASSIGNMENT} and a written question.")
     print(

@@ -33,7 +33,6 @@ from dslab.marks.text import SPELLING, some, visible
 from dslab.outputs import OutputError, marked, write_file
 from dslab.places import ROOT
 
-SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
 _LONGEST_LINE = 300  # characters of a text on the cover
 _whole = whole_number(1, 100_000)
 
@@ -233,7 +232,7 @@ def _write(options: argparse.Namespace) -> int:
         if earlier := list(_earlier_sittings(options)):
             folder.midterms = [sitting.templates() for sitting in earlier]
             folder.avoided = [written.identity(problem) for sitting in earlier for problem in sitting.written]
-        seed = options.seed or folder.seed or secrets.token_urlsafe(16)
+        seed = folder.choose_seed(options.seed)
         if options.written or options.problems:
             reworded = folder.ask(_problems(options, folder, seed, wishes, syllabus))
             if reworded:
@@ -275,9 +274,6 @@ def _tell_additions(options: argparse.Namespace, folder: Folder, listed: int, ad
         if added and options.minutes:
             print(f"The {options.minutes}-minute limit was applied to a new exam for {', '.join(added)}. If you meant "
                   "a student who already had one, correct the list and run this again.", file=sys.stderr)
-    if len(folder.seed) < SHORTEST_SEED:
-        print("A student could guess such a short seed and compute all the keys; for a marked exam, leave out --seed.",
-              file=sys.stderr)
 
 
 def _tell_time(folder: Folder, estimate: int) -> None:

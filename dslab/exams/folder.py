@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import json
+import secrets
 import zipfile
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -27,9 +28,10 @@ from dslab.marks.platforms.feedback import moodle_name
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports_folder import earlier_exams
-from dslab.outputs import Output
+from dslab.outputs import Output, make_folder
 
 Data = dict[str, Any]
+SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
 
 
 class ExamError(Exception):
@@ -59,7 +61,7 @@ class Wishes(NamedTuple):
 
 def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
     """Locks a folder of exams for writing, or waits for its turn. Make the `Folder` after this."""
-    return Output(path, "exams", inputs=inputs, earlier=earlier_exams, wait=True)
+    return Output(path, "exams", inputs=inputs, earlier=earlier_exams, wait=True, private=True)
 
 
 class Folder:
@@ -176,6 +178,17 @@ class Folder:
     def topics(self) -> list[str]:
         """Those of the first exam here. Later ones get them too, whatever the seed would draw in this version."""
         return [name.partition("/")[0] for name in _templates(self.usual())]
+
+    def choose_seed(self, wish: str | None) -> str:
+        """Return the lecturer's seed, or else that of the exams here, or else a random one.
+
+        Raises:
+            ExamError: a new exam would get a seed that students could guess.
+        """
+        if wish and not self.seed and len(wish) < SHORTEST_SEED:
+            raise ExamError("--seed: a student could guess such a short seed and compute all the keys; leave out "
+                            f"--seed to get a random one, or pass a phrase of at least {SHORTEST_SEED} characters")
+        return wish or self.seed or secrets.token_urlsafe(16)
 
     def begin(self, out: Output, kind: str, seed: str) -> None:
         """Store the seed before long work, so that a stopped run can resume. Raises ExamError as `write` does."""
@@ -317,6 +330,7 @@ class Folder:
                  "midterms": self.midterms}
         more = {"written": self.written, "versions": self.versions, "cover": self.cover, "outcomes": self._outcomes,
                 "builds": self.builds, "avoided": self.avoided, "excluded": self.excluded}
+        make_folder(out.path / "keys", private=True)  # even in a folder that the lecturer made
         out.write("keys/class.json", json.dumps(about | {name: value for name, value in more.items() if value}))
 
     def _beside_written(self, exam: Data, minutes: int) -> Data:

@@ -59,7 +59,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     options = parser.parse_args(argv)
     try:
         assignment = for_container(read_assignment(options.assignment))
-        write_file(options.out, _archive(options.assignment, options.timeout), ours=marked(_MARK))
+        write_file(options.out, _archive(options.assignment, options.timeout), ours=marked(_MARK), private=True)
     except (HandInError, OutputError) as error:
         print(f"{options.assignment}: {error}" if isinstance(error, HandInError) else error, file=sys.stderr)
         return 2

@@ -305,7 +305,7 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     archives = _write_again(out, assignment, settled)
     comparison.uploads.save(out, content)
     export.save(out, assignment, options.column, book, settled, options.out)
-    write_file(options.out, content, inputs=inputs, receipt=True)
+    write_file(options.out, content, inputs=inputs, receipt=True, private=True)
     settled.notes[:0] = dict.fromkeys(export.notes)
     if waiting or any(hand_in.get("checks") for hand_in in results):
         settled.notes += write_after_marking(out, assignment, settled)

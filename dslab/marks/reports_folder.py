@@ -34,7 +34,8 @@ def reports_folder(out: Path | Output, assignment: str | None, *, key: str = "",
     """
     if isinstance(out, Output):
         return nullcontext(out)
-    return Output(out, "reports", assignment, key=key, inputs=inputs, earlier=partial(_earlier_reports, assignment))
+    return Output(out, "reports", assignment, key=key, inputs=inputs, earlier=partial(_earlier_reports, assignment),
+                  private=True)
 
 
 def _names(folder: Path, patterns: Iterable[str]) -> list[str]:

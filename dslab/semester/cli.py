@@ -14,7 +14,7 @@ from dslab.disk_space import why_no_room
 from dslab.marks.file_names import file_names
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import some, visible
-from dslab.outputs import Output, OutputError, write_file
+from dslab.outputs import Output, OutputError, make_folder, write_file
 from dslab.pasted import name_hint
 from dslab.semester import pages, tables
 from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
@@ -64,9 +64,9 @@ def _write_new(file: Path, notebooks: Path | None) -> None:
     if file.exists():
         raise OutputError(f"{file} already exists and was left unchanged; choose a different name")
     text = new_file(notebooks)
-    write_file(file, text.encode())
+    write_file(file, text.encode(), private=True)
     for folder in re.findall(r'(?m)^reports = "(.*)"', text):
-        (file.parent / folder).mkdir(parents=True, exist_ok=True)
+        make_folder(file.parent / folder, private=True)
     print(f"created {file} and its folders in {file.parent / 'reports'}; put the class list next to the file")
 
 
@@ -84,7 +84,7 @@ def _run(file: Path, folder: Path) -> None:
     names = file_names([one.called for one in course.students.values()])
     files = {row: f"students/{names[one.called]}.html" for row, one in course.students.items()}
     written = {MARKS, SUMMARY, RECORD, *RECORDS, *files.values(), *[BOOK] * (book is not None)}
-    with Output(folder, "final marks", inputs=inputs) as out:
+    with Output(folder, "final marks", inputs=inputs, private=True) as out:
         out.check(sorted(written))
         changes = tables.changes(course, record, folder / RECORD)
         for name in sorted(out.record.files.keys() - written):

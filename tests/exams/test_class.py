@@ -114,12 +114,31 @@ def test_a_late_student_and_more_time_change_nobody_elses_exam(written, tmp_path
         assert "whose keys would be lost" in capsys.readouterr().err
 
 
-def test_the_same_seed_gives_the_same_exam_and_a_short_one_a_warning(written, tmp_path, capsys):
+def test_the_same_seed_gives_the_same_exam(written, tmp_path):
     (anna := tmp_path / "anna.csv").write_text("Email,Name\nanna@uni.example,Anna Ek\n")
-    for seed, same in ((SEED, True), ("7", False)):
+    for seed, same in ((SEED, True), ("another long phrase", False)):
         assert run("exam", "midterm", "--students", anna, "--seed", seed, "--out", tmp_path / seed) == 0
         files = [(folder / "pages" / "anna.html").read_bytes() for folder in (tmp_path / seed, written / "exams")]
-        assert (files[0] == files[1]) is same and ("could guess" in capsys.readouterr().err) is not same
+        assert (files[0] == files[1]) is same
+
+
+@pytest.mark.parametrize("kind", ["midterm", "final", "quiz"])
+def test_a_new_exam_refuses_a_short_seed(kind, tmp_path, capsys):
+    (anna := tmp_path / "anna.csv").write_text("Email,Name\nanna@uni.example,Anna Ek\n")
+    assert run("exam", kind, "--students", anna, "--seed", "2026", "--out", tmp_path / "exams") == 2
+    assert "could guess" in capsys.readouterr().err and not (tmp_path / "exams").exists()
+
+
+def test_an_existing_exam_keeps_its_short_seed(tmp_path, monkeypatch):
+    command = ["exam", "midterm", "--topics", "retries", "--students", tmp_path / "class.csv", "--out", tmp_path / "E"]
+    (tmp_path / "class.csv").write_text("Email,Name\nanna@uni.example,Anna Ek\n")
+    with monkeypatch.context() as earlier_edition:
+        earlier_edition.setattr("dslab.exams.folder.SHORTEST_SEED", 0)
+        assert run(*command, "--seed", "2026") == 0
+    (tmp_path / "class.csv").write_text("Email,Name\nben@uni.example,Ben Ox\n")
+    assert run(*command, "--seed", "2026") == run(*command) == 0
+    folder = Folder(tmp_path / "E")
+    assert (folder.seed, len(folder.entries)) == ("2026", 2)
 
 
 @pytest.mark.slow

@@ -129,7 +129,7 @@ def sit(answer, *options):
                 "--topics",
                 "raft_commits",
                 "--seed",
-                "a long seed",
+                "a very long seed",
                 "--out",
                 "A",
                 *options,

@@ -320,7 +320,7 @@ def test_a_table_with_numbered_ids_is_no_worksheet():
 def test_exams_have_the_numbers_of_the_last_worksheet_and_never_those_of_one_with_groups(tmp_path, capsys):
     def write(name):
         (tmp_path / "class.csv").write_text("\n".join(sheet(name).splitlines()[:2]), "utf-8")
-        assert exam.main(["midterm", "--students", str(tmp_path / "class.csv"), "--seed", "1", "--out", str(out)]) == 0
+        assert exam.main(["midterm", "--students", str(tmp_path / "class.csv"), "--out", str(out)]) == 0
         return [page.read_bytes() for page in (out / "pages").iterdir()]
 
     out = tmp_path / "exams"

@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import hashlib
 import json
-import secrets
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
@@ -83,6 +82,7 @@ def write_class(
         raise ExamError(f"{absent[0]}: there is no such folder or file; check --hand-ins")
     with exams_folder(options.out, [options.students, *options.hand_ins]) as out:
         folder = Folder(options.out)
+        seed = folder.choose_seed(options.seed)
         builds, jobs = _jobs(options, students, folder, syllabus)
         before = _missing(folder, students)
         kept = set(before) - _not_sat_yet(options, students)
@@ -93,7 +93,7 @@ def write_class(
             layers = layers_here([*options.hand_ins, options.out], options.allow_reduced) if due else ()
         except UsageError as error:
             raise ExamError(str(error)) from None
-        folder.begin(out, KIND, options.seed or folder.seed or secrets.token_urlsafe(16))
+        folder.begin(out, KIND, seed)
         failed = _draw_all(due, folder.seed, out, layers, options.workers or default_workers()) if due else {}
         drawn = {student: list[Any]() for student in students if student in before or student not in failed}
         for job in jobs:
