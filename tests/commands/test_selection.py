@@ -49,7 +49,9 @@ def put(root, files):
 
 def decide(root, files):
     """The folders are listed, so that only the search for secrets holds a file back."""
-    return select(put(root, {SOURCE: LESSON, PUBLIC: "notebooks/\ndslab/\nbinder/"} | files), parts_for_students(package=True))
+    return select(
+        put(root, {SOURCE: LESSON, PUBLIC: "notebooks/\ndslab/\nbinder/"} | files), parts_for_students(package=True)
+    )
 
 
 def zipped(data, name="a"):
