@@ -17,16 +17,20 @@ from .trial import TOKEN, Trial
 Script = Callable[[Trial, int], str]
 _LINES = 2
 _AWKWARD_LINES = [" Zoë ", "", " Zoë "]
+_LATECOMER = "c0"  # arrives last but sorts first, so a line that is sorted by name lets it in beside the holder
 _SKIPPED = 9  # numbers, so that the line does not begin at 0, and its second number has another digit
 _MANY_TRIES, _LONG_JOB = 25, 2.5  # a long job lasts for so many requests of a waiting client, or so many seconds
 _TOO_MANY, _QUIET = 4, 0.5  # requests, in so many seconds
 _RARE = 5  # seconds after which a waiting client may look again, as the task says
 _AT_ONCE = 0.4  # seconds of a client's own time, for a step that has nothing to wait for
+_UNSORTED = ("`get_children` returns the names in no particular order, and only their numbers tell who came first. "
+             "How does your function find its place in the line?")
 
 
-def _line_up(trial: Trial, count: int, lines: int = _LINES) -> list[Program]:
-    """c1 holds the lock, and the others have asked for it in the order of their names."""
-    first, *others = clients = trial.clients(count)
+def _line_up(trial: Trial, count: int, lines: int = _LINES, last: str = "") -> list[Program]:
+    """c1 holds the lock, and c2, c3 and so on have asked for it. `last` is another name for the last of them."""
+    names = [f"c{number}" for number in range(1, count)]
+    first, *others = clients = trial.launch(*names, last or f"c{count}")
     trial.story = "The lock is free, and c1 requests it."
     trial.takes_lock(first, lines)
     trial.story = "c1 holds the lock, and another client requests it."
@@ -115,10 +119,9 @@ def _sleeps_on(trial: Trial, client: Program) -> None:
 
 def one_wakes(trial: Trial, size: int) -> str:
     """Each waiting client watches only the node before its own, and sleeps."""
-    trial.questions["too early"] = unsorted = ("`get_children` returns the names in no particular order. "
-                                               "How does your function find its place in the line?")
+    trial.questions["too early"] = _UNSORTED
     trial.stage.skip_numbers(_SKIPPED)
-    clients = _line_up(trial, size)
+    clients = _line_up(trial, size, last=_LATECOMER)
     trial.story = f"c1 holds the lock, and {size - 1} clients wait in line."
     nodes = [node.path for node in trial.lock_nodes()]
     for before, path, one in zip(clients, nodes, clients[1:]):
@@ -130,7 +133,7 @@ def one_wakes(trial: Trial, size: int) -> str:
             other = min(one.tap.watches - {path})
             herd = "How many clients are woken when the holder leaves? Which one needs to be woken?"
             raise WrongError(expected, f"{one.name} watches {other}", herd if other in (LINE, nodes[0]) else
-                             unsorted if other in nodes else "Does a node with this path exist?")
+                             _UNSORTED if other in nodes else "Does a node with this path exist?")
     _sleeps(trial, clients[-1])
     _sleeps_on(trial, clients[-1])
     trial.all_finish()
@@ -139,7 +142,8 @@ def one_wakes(trial: Trial, size: int) -> str:
 
 def waiter_crashes(trial: Trial, size: int) -> str:
     """The clients between the holder and the last one crash, from the back."""
-    first, *between, last = _line_up(trial, size)
+    trial.questions["too early"] = _UNSORTED
+    first, *between, last = _line_up(trial, size, last=_LATECOMER)
     trial.story = f"c1 still holds the lock. {between[-1].name} crashes while waiting ahead of {last.name}."
     trial.questions["too early"] = "The node in front of yours is gone. Does that make yours the first?"
     for one in reversed(between):

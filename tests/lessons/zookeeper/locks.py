@@ -20,6 +20,7 @@ FAILS = {
         "watches-first": "watches", "always-waits": "missed", "looks-once": "crash hidden", "watches-parent": "watches",
         "asks-again": "watches", "ordinary-node": "crash hidden", "unsorted": "watches crash missed hidden",
         "one-event": "crash hidden", "ignores-its-watch": "watches crash hidden",
+        "sorted-by-name": "watches crash hidden",
     },
     "zk-lock-service": {
         "creates-again": "requests", "trusts-the-connection": "session pause hidden", "no-ticket": "pause hidden",

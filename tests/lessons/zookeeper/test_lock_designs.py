@@ -38,6 +38,11 @@ def with_lock(zk, job):
         leave.delete("/lock")
 """
 NO_WATCH_NO_WAIT = {"gone.wait()": "gone.wait()\n            else:\n                break"}
+NAMED_NODES = {
+    '"/line/n-"': 'f"/line/{job.name}-"',
+    'f"/line/{one}" < mine': "one[-10:] < mine[-10:]",
+    "max(before)": "max(before, key=lambda path: path[-10:])",
+}
 EARLY_TOKEN = {TOKEN: "token", "wait_for_turn(zk": f"token = {VERSION}\n    wait_for_turn(zk"}
 
 
@@ -61,6 +66,7 @@ DESIGNS = {
     "first-lower-name": (QUEUE, {"max(before)": "before[0]"}, "watches", "watches only c3's node"),
     "last-lower-name": (QUEUE, {"max(before)": "before[-1]"}, "watches", "watches only c2's node"),
     "last-digit": (QUEUE, {'f"/line/{one}" < mine': "one[-1] < mine[-1]"}, "watches", "another client holds"),
+    "named-but-sorted-by-number": (QUEUE, NAMED_NODES, "watches crash", ""),
     "own-numbers": (QUEUE, {'"/line/n-"': OWN_NUMBER, ", sequence=True": ""}, "missed", "sequential node"),
     "fresh-token": (SERVICE, {TOKEN: VERSION}, "session", "the same token"),
     "token-of-the-first": (SERVICE, {TOKEN: f"min(int(n[-10:]) for n in {CHILDREN})"}, "session", "the same token"),

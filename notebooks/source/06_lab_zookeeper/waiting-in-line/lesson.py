@@ -246,6 +246,18 @@ def in_line(zk, job):
     finally:
         zk.delete(node)
 
+# %% name="zk-queue-mutant-sorted-by-name" tags=["mutant"] property="only their numbers tell who came first"
+def in_line(zk, job):
+    node = zk.create(f"/line/{job.name}-", ephemeral=True, sequence=True)
+    try:
+        while ahead := [one for one in sorted(zk.get_children("/line")) if "/line/" + one < node]:
+            told = threading.Event()
+            if zk.exists("/line/" + ahead[-1], watch=lambda event, told=told: told.set()):
+                told.wait()
+        job.run()
+    finally:
+        zk.delete(node)
+
 # %% name="zk-queue-watches" tags=["check"] points=3 title="Each client watches the one before it"
 import dslab
 dslab.judge_queue("zk-queue", in_line, "watches", "exception", clients=4)
