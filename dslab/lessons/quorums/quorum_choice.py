@@ -72,4 +72,7 @@ SITUATIONS = [
                IndexError: "No pair meets both limits. What should your function return then?"}),
     Situation("With solid-state disks, no read may ever be stale.", (SSD, 3, 0, 0), (2, 2),
               {(1, 1): "No stale read was measured with this pair. Must its read and its write share a replica?"}),
+    Situation("In a store with slow writes, you accept 1 stale read in 1,000.",
+              (YMMR | {(1, 2): (0.8, 450.8)}, 3, 1, 0), (3, 1),
+              {(1, 2): "This pair waits for the fewest replicas. Does the table say that it is the fastest?"}),
 ]

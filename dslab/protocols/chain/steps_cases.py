@@ -49,6 +49,10 @@ CASES = (
     _case("middle-resends", "In a chain of four, x=2 got as far as n3, and then n3 crashed.",
           [_cut("n3", "n4"), _crash("n3")], "Which server is now just before the tail, and what does it send?",
           tail="n4", nodes=4),
+    _case("rejoined", "n2 crashed, restarted and became the tail. Then x=2 got as far as n3, whose link to n2 lost it.",
+          [_crash("n2", 295), at(600, "restart", node="n2"), at(890, "link", source="n3", target="n2", loss=1),
+           at(1_000, "link", source="n3", target="n2", loss=0)],
+          "The chain is n1, n3, n2. Which server comes after n3?", written=900, tail="n2"),
 )
 
 

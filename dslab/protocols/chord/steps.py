@@ -19,11 +19,12 @@ POSITIONS = {                    # by the number of servers: where n1, n2, ... s
     4: (5, 20, 33, 50),
     5: (4, 17, 28, 40, 57),
     6: (3, 14, 22, 37, 45, 60),
+    7: (41, 9, 58, 25, 2, 33, 18),                   # the only ring that is not in the order of the names
     8: (6, 11, 19, 27, 36, 44, 52, 61),
     10: (1, 8, 14, 21, 32, 38, 42, 48, 51, 56),      # as in figures 3 and 4 of the paper of 2001
     16: (2, 5, 9, 12, 17, 20, 26, 29, 33, 38, 41, 45, 49, 54, 58, 63),
 }
-ABSENT = {4: ("n3",), 5: ("n4",), 6: ("n1", "n6"), 8: ("n2", "n3", "n4")}     # who is to be taken in
+ABSENT = {4: ("n3",), 5: ("n4",), 6: ("n1", "n6"), 7: ("n4", "n7"), 8: ("n2", "n3", "n4")}  # who is to be taken in
 BITS = 6                         # a circle of 64 identifiers, so that one can count
 
 
@@ -34,7 +35,7 @@ def routed(nodes, **options):
     """Returns a Chord ring with correct routing tables, whose servers route with the ready-made code instead of yours.
 
     Args:
-        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16.
+        nodes: the number of servers, which must be 3 to 8, 10 or 16.
         options: further options for `chord.cluster`.
     """
     system = _placed(nodes, **options)
@@ -47,7 +48,7 @@ def routing(answer, nodes, **options):
     Args:
         answer: called as answer(server, key). Your function must return the name of the closest server before the
             position `key` among `server.fingers` and `server.successors`, or `server.id` if there is none.
-        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16.
+        nodes: the number of servers, which must be 3 to 8, 10 or 16.
         options: further options for `chord.cluster`.
     """
 
@@ -265,7 +266,7 @@ def stabilizing(answer, nodes, **options):
 
     Args:
         answer: your subclass of `Skeleton`, which defines `reconcile` and `notify`.
-        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. In a ring of 4 to 8, some have not yet
+        nodes: the number of servers, which must be 3 to 8, 10 or 16. In a ring of 4 to 8, some have not yet
             joined.
         options: further options for `chord.cluster`.
     """
@@ -280,7 +281,7 @@ def stabilized(nodes, **options):
     """Returns a Chord ring whose servers run the ready-made stabilization code instead of yours.
 
     Args:
-        nodes: the number of servers, which must be 3, 4, 5, 6, 8, 10 or 16. In a ring of 4 to 8, some have not yet
+        nodes: the number of servers, which must be 3 to 8, 10 or 16. In a ring of 4 to 8, some have not yet
             joined.
         options: further options for `chord.cluster`.
     """
@@ -330,4 +331,14 @@ OVER_THE_END = Case(
     question="Suppose that n1 is at 3 and its predecessor at 45. Does 60 lie between them?",
 )
 
-STABILIZING = (JOINS, THREE_AT_ONCE, ONE_FAILS, OVER_THE_END)
+OUT_OF_ORDER = Case(
+    "out-of-order",
+    "n7, at position 18, and n4, at 25, join between n2 and n6.",
+    [_at(300, "join", node="n7", to="n1"), _at(900, "join", node="n4", to="n3"),
+     _at(5_000, "request", command="#15", to="n3"), _at(5_400, "request", command="#22", to="n5")],
+    until=8_000,
+    nodes=7,
+    question="Does a server's name say anything about its position?",
+)
+
+STABILIZING = (JOINS, THREE_AT_ONCE, ONE_FAILS, OVER_THE_END, OUT_OF_ORDER)

@@ -67,6 +67,9 @@ SITUATIONS = (
                ("anldl", _WHOLE), ("anlld", _WHOLE)),
     _situation('Ana has inserted an r after the b of "beakfasts".', _merged("beakfasts", ("n1", [(1, "r")])),
                ("beakfastsr", "Which is higher, a tag with the number 10 or one with the number 2?")),
+    _situation('Ben has inserted an h before "at". Ana has added an s at the end, and then a c at the start.',
+               _merged("at", ("n2", [(0, "h")]), ("n1", [(2, "s"), (0, "c")])),
+               ("hcats", "Which part of a tag counts first, the number or the name?")),
     _situation("Nobody has typed anything yet.", {}),
     _situation('Ana has typed " Zoë 0 ", with a space at each end.', _merged(" Zoë 0 "),
                *((wrong, "Ana typed these spaces. Where does your function lose them?")

@@ -70,6 +70,9 @@ SITUATIONS: list[tuple[Any, ...]] = [
      [({9: "x=1", 10: NOTHING}, "x=1 may have been chosen in both slots. Does one slot say anything about another?")]),
     ("There have been many ballots.", ([{1: ([9, "n3"], "z=3")}, {1: ([10, "n1"], "x=1")}], 1), {1: "x=1"},
      [({1: "z=3"}, "Which is the higher ballot, 9.n3 or 10.n1?")]),
+    ("The messages for slot 3 have overtaken those for slot 1.",
+     ([{3: (_OLD, "z=3"), 1: (_OLD, "x=1")}, {}], 1), {1: "x=1", 2: NOTHING, 3: "z=3"},
+     [({1: "x=1"}, "Is the last slot in a report always its highest?")]),
 ]
 
 TWO_GAPS = Case(

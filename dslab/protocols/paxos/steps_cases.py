@@ -48,6 +48,14 @@ PROPOSER_DIES = _case(
     question="The acceptors have given p1 a promise. Does that stop them from giving p2 a promise too?",
 )
 
+LOWER_NAME = _case(
+    "lower-name",
+    "p2 collects its promises and then crashes. c1 asks p1 for the value v.",
+    [*_fast("p2"), _asks(10, "p2", "w"), _at(24, "crash", node="p2"), _asks(60, "p1", "v")],
+    until=4_000,
+    question="Which is the higher ballot, 1.p2 or 2.p1?",
+)
+
 SECOND_ASKS = _safety_case(
     "second-asks",
     "a1 and a2 have accepted v under ballot 1.p1, so it is chosen. p2 hears from a2 and a3 and wants w.",
@@ -451,5 +459,5 @@ ZERO_IS_CHOSEN = SECOND_ASKS._replace(
 
 ACCEPTOR = (ONE_ASKS, SECOND_ASKS, LATE_ACCEPT, RESTARTED_ACCEPTOR, FORGOTTEN_PROMISE, BETWEEN, NEVER_ASKED, TWO_VALUES,
             PROPOSER_DIES, LOWER_BALLOT, ASKED_ANEW, OLD_PROMISE, TWICE_THERE, NEVER_HEARD_OF, OLDER_PROMISE,
-            SAME_COUNTER, HIGHER_NAME, TENTH_PREPARE, ONLY_A_PROMISE, SAME_VALUE_AGAIN, ZERO_IS_CHOSEN)
+            SAME_COUNTER, HIGHER_NAME, TENTH_PREPARE, ONLY_A_PROMISE, SAME_VALUE_AGAIN, ZERO_IS_CHOSEN, LOWER_NAME)
 VALUE = (ONE_ASKS, SECOND_ASKS, COMMONEST, HIGHEST_FIRST, TENTH_BALLOT, ITS_OWN)

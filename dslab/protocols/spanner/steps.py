@@ -257,6 +257,10 @@ SEVERAL_WAIT = Runs((
           _asks(20, 1, "album=private"), _asks(45, 2, "bio=student"), _asks(70, 3, "city=Oslo")),
     *map(_random_case, range(3)),
     _LONG_RUN,
+    _case("restart-while-two-wait", "c1 wrote a key in each group. c2 started later, but got the lower timestamp. "
+                                    "eu1 crashed and restarted while both transactions were waiting.",
+          _asks(20, 1, "album=private photo=party"), _asks(22, 2, "bio=student"),
+          at(70, "crash", node="eu1"), at(75, "restart", node="eu1")),
 ), "Each transaction finished as soon as its own timestamp was definitely in the past.", bounds=False)
 
 ALL_RULES = Runs((*ONE_WAITS.CASES, *SEVERAL_WAIT.CASES),

@@ -23,7 +23,7 @@ SENDING = ("Send a message with a call such as `self.send(name, Ping())`. Which 
 PERIODS = 3
 _DEAF = "n1 pings n2, but every message from n2 to n1 is lost."
 _WATCHES = {"two-ask": {"n1": "n2", "n3": "n2"}, "two-targets": {"n1": "n2", "n3": "n1"},
-            "busy-helper": {"n1": "n2", "n4": "n2"}}
+            "busy-helper": {"n1": "n2", "n4": "n2"}, "first-unanswered": {"n1": "n2", "n3": "n1"}}
 
 
 def _case(name: str, story: str, links: str, *more: dict[str, Any], nodes: int = 4) -> Case:
@@ -44,6 +44,7 @@ CASES = (
     _case("helper-crash", f"{_DEAF} n3 has crashed, so only n4 can help.", "21", at(1, "crash", node="n3")),
     _case("seven", f"There are seven servers. {_DEAF}", "21", nodes=7),
     _case("no-fault", "n1 pings n2, and no message is lost.", ""),
+    _case("first-unanswered", "n1 pings n2, which nobody can hear, and n3 pings n1. Both ask n4.", "21 23 24 13"),
 )
 
 

@@ -234,6 +234,15 @@ def repair(me, servers):
         else:
             me.confirm(index)
 
+# %% name="repair-the-chain-mutant-next-name" tags=["mutant"] property="the chain was n1, n3, n2"
+def repair(me, servers):
+    higher = [name for name in servers if name > me.id]
+    for place in range(me.acknowledged, len(me.hist)) if me.id in servers else []:
+        if higher:
+            me.pass_on(min(higher), place)
+        else:
+            me.confirm(place)
+
 # %% name="repair-the-chain-check" tags=["check"] points=4 title="Open writes get their replies, and none is lost"
 import dslab
 import dslab.protocols.chain

@@ -388,6 +388,12 @@ class Mending(chord.steps.Stabilized):
             self.consider(predecessor)
         self.notify_successor()
 
+# %% name="chord-stabilize-mutant-by-name" tags=["mutant"] property="anything about its position"
+class Mending(chord.steps.Stabilized):
+    def notify(self, name):
+        if not self.predecessor or between(int(name[1:]), int(self.predecessor[1:]), int(self.id[1:]), self.bits):
+            self.predecessor = name
+
 # %% name="chord-stabilize-check" tags=["check"] points=5 title="The ring mends"
 import dslab
 

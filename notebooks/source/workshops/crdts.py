@@ -953,6 +953,14 @@ def read_text(rows):
 
     return walk(None)
 
+# %% name="merge-the-text-mutant-name-first" tags=["mutant"] property="the number or the name"
+def read_text(rows):
+    def walk(tag):
+        found = sorted((row for row in rows if row[1] == tag), key=lambda row: row[0][::-1], reverse=True)
+        return "".join(("" if row[3] else row[2]) + walk(row[0]) for row in found)
+
+    return walk(None)
+
 # %% name="merge-the-text-check" tags=["check"] points=4 title="Every letter is in the right place"
 import dslab
 

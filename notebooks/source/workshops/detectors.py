@@ -428,6 +428,13 @@ class HelpingServer(swim.DirectServer):
         for asker in self.askers.get(m.server, []):
             self.send(asker, m)
 
+# %% name="ask-helpers-mutant-oldest-request" tags=["mutant"] property="had not asked about"
+class HelpingServer(swim.Server):
+    def on_ack(self, sender, m):
+        swim.DirectServer.on_ack(self, sender, m)
+        for _ in range([about for _, about in self.owed].count(m.server)):
+            self.send(self.owed.pop(0)[0], m)
+
 # %% name="ask-helpers-check" tags=["check"] points=4 title="Suspects a crashed server, but not one that a helper can reach"
 import dslab
 

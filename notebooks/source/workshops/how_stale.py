@@ -366,6 +366,12 @@ def choose_quorums(table, n, most_stale, crashes):
             if stale <= most_stale and (most_stale > 0 or r + w > n) and max(r, w) <= n - crashes]
     return good[0][1:] if good else None
 
+# %% name="choose-r-and-w-mutant-fewest-replicas" tags=["mutant"] property="waits for the fewest replicas"
+def choose_quorums(table, n, most_stale, crashes):
+    fits = [(r + w, ms, r, w) for (r, w), (stale, ms) in table.items()
+            if max(r, w) + crashes <= n and stale <= most_stale and (most_stale or r + w > n)]
+    return min(fits)[2:] if fits else None
+
 # %% name="choose-r-and-w-check" tags=["check"] points=4 title="Chooses the fastest pair that meets the limits"
 import dslab
 

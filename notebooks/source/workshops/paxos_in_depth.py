@@ -371,6 +371,12 @@ class MyAcceptor(paxos.steps.Acceptor):
             self.accepted_value = m.value
             self.send(sender, Accepted(m.ballot))
 
+# %% name="paxos-acceptor-mutant-name-first" tags=["mutant"] property="1.p2 or 2.p1"
+class MyAcceptor(paxos.steps.Acceptor):
+    def on_prepare(self, sender, m):
+        if self.promised is None or m.ballot[::-1] > self.promised[::-1]:
+            super().on_prepare(sender, m)
+
 # %% name="paxos-acceptor-check" tags=["check"] points=6 title="Keeps its promises, even after a restart"
 import builtins
 import dslab
@@ -782,6 +788,12 @@ def take_over(reports, first):
             best[slot] = max(entry, best.get(slot, entry))
     return {slot: best[slot][1] if all(slot in report for report in reports) else "no-op"
             for slot in range(first, max(best, default=0) + 1)}
+
+# %% name="fill-the-gap-mutant-last-slot-listed" tags=["mutant"] property="always its highest"
+def take_over(reports, first):
+    end = max([list(report)[-1] for report in reports if report], default=0)
+    return {slot: max([report[slot] for report in reports if slot in report], default=(None, "no-op"))[1]
+            for slot in range(first, end + 1)}
 
 # %% name="fill-the-gap-check" tags=["check"] points=4 title="Keeps the reported commands and fills the gaps"
 import dslab

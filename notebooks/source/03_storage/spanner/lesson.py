@@ -203,6 +203,22 @@ class Coordinator(spanner.Server):
     def on_decided(self, name, timestamp):
         self.set_timer("wait", after=200)
 
+# %% name="commit-wait-mutant-in-order-of-arrival" tags=["mutant"] property="Several transactions"
+class Coordinator(spanner.Server):
+    def on_start(self):
+        super().on_start()
+        self.line = []
+
+    def on_decided(self, name, timestamp):
+        self.line.append((name, timestamp))
+        self.on_wait_timeout()
+
+    def on_wait_timeout(self):
+        while self.line and self.line[0][1] < self.true_time().earliest:
+            self.finish(self.line.pop(0)[0])
+        if self.line:
+            self.set_timer("wait", after=self.line[0][1] - self.true_time().earliest + 1)
+
 # %% name="commit-wait-check" tags=["check"] points=2 title="Timestamps satisfy the three rules"
 import dslab
 
