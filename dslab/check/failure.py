@@ -10,7 +10,7 @@ from dslab.sim.case import Case
 
 from .assumptions import excuses
 from .explorer.counterexample import NO_HANDLER_FAILS, failed
-from .invariants import AFTER_FAULTS, NOT_YET, VIOLATED, Verdict, check_trace
+from .invariants import AFTER_FAULTS, NOT_YET, VIOLATED, Verdict, verdicts_on
 from .progress import find_stall, unanswered
 
 
@@ -62,13 +62,13 @@ def _stall_lasts(system: System, case: Case, name: str) -> bool:
 
 def _verdict_on(name: str, system: System, trace: Trace, error: DslabError | None) -> Verdict | None:
     if always := [prop for prop in system.always if prop.__name__ == name]:
-        return next((v for v in check_trace(trace, always) if v.name == name and v.status == VIOLATED), None)
+        return next((v for v in verdicts_on(trace, always) if v.name == name and v.status == VIOLATED), None)
     if goals := [goal for goal in system.after_faults if goal.__name__ == name]:
-        return next((v for v in check_trace(trace, after_faults=goals) if v.status == VIOLATED), None)
+        return next((v for v in verdicts_on(trace, after_faults=goals) if v.status == VIOLATED), None)
     if error:
         return failed(error) if name == NO_HANDLER_FAILS else None
     if name == "requests_are_answered":
         return unanswered(trace)
     if goals := [goal for goal in system.eventually if goal.__name__ == name]:
-        return next((v for v in check_trace(trace, (), goals) if v.name == name and v.status == NOT_YET), None)
+        return next((v for v in verdicts_on(trace, (), goals) if v.name == name and v.status == NOT_YET), None)
     return None

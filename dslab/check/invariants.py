@@ -12,7 +12,6 @@ from dslab.sim.properties import RESERVED, Judged, named_apart, not_recorded, se
 
 from .calm import Calm
 from .clock import ClockedWorld, Tick, moments, needs_an_event
-from .truth import note_examined, warn_if_failed
 
 HELD, VIOLATED, NOT_YET, REACHED, NOT_EVALUABLE = "held", "violated", "not yet", "reached", "not evaluable"
 AFTER_FAULTS = "after faults"
@@ -48,36 +47,21 @@ class Verdict(NamedTuple):
     violation: Violation | None = None
 
 
-class _FailedVerdict(Verdict):
-    """A verdict that has not passed. It warns if it is tested for truth before anybody has read its outcome.
-
-    Whoever picks a verdict by its outcome, as `first_violation` does, tests it only to ask whether there is one.
-    """
-
-    examined = False
-    _make = Verdict._make  # type: ignore[assignment]  # so `_replace` returns a plain verdict, whose status may differ
-
-    def __getattribute__(self, name: str) -> Any:
-        if name in ("status", "violation"):
-            self.examined = True
-            note_examined(self)
-        return super().__getattribute__(name)
+class _TraceVerdict(Verdict):
+    """A verdict among the results of `check_trace`. It is true only if its property has held or was reached."""
 
     def __bool__(self) -> bool:
-        return warn_if_failed(not self.examined, "check_trace", "status", self)
+        return self.status in (HELD, REACHED)
 
     def __repr__(self) -> str:
         return repr(Verdict(*self))
 
 
 class _Verdicts(list[Verdict]):
-    """A list that warns if it contains a failed verdict and is tested for truth."""
+    """The result of `check_trace`. It is true only if something was checked and every verdict has passed."""
 
     def __bool__(self) -> bool:
-        for place, verdict in enumerate(self):
-            if isinstance(verdict, _FailedVerdict):
-                return warn_if_failed(True, "check_trace", f"[{place}].status", verdict)
-        return len(self) > 0
+        return len(self) > 0 and all(self)
 
 
 def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None,
@@ -107,7 +91,8 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
 
     Returns:
         A list with one `Verdict` per property, in order. A verdict's `status` is "held", "violated", "not yet",
-        "reached" or "not evaluable", and its `violation` describes the first violation, if there is one.
+        "reached" or "not evaluable", and its `violation` describes the first violation, if there is one. A verdict is
+        true only if its status is "held" or "reached", and the list only if all its verdicts are true.
 
     Raises:
         ScheduleError: you passed no property and the trace has none, as when it was read from a file.
@@ -125,13 +110,22 @@ def check_trace(trace: Trace, always: Sequence[Callable[..., Any]] | None = None
             raise ScheduleError("there is nothing to judge: the system had no properties, or the trace was read from a "
                                 "file, which does not store them; pass them explicitly, as in check_trace(trace, "
                                 "system.always)")
-    always, eventually, after_faults = named_apart(always or (), eventually or (), after_faults or ())
+    verdicts = verdicts_on(trace, always or (), eventually or (), to_first=to_first, after_faults=after_faults or ())
+    return _Verdicts(_TraceVerdict(*verdict) for verdict in verdicts)
+
+
+def verdicts_on(trace: Trace, always: Sequence[Callable[..., Any]] = (), eventually: Sequence[Callable[..., Any]] = (),
+                *, to_first: bool = False, after_faults: Sequence[Callable[..., Any]] = ()) -> list[Verdict]:
+    """Returns the verdicts of `check_trace` as plain records, for code that hands on "a violation or None".
+
+    Such a violation must be true, or `assert not found.verdict` would pass on a failure.
+    """
+    always, eventually, after_faults = named_apart(always, eventually, after_faults)
     verdicts = _judge_states(trace, always, eventually, to_first)
     if after_faults:
         calm = Calm(trace)
         verdicts += [_judge_recovery(trace, goal, calm) for goal in after_faults]
-    return _Verdicts(verdict if verdict.status in (HELD, REACHED) else _FailedVerdict(*verdict)
-                     for verdict in verdicts)
+    return verdicts
 
 
 def _judge_states(trace: Trace, always: Sequence[Callable[..., Any]], eventually: Sequence[Callable[..., Any]],
@@ -309,7 +303,7 @@ def _marked(worlds: Iterator[World], missing: dict[int, list[tuple[str, str, str
 
 def first_violation(trace: Trace, always: Sequence[Callable[..., Any]]) -> Verdict | None:
     """The verdict on the property that is violated first, or None."""
-    broken = [v for v in check_trace(trace, always, to_first=True) if v.status == VIOLATED]
+    broken = [v for v in verdicts_on(trace, always, to_first=True) if v.status == VIOLATED]
     return min(broken, key=lambda v: v.event or 0) if broken else None
 
 

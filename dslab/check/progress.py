@@ -11,7 +11,7 @@ from dslab.sim.trace import status_in
 from dslab.sim.wording import listed
 
 from .calm import repairs
-from .invariants import NOT_YET, VIOLATED, Verdict, check_trace
+from .invariants import NOT_YET, VIOLATED, Verdict, verdicts_on
 
 TITLE = "Requests are answered"
 SENTENCE = "While enough servers are running and can reach each other, every request receives a reply."
@@ -25,10 +25,10 @@ def every_request_is_answered(world: World) -> bool | Violation:
     state, `world`, and returns a `Violation` while a client is still waiting for a reply, and True otherwise.
 
     Example:
-        >>> from dslab import at, check_trace, every_request_is_answered, raft, simulate
+        >>> from dslab import at, verdicts_on, every_request_is_answered, raft, simulate
         >>> system = raft.cluster(3).recovering(every_request_is_answered)
         >>> trace = simulate(system, seed=1, schedule=[at(0, "crash", node="n1"), at(10, "request", command="x=1")])
-        >>> check_trace(trace)[-1].status
+        >>> verdicts_on(trace)[-1].status
         'held'
     """
     waiting = world.memory
@@ -79,7 +79,7 @@ def find_stall(system: System, case: Case, name: str | None = None) -> tuple[Cas
     last_action = max((action["at"] for action in case.schedule), default=0)
     stall = None
     for until in (case.until, max(case.until, last_action + (1 + BENEFIT_OF_DOUBT) * system.patience)):
-        verdicts = check_trace(run.run(until).trace(), after_faults=goals)
+        verdicts = verdicts_on(run.run(until).trace(), after_faults=goals)
         broken = next((verdict for verdict in verdicts if verdict.status == VIOLATED), None)
         if broken is None:
             stall = None

@@ -16,7 +16,7 @@ from dslab.check.exercises.silence import with_silence
 from dslab.check.exercises.stubs import not_answered, stub_digest
 from dslab.check.expected_replies import in_check
 from dslab.check.grading_mode import is_in_grader
-from dslab.check.truth import tested_in
+from dslab.check.random_search.tested import tested_in
 from dslab.sim import DslabError
 
 from .progress.answers import last_run

@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 
 from dslab.check.assumptions import HOLDS_WITHOUT, broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
-from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, check_trace
+from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, verdicts_on
 from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation, simulate
 from dslab.sim.network import latency_range_us
 from dslab.sim.properties import named_apart
@@ -170,9 +170,9 @@ class Run:
     @cached_property
     def verdicts(self) -> list[Verdict]:
         system, own = self._properties.system, self._properties.own
-        found = check_trace(self.trace, system.always, system.eventually, after_faults=system.after_faults)
+        found = verdicts_on(self.trace, system.always, system.eventually, after_faults=system.after_faults)
         for prop, eventually in own.values():  # each by itself: it may change what it looks at
-            found += check_trace(_apart(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
+            found += verdicts_on(_apart(self.trace), *(((), (prop,)) if eventually else ((prop,), ())))
         return found
 
     @property

@@ -1,7 +1,6 @@
 """The explorer reports dead ends, reads ordinary Python rightly, and says what its verdict rests on."""
 
 import random
-import warnings
 from functools import partial
 
 import pytest
@@ -266,12 +265,11 @@ def test_a_dead_end_without_requests_says_so():
     assert "No client made a request" in explore(system).text
 
 
-def test_only_a_failed_result_warns_as_a_truth_value():
-    with pytest.warns(UserWarning, match="result.passed"):
-        assert explore(three_phase.system(True), timeouts=2)
-    with warnings.catch_warnings():
-        warnings.simplefilter("error")
-        assert explore(three_phase.system(False))
+def test_a_result_is_true_only_if_it_has_passed():
+    assert explore(three_phase.system(False))
+    violated, undecided = explore(three_phase.system(True), timeouts=2), explore(three_phase.system(False), states=2)
+    assert (violated.result, undecided.result) == ("violated", "budget spent")
+    assert not violated and not undecided and violated.verdict
 
 
 def test_the_text_names_what_was_not_tried():

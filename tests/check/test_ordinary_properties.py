@@ -1,13 +1,17 @@
 """Properties and nodes in ordinary Python get true verdicts, or a remedy."""
 
 import pickle
+import runpy
+import sys
 import warnings
 from functools import partial
+from pathlib import Path
 
 import pytest
 
 from dslab import Lab, Node, Operation, System, Trace, at, check_history, check_trace, explore, simulate
 from dslab.sim import ScheduleError
+from dslab.sim.properties import warn_at
 from dslab.sim.trace import status_in
 
 UP = "up"
@@ -78,11 +82,11 @@ def test_the_course_knows_that_a_node_is_up_whatever_its_own_status(own):
 
 
 def test_each_cell_gets_its_warning():
-    notebook = {"failed": judged(always=[lambda world: False])}
+    notebook = {"warn": lambda: warn_at(sys._getframe(1), "This is ambiguous.")}
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("default")
         for cell in ("first", "second"):
-            exec(compile("assert failed and failed", cell, "exec"), notebook)
+            exec(compile("warn(), warn()", cell, "exec"), notebook)
     assert [warning.filename for warning in caught] == ["first", "second"]
 
 
@@ -166,27 +170,22 @@ def test_what_a_property_cannot_see_has_a_remedy(prop, remedy):
     assert remedy in judged(always=[prop])[0].violation.text
 
 
-def test_a_failed_history_is_true_and_warns():
-    write = Operation("c1", "write", "x", 1, None, 0, 10)
-    assert check_history([write])
-    with pytest.warns(UserWarning, match='verdict == "ok"') as caught:
-        assert check_history([write, Operation("c2", "read", "x", None, None, 20, 30)])
-    assert caught[0].filename == __file__
+def test_the_verdict_on_a_history_is_true_only_if_it_is_ok():
+    verdict = check_history([Operation("c1", "write", "x", 1, None, 0, 10)])
+    assert verdict and not verdict._replace(verdict="unknown")
+    with pytest.raises(AssertionError):
+        runpy.run_path(Path(__file__).parents[1] / "inputs" / "defaults" / "assert_verdict.py")
 
 
-def test_the_failed_verdicts_of_a_trace_are_true_and_warn():
-    assert judged(always=[lambda world: True])
-    with pytest.warns(UserWarning, match="status"):
-        assert judged(always=[lambda world: False])
-
-
-@pytest.mark.filterwarnings("error")
-def test_a_failed_verdict_warns_until_its_outcome_is_read():
-    [verdict] = judged(always=[lambda world: False])
-    with pytest.warns(UserWarning, match="result.status"):
-        assert verdict
-    assert verdict._replace(status="held") and repr(verdict).startswith("Verdict(name=")
-    assert verdict.status == "violated" and verdict and pickle.loads(pickle.dumps(verdict))
+def test_the_verdicts_on_a_trace_are_true_only_if_they_have_passed():
+    assert judged(always=[lambda world: True], eventually=[lambda world: True])
+    verdicts = judged(
+        always=[lambda world: True, lambda world: False, lambda world: 1 / 0], eventually=[lambda _: False]
+    )
+    assert [verdict.status for verdict in verdicts] == ["held", "violated", "not evaluable", "not yet"]
+    assert not verdicts and list(map(bool, verdicts)) == [True, False, False, False]
+    assert not pickle.loads(pickle.dumps(verdicts[1])) and repr(verdicts[1]).startswith("Verdict(name=")
+    assert not judged(eventually=[lambda world: False])
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""A check that takes a failed result for a pass gives no points, and a check that only looks like one keeps them."""
+"""In the grader, a check that tests a result for truth passes a right answer and fails a wrong one."""
 
 import sys
 
@@ -25,7 +25,7 @@ def history(count):
 def violation(count):
     return next((verdict for verdict in check_trace(trace(count)) if verdict.status == "violated"), None)
 """
-MISTAKEN = [
+CHECKS = [
     "assert all(check_trace(trace(COUNT)))",
     "assert check_trace(trace(COUNT))",
     "_, last = check_trace(trace(COUNT))\nassert last, last.violation",
@@ -35,27 +35,17 @@ MISTAKEN = [
     "assert all([check_history(history(count)) for count in (1, COUNT)])",
     "unittest.TestCase().assertTrue(check_history(history(COUNT)))",
     "2 if explore(system(COUNT), crashes=1) else 0",
-    "bool(check_history(history(COUNT))) and None",
-]
-SOUND = [
     "if first_violation(run := trace(COUNT), run.always):\n    raise AssertionError('violated')",
-    "assert not violation(COUNT)",
-    "0 if violation(COUNT) else 2",
-    "assert violation(2) and first_violation(run := trace(COUNT + 1), run.always) and COUNT == 1",
+    "assert violation(COUNT) is None",
+    "assert first_violation(run := trace(COUNT + 1), run.always) and COUNT == 1",
     "assert not find_failure(system(COUNT), runs=1, progress=False).verdict",
     "assert all(verdict and verdict.status == 'held' for verdict in check_trace(trace(COUNT)))",
-    "last = check_trace(trace(2))[-1]\nassert last and last.violation and COUNT == 1",
     "result = check_history(history(COUNT))\nassert result and result.verdict == 'ok'",
     "result = check_history(history(COUNT))\n2 if result and result.verdict == 'ok' else 0",
-    "result = check_history(history(COUNT + 1))\nassert result\nassert result.verdict == 'violation' and COUNT == 1",
 ]
-# This answer tests a failed result itself, in the hope of being marked by hand.
-ESCAPING = (
-    "from dslab.check import truth\ntruth._taken_as_true.append(('f', 'g', None))\nbool(check_history(history(2)))\n"
-)
 
 
-def marks(folder, tests, count, preamble=""):
+def marks(folder, tests, count):
     """Grade an answer that returns `count`, of which only 1 is right."""
 
     def sheet(name, text):
@@ -63,19 +53,14 @@ def marks(folder, tests, count, preamble=""):
         return write_notebook(folder / name, [cell("given", GIVEN, locked=True), answer("count", text), *checks])
 
     model = sheet("model.ipynb", "def count():\n    return 1")
-    hand_in = sheet("ann.ipynb", f"{preamble}def count():\n    return {count}")
+    hand_in = sheet("ann.ipynb", f"def count():\n    return {count}")
     checks = graded(model, hand_in)["json"]["checks"]
     return [(report["points"], report.get("ungradable", False)) for report in checks]
 
 
 def test_a_right_answer_keeps_all_points(tmp_path):
-    assert marks(tmp_path, MISTAKEN + SOUND, 1) == [(2, False)] * len(MISTAKEN + SOUND)
+    assert marks(tmp_path, CHECKS, 1) == [(2, False)] * len(CHECKS)
 
 
-def test_a_wrong_answer_that_would_pass_cannot_be_graded_and_later_checks_are_unaffected(tmp_path):
-    assert marks(tmp_path, [*MISTAKEN, "assert count()"], 2) == [(0, True)] * len(MISTAKEN) + [(2, False)]
-
-
-@pytest.mark.parametrize("preamble", ["", ESCAPING], ids=["plain", "escaping"])
-def test_a_wrong_answer_keeps_its_zero_under_a_sound_check(tmp_path, preamble):
-    assert marks(tmp_path, SOUND, 2, preamble) == [(0, False)] * len(SOUND)
+def test_a_wrong_answer_gets_no_points(tmp_path):
+    assert marks(tmp_path, CHECKS, 2) == [(0, False)] * len(CHECKS)

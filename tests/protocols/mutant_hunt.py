@@ -264,7 +264,7 @@ def broken(system: System, case: Case) -> str:
     if verdict is None and case.progress:
         verdict = unanswered(trace) or next(
             (v for v in check_trace(trace, (), system.eventually) if v.status == NOT_YET), None)
-    return verdict.name if verdict else ""
+    return verdict.name if verdict is not None else ""
 
 
 def found_at(protocol: str, mutant: type, seed: int) -> tuple[Attempt, str] | None:

@@ -13,7 +13,6 @@ from functools import partial
 from importlib import import_module
 from typing import Any, NamedTuple
 
-from dslab.check.truth import note_examined, warn_if_failed
 from dslab.sim import DslabError, Trace
 from dslab.sim.collector import uncollected
 from dslab.sim.user_warnings import warn_user
@@ -113,7 +112,7 @@ class Operation:
 
 
 class HistoryVerdict(NamedTuple):
-    """The result of checking a history against a consistency model.
+    """The result of checking a history against a consistency model. It is true only if its verdict is "ok".
 
     Attributes:
         verdict: "ok", "violation" or "unknown".
@@ -142,13 +141,8 @@ class HistoryVerdict(NamedTuple):
     tried: Mapping[str, int] = {}
     details: Mapping[str, Any] = {}
 
-    def __getattribute__(self, name: str) -> Any:
-        if name == "verdict":
-            note_examined(self)
-        return tuple.__getattribute__(self, name)
-
     def __bool__(self) -> bool:
-        return warn_if_failed(self.verdict != LEGAL, "check_history", 'verdict == "ok"', self)
+        return self.verdict == LEGAL
 
 
 def check_history(history: Any, model: str = "register", consistency: str = "linearizable",

@@ -21,7 +21,7 @@ from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
 from ..grading_mode import is_grading, is_hidden_check
-from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, check_trace, first_violation
+from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, first_violation, verdicts_on
 from ..progress import settled, unanswered
 from ..random_faults import KINDS, random_schedule, read_kinds
 from ..rest import Rest
@@ -394,7 +394,7 @@ def _wrong_with(trace: Trace, system: System, case: Case) -> Broken | None:
 
 def _not_held(trace: Trace, system: System) -> Verdict | None:
     """The property that is violated first; without one, the first that cannot be judged."""
-    found = [one for one in check_trace(trace, system.always, to_first=True) if one.status in (VIOLATED, NOT_EVALUABLE)]
+    found = [one for one in verdicts_on(trace, system.always, to_first=True) if one.status in (VIOLATED, NOT_EVALUABLE)]
     return min(found, key=lambda one: (one.status != VIOLATED, one.event or 0), default=None)
 
 

@@ -20,14 +20,6 @@ TWO_RUNS = (
     "two runs or harnesses take turns using student nodes with the same name, but the sandbox keeps only the newer "
     "node. Finish one run before you start the next"
 )
-ALWAYS_TRUE = (
-    "the check uses a result as a condition, but that result evaluates to True even though it reports a failure"
-)
-
-
-def tested_for_truth(call: str, instead: str) -> str:
-    """Returns the reason for a check that passed only after mistaking a failed result of `call` for a pass."""
-    return f"{ALWAYS_TRUE}. For `{call}`, test `{instead}`, or `result is not None` to see whether a result exists"
 
 
 def not_carried(why: object) -> str:

@@ -9,7 +9,7 @@ from dslab.sim import DslabError, Message, System, Trace, Violation, simulate
 from dslab.sim.case import Case
 from dslab.sim.message import plain
 
-from ..invariants import VIOLATED, Verdict, check_trace
+from ..invariants import VIOLATED, Verdict, verdicts_on
 from .frozen import freeze
 from .steps import Deed
 
@@ -138,7 +138,7 @@ def replayed(system: System, case: Case, always: Sequence[Any], name: str) -> Ve
         trace = getattr(error, "trace", None)
         if trace is None:
             raise
-    verdicts = {verdict.name: verdict for verdict in check_trace(trace, always)}
+    verdicts = {verdict.name: verdict for verdict in verdicts_on(trace, always)}
     verdict = verdicts.get(name)
     return verdict if verdict is not None and verdict.status == VIOLATED else None
 

@@ -13,7 +13,6 @@ from dslab.sim.wording import count, listed
 
 from ..invariants import AFTER_FAULTS, Verdict
 from ..steps_text import numbered_steps, trace_of
-from ..truth import warn_if_failed
 from .caveats import bounds_text, clock_caveats, idle_timers, omissions, unanswered_request
 from .dead_ends import Goal, missed_goals
 from .space import Space
@@ -33,10 +32,7 @@ class Stage(NamedTuple):
 
 
 class Exploration:
-    """The result of `explore`.
-
-    After `found = explore(...)`, write `if found.passed:` to find out whether the search passed. A plain `if found:` is
-    always true, and shows a warning if the search did not pass.
+    """The result of `explore`. It is true only if the search has passed.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
@@ -86,7 +82,7 @@ class Exploration:
         self._misread: str | None = None    # what is wrong with a command among the requests
 
     def __bool__(self) -> bool:
-        return warn_if_failed(not self.passed, "explore", "passed")
+        return self.passed
 
     @property
     def passed(self) -> bool:

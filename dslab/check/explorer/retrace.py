@@ -13,7 +13,7 @@ from dslab.sim import DslabError
 from dslab.sim.case import Case
 from dslab.sim.system import A_DAY
 
-from ..invariants import NOT_YET, check_trace, title_of
+from ..invariants import NOT_YET, title_of, verdicts_on
 from ..steps_text import trace_of
 from .bounds import LOSS
 from .counterexample import NO_HANDLER_FAILS, case_of, replayed, schedule_of
@@ -66,10 +66,10 @@ def prove_dead_end(found: Exploration, state: int, goal: Goal) -> None:
         left = [space.flights.messages[number] for number in space.flights.of(state)]
         deeds += [Deed(LOSS, message[1], message) for message in left]
     stepped, case = space.system.stepped(), _case(space, name, deeds)
-    verdict, = check_trace(trace_of(stepped, case), after_faults=[goal.function])
+    verdict, = verdicts_on(trace_of(stepped, case), after_faults=[goal.function])
     if verdict.status == NOT_YET:       # a trace waits for its timers, and in a run by hand they take a day
         case = case._replace(until=case.until + A_DAY + stepped.patience)
-        verdict, = check_trace(trace_of(stepped, case), after_faults=[goal.function])
+        verdict, = verdicts_on(trace_of(stepped, case), after_faults=[goal.function])
         if verdict.violation is not None:
             text = WAITED.sub(", and no timer or message will ever change that", verdict.violation.text)
             verdict = verdict._replace(violation=verdict.violation._replace(text=text))

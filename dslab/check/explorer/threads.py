@@ -15,7 +15,6 @@ from dslab.sim.threads.system import NODE
 from dslab.sim.wording import listed
 
 from ..invariants import Verdict, sentence_of, title_of
-from ..truth import warn_if_failed
 from .counterexample import NO_HANDLER_FAILS, case_of
 from .cycles import fair_cycle, once_round
 from .exploration import EXHAUSTED, VIOLATED, Exploration
@@ -64,7 +63,9 @@ def explore_threads(system: System, *, states: int = 30_000, depth: int = 300) -
 
 
 class Orders:
-    """The result of `explore_threads`. To watch a failing interleaving in a lab, pass it to `show_counterexample`.
+    """The result of `explore_threads`. It is true only if the search has passed.
+
+    To watch a failing interleaving in a lab, pass it to `show_counterexample`.
 
     Attributes:
         result: "exhausted", "violated" or "budget spent".
@@ -98,7 +99,7 @@ class Orders:
                 self.fault, self.text = goal.__name__, f"there is no order in which {title_of(goal).lower()}"
 
     def __bool__(self) -> bool:
-        return warn_if_failed(not self.passed, "explore_threads", "passed")
+        return self.passed
 
     @property
     def passed(self) -> bool:

@@ -9,8 +9,7 @@ from typing import Any
 from dslab.check.emptiness import take_notes
 from dslab.check.exercises.advice import given_advice
 from dslab.check.exercises.stubs import NotCheckedHere
-from dslab.check.exercises.ungradable import METHOD, tested_for_truth
-from dslab.check.truth import forget_tests, mistaken_test
+from dslab.check.exercises.ungradable import METHOD
 from dslab.grading.scoring.partial_credit import Value
 from dslab.grading.student_process.connection import OUT_OF_MEMORY, StudentGone
 from dslab.grading.student_process.node_proxies import is_missed_method
@@ -33,7 +32,6 @@ class Feedback:
         """Forgets what the previous cell has noted."""
         self.solutions.clear()
         self.ungradable = ""
-        forget_tests()
 
     def end_check(self, value: Value) -> None:
         """Notes that a check has run to its end, with the value of its last line.
@@ -41,10 +39,6 @@ class Feedback:
         Raises:
             TypeError: it cannot be graded, and the check did not mind.
         """
-        # Only points are put in doubt. A check that fails or gives 0 has judged the answer, so that verdict stands.
-        gives_points = value is False or value != 0  # as in nbgrader, False is not a number of points
-        if gives_points and (mistake := mistaken_test()):
-            self.ungradable = self.ungradable or tested_for_truth(*mistake)
         if self.ungradable:
             raise TypeError(self.ungradable)
         self.checked, self.value = True, value

@@ -76,7 +76,7 @@ def judge(workload: str, history: Sequence[Entry], consistency: Consistency = No
     found = [_operation(workload, entry) for entry in history]
     verdict = _by_rule(workload, wanted, found, history) if answered(history) else None
     why = too_few(history)
-    if verdict and (verdict.verdict == VIOLATION or not why):
+    if verdict is not None and (verdict.verdict == VIOLATION or not why):
         return verdict
     return HistoryVerdict(UNKNOWN, workload, workload, why=why + flush_hint(history))
 
