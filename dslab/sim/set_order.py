@@ -1,8 +1,8 @@
 """Gives the sets in a student's node one order in every process, so that `list(self.untold)` repeats with the seed.
 
 The user's own functions in a class are compiled again. `set` then names `SortedSet`, and what may be one of Python's
-own sets is sorted where it is made or gone through. Nothing else changes, not even the numbers of the lines. Without
-its source, as under `python -c`, a function gets only the first of these.
+own sets is sorted where it is made or gone through. Without its source, as under `python -c`, a function gets only
+the first of these. `is` changes as `identity.py` explains. Nothing else does, not even the numbers of the lines.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from .bytecode import adopted_names, is_own, names_used, nested, used_from_outside
+from .identity import ByValue, doubtful_comparisons
 from .sets import SortedFrozenSet, SortedSet, in_order
 from .source_texts import keep_text
 
@@ -26,7 +27,7 @@ GOING_THROUGH = frozenset({"list", "tuple", "iter", "enumerate", "zip", "map", "
                            "deque", "Counter", "join", "extend", "fromkeys"})
 _COMPILED_EITHER_WAY = {"LOAD_METHOD": "LOAD_ATTR"}     # depending on what else is compiled at the same time
 
-Versions = dict[tuple[str, int], list[tuple[CodeType, CodeType]]]
+Versions = dict[tuple[str, int], list[tuple[CodeType, CodeType, CodeType]]]
 Reading = tuple[Versions, dict[CodeType, tuple[tuple[str, str], ...]]]
 _adopted_versions: dict[tuple[str, str], Versions] = {}
 
@@ -41,10 +42,16 @@ def sort_sets(reached: list[Any]) -> None:
         function.__code__ = _compiled_again(function) or _renamed(function.__code__, function.__globals__)
 
 
+def compare_by_value(function: FunctionType) -> None:
+    """Applies `ByValue` to a function that was compiled without it, and leaves its sets alone."""
+    function.__code__ = _compiled_again(function, sorts=False) or function.__code__
+
+
 def read_ahead(text: str, file: str) -> Reading:
     """Does the slow part of checking the classes of a source, and runs none of it."""
     versions = _versions(text, file)
-    return versions, {code: names_used(code) for pair in chain.from_iterable(versions.values()) for code in pair}
+    return versions, {code: names_used(code) for codes in chain.from_iterable(versions.values())
+                      for code in codes}
 
 
 def adopt_reading(text: str, file: str, reading: Reading) -> None:
@@ -68,32 +75,37 @@ def _sort_held(thing: Any) -> None:
             cell.cell_contents = SortedSet if cell.cell_contents is set else cell.cell_contents
 
 
-def _compiled_again(function: FunctionType) -> CodeType | None:
+def _compiled_again(function: FunctionType, sorts: bool = True) -> CodeType | None:
     """None if its source is not there, or is no longer that of this function."""
     code = function.__code__
     text = "".join(linecache.getlines(code.co_filename))
-    for before, after in _versions(text, code.co_filename).get((code.co_qualname, code.co_firstlineno), ()):
-        if before.co_freevars == code.co_freevars and (before == code or _steps(before) == _steps(code)):
-            return after
+    for before, by_value, after in _versions(text, code.co_filename).get((code.co_qualname, code.co_firstlineno), ()):
+        if before.co_freevars == code.co_freevars and (code in (before, by_value)
+                                                       or _steps(code) in map(_steps, (before, by_value))):
+            return after if sorts else by_value
     return None
 
 
 @lru_cache(maxsize=32)
 def _versions(text: str, file: str) -> Versions:
-    """The code of each function of a source, as it is and with sorted sets, by its name and first line."""
+    """The code of each function of a source, by its name and first line: as it is, after `ByValue`, and sorted too."""
     keep_text(file, text)
     if adopted := _adopted_versions.get((text, file)):
         return adopted
     flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
     try:
         before = compile(text, file, "exec", flags, dont_inherit=True)
-        after = compile(ast.fix_missing_locations(_Sorting().visit(ast.parse(text))), file, "exec", flags, True)
+        tree, by_value = ast.parse(text), before
+        if any(doubtful_comparisons(tree)):
+            ByValue().visit(tree)
+            by_value = compile(tree, file, "exec", flags, dont_inherit=True)
+        after = compile(ast.fix_missing_locations(_Sorting().visit(tree)), file, "exec", flags, True)
     except (SyntaxError, ValueError):
         return {}
     found: Versions = {}
-    for old, new in zip(nested(before), nested(after)):
+    for old, between, new in zip(nested(before), nested(by_value), nested(after)):
         if old.co_qualname == new.co_qualname:
-            found.setdefault((old.co_qualname, old.co_firstlineno), []).append((old, new))
+            found.setdefault((old.co_qualname, old.co_firstlineno), []).append((old, between, new))
     return found
 
 

@@ -137,15 +137,11 @@ def test_a_slip_in_given_code_is_not_presented_as_the_students():
 @pytest.mark.parametrize(
     ("code", "words"),
     [
-        ("A = 'a'\ndef f(x):\n return x is A", "Line 4 of your answer compares with `is`"),
-        ("class S:\n A = 'a'\ndef f(x):\n return x is S.A", "compares with `is`"),
-        ("def g(x, y):\n return x is y\ndef f(x):\n return g(x, x)", "Line 3 of your answer compares with `is`"),
+        ("def g(x, y):\n return x is y\ndef f(x):\n return g(x, x)", ""),
         ("def f(x, seen=[]):\n seen.append(x)\n return True", "keeps state"),
         ("IDS = iter(range(9))\ndef f(x):\n return next(IDS) < 9", "keeps state"),
         ("class C:\n n = 0\ndef f(x):\n C.n += 1\n return True", "keeps state"),
         ("def f(x, unused=[]):\n return x is not None and type(x) is str and next(iter(x)) == 'a'", ""),
-        ("MISSING = object()\ndef f(x):\n return x is not MISSING", ""),
-        ("import enum\nE = enum.Enum('E', 'A')\ndef f(x):\n return x is not E.A", ""),
     ],
 )
 def test_a_right_answer_is_warned_if_it_relies_on_a_single_process(capsys, code, words):

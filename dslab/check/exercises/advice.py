@@ -2,9 +2,7 @@
 
 import ast
 import linecache
-import re
 from collections.abc import Callable, Iterator
-from enum import EnumMeta
 from types import FunctionType
 from typing import Any
 
@@ -16,7 +14,6 @@ from .feedback import CheckFailed, folded
 from .modules import syntax_tree
 from .pointer import place_of
 
-COPIED = "compares with `is`, but equal strings and numbers are often separate objects in the grader. Use `==`."
 SHARED = "keeps state outside your nodes and calls, but the grader runs them in several processes that share nothing."
 given_advice: list[str] = []  # in the grader's kernel, which empties it after each check
 
@@ -43,26 +40,21 @@ def advised(verdict: str, text: str) -> str:
 def with_warning(name: str, verdict: str, answers: list[Any]) -> str:
     """Appends a warning to the text for a right answer that relies on running in a single process."""
     for function, tree in definitions(name, answers):
-        for line, reason in _differences(function, tree):
+        for line in _lines_that_share_state(function, tree):
             place = place_of(function.__code__.co_filename, name) or "your answer"
-            return f"{verdict}\n\n{WARNING}\n{folded(f'Line {line} of {place} {reason}')}"
+            return f"{verdict}\n\n{WARNING}\n{folded(f'Line {line} of {place} {SHARED}')}"
     return verdict
 
 
-def _differences(function: FunctionType, tree: ast.FunctionDef) -> Iterator[tuple[int, str]]:
-    yield from ((line, SHARED) for line, _, _ in changed_defaults(function, tree))
+def _lines_that_share_state(function: FunctionType, tree: ast.FunctionDef) -> Iterator[int]:
+    yield from (line for line, _, _ in changed_defaults(function, tree))
     names = {key: value for key, value in function.__globals__.items() if key not in function.__code__.co_varnames}
     objects = {key for key, value in names.items() if type(value) not in (str, bytes, int, float, tuple)}
-    enums = [rf"{key}\.\w+" for key in objects if isinstance(names[key], EnumMeta)]
-    never_copied = "|".join([r"None|True|False|self|type\(.*", *map(re.escape, objects), *enums])  # with sentinels
     for node in ast.walk(tree):
         match node:
-            case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
-                if not any(re.fullmatch(never_copied, ast.unparse(side)) for side in (left, right)):
-                    yield node.lineno, COPIED
             case ast.Attribute(owner, ctx=ast.Store()) | ast.Call(ast.Name("next"), [owner]):
                 if ast.unparse(owner) in {*objects, "type(self)", "self.__class__"}:
-                    yield node.lineno, SHARED
+                    yield node.lineno
 
 
 def changed_defaults(function: FunctionType, tree: ast.FunctionDef) -> Iterator[tuple[int, str, object]]:

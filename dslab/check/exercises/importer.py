@@ -11,6 +11,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+from dslab.sim.identity import HELPER, parse_by_value
 from dslab.sim.source_texts import keep_text
 
 from .modules import NO_MODULES, Modules, module_name, top_level
@@ -66,7 +67,8 @@ class Importer:
             file, text = str(self.folder / path), self.modules.files[path]
             linecache.cache[file] = (len(text), None, io.StringIO(text).readlines(), file)     # as for a cell
             keep_text(file, text)
-            exec(compile(text, file, "exec", dont_inherit=True), vars(module))
+            vars(module).update(HELPER)
+            exec(compile(parse_by_value(text, file), file, "exec", dont_inherit=True), vars(module))
 
 
 importer = Importer()

@@ -47,6 +47,7 @@ from dslab.sim.client import Client
 from dslab.sim.debuggers import no_breakpoints
 from dslab.sim.errors import DslabError
 from dslab.sim.guard import constants_of, forbidden_calls
+from dslab.sim.identity import parse_by_value
 from dslab.sim.message import Message
 from dslab.sim.node import Node, initialise
 from dslab.sim.packing import class_named, is_value_class, packed, register, unpacked, unused_reference
@@ -556,12 +557,12 @@ class Student:
         linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
         flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
         try:
-            code = compile(text, file, "exec", flags, dont_inherit=True)
+            code = compile(parse_by_value(text, file), file, "exec", flags, dont_inherit=True)
         except SyntaxError:
             plain = without_magics(text)
             if plain is text:
                 raise
-            code = compile(text := plain, file, "exec", flags, dont_inherit=True)
+            code = compile(parse_by_value(text := plain, file), file, "exec", flags, dont_inherit=True)
         before = self.tripwire.tripped
         try:
             self._run_code(code)
@@ -570,7 +571,7 @@ class Student:
             if self.tripwire.tripped == before or not lines:
                 raise
             # That statement ran the ready solution, perhaps only to compare: the answer is what stands without it.
-            for one in ast.parse(text).body:
+            for one in parse_by_value(text, file).body:
                 if one.lineno > lines[0]:
                     with contextlib.suppress(Exception):
                         self._run_code(compile(ast.Module([one], []), file, "exec", flags, dont_inherit=True))

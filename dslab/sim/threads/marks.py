@@ -13,6 +13,7 @@ from typing import Any
 
 from ..errors import NodeError
 from ..guard import FORBIDDEN_BUILTINS, REMEDIES, module_of, used_from_outside
+from ..identity import ByValue
 from ..message import STAY_FROZEN
 from .replay import NO_CHANCE, USE_WITH, Replay
 from .values import SIMPLE
@@ -94,6 +95,7 @@ class Marked:
 
         self._made[function] = called
         tree.body = _Marks().block(tree.body, 0)
+        ByValue().visit(tree)
         module = compile(ast.fix_missing_locations(ast.Module([tree], [])), "<thread>", "exec")
         code = next(one for one in module.co_consts if getattr(one, "co_name", None) == tree.name)
         inner = FunctionType(code, self._names(function), None, function.__defaults__)

@@ -44,6 +44,7 @@ from dslab.check.grading_mode import BEING_BUILT
 from dslab.contents import Exercise, Notebook, course_folder, read_outline
 from dslab.host import cell_id, current_request
 from dslab.sim.bytecode import is_own, reached_from
+from dslab.sim.identity import parse_by_value
 from dslab.sim.wording import listed
 
 from ..needed import Cell
@@ -388,7 +389,8 @@ class Workspace:
         try:
             with capture_output(), self.shell.builtin_trap:
                 for code in map(self.shell.transform_cell, _depending_on(packages, answer.cells)):
-                    exec(compile(code, self.shell.compile.cache(code), "exec", dont_inherit=True), names)
+                    file = self.shell.compile.cache(code)
+                    exec(compile(parse_by_value(code, file), file, "exec", dont_inherit=True), names)
         except (Exception, SystemExit) as error:
             self._error = _describe(error)
             names.update(old)

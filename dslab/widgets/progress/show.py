@@ -33,6 +33,7 @@ from dslab.sim.feedback import ADVICE, WARNING
 from dslab.terminal import command_line
 
 from ..error_cards import explain_errors
+from ..identity import compare_cells_by_value
 from ..shell import UNKNOWN_END, notebook_shell, request_of_person, watch_cells
 from .answers import (
     Run,
@@ -326,6 +327,9 @@ def show_outcome(name: str, text: str) -> None:
         text = with_warning(name, text, [cell.f_globals.get(key) for cell in cells for key in cell.f_code.co_names])
     request, right, unanswered = request_of_person(), _RIGHT.match(text), _UNANSWERED.match(text)
     unchecked = text.startswith(f"{name}: {NOT_CHECKED}")
+    if request is None and unanswered and not right and (shell := notebook_shell()):
+        # The kernel's reply carries this to `commands/nbval_notice.py`, and no output can imitate it.
+        shell.payload_manager.write_payload({"source": "dslab.unanswered"})
     if request is None or not (right or unanswered or unchecked):
         print(text)
         return
@@ -381,4 +385,5 @@ def _explain(error: BaseException, request: dict[str, Any], trace: TracebackType
 
 # Every check imports this module before its cell looks up the answer's name.
 explain_errors((CheckFailed, NameError), _explain)
+compare_cells_by_value()
 watch_cells()       # if dslab was imported before the kernel had started
