@@ -36,11 +36,26 @@ def _format_if_logged(message: object) -> str:
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Stops nbval from formatting every message for a log that is off, which takes about a tenth of a run."""
+    """Has nbval keep the kernel's replies. It also stops formatting them for a log that is off, which is slow."""
     if _is_nbval(session.config):
         import nbval.kernel
 
         nbval.kernel.pformat = _format_if_logged
+        get_message = nbval.kernel.RunningKernel.get_message
+
+        def keep_reply(kernel: Any, stream: str, timeout: float | None = None) -> Any:
+            message = get_message(kernel, stream, timeout)
+            if stream == "shell":
+                kernel.dslab_reply = message["content"]
+            return message
+
+        nbval.kernel.RunningKernel.get_message = keep_reply
+
+
+def _is_unanswered(item: Any) -> bool:
+    """Whether the check that has just run found no answer. It says so in the kernel's reply, apart from its output."""
+    reply = getattr(item.parent.kernel, "dslab_reply", {})
+    return {"source": "dslab.unanswered"} in reply.get("payload", ())
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -62,7 +77,7 @@ def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
     about = item.cell.metadata.get("dslab")
     if isinstance(about, dict):
         report.dslab_notebook = _from_here(item.path)
-        if report.passed and about.get("role") == "check" and "not answered yet" in str(item.test_outputs):
+        if report.passed and about.get("role") == "check" and _is_unanswered(item):
             report.dslab_unanswered = str(about.get("exercise"))
             # The reason names no exercise, so that pytest lists each notebook's skipped checks on one line.
             report.outcome, report.longrepr = "skipped", (str(item.path), None, "not answered yet")

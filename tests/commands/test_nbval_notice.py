@@ -9,7 +9,9 @@ import pytest
 pytestmark = pytest.mark.slow
 
 CHECK = {"dslab": {"role": "check", "exercise": "votes"}}
-UNANSWERED = "print('This exercise is not answered yet.')"
+JUDGE = "import dslab\ndslab.judge_calls('votes', vote, [dslab.Situation('A call.', (), True)])"
+UNANSWERED = f"def vote():\n    raise NotImplementedError\n{JUDGE}"
+RIGHT = f"print('The request is not answered yet.')\ndef vote():\n    return True\n{JUDGE}"
 PLUGINS = ["--disable-plugin-autoload", "-p", "nbval.plugin", "-p", "dslab.commands.nbval_notice"]
 
 
@@ -26,7 +28,7 @@ def nbval(folder, *options):
 
 @pytest.mark.parametrize("options", ["--nbval-lax", "--nbval", "--nbval-lax -p xdist.plugin -n 1"])
 def test_only_the_courses_unanswered_checks_are_skipped_and_named(tmp_path, options):
-    write(tmp_path / "my work.ipynb", UNANSWERED, UNANSWERED, "print('votes: right.')")
+    write(tmp_path / "my work.ipynb", UNANSWERED, UNANSWERED, RIGHT)
     write(tmp_path / "foreign.ipynb", UNANSWERED, metadata={})
     status, said = nbval(tmp_path, *options.split(), "-ra", "--junitxml=report.xml")
     assert status == 0 and "2 passed, 2 skipped" in said and "not answered yet: votes." in said, said
@@ -35,9 +37,9 @@ def test_only_the_courses_unanswered_checks_are_skipped_and_named(tmp_path, opti
 
 
 def test_a_check_that_fails_is_never_skipped(tmp_path):
-    write(tmp_path / "mine.ipynb", f"{UNANSWERED}; assert False")
+    write(tmp_path / "mine.ipynb", f"{UNANSWERED}; assert False", RIGHT)
     status, said = nbval(tmp_path, "--nbval-lax")
-    assert status == 1 and "1 failed in" in said, said
+    assert status == 1 and "1 failed, 1 passed in" in said, said
 
 
 @pytest.mark.parametrize("level", ["INFO", "DEBUG"])
