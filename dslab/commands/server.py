@@ -44,15 +44,16 @@ class _PdfFromPng:
         super().init_webapp()  # type: ignore[misc]
 
 
-class _OffersEditing:
-    """Tells the page whether there are sources to edit, since the list of files leaves them out."""
+class _TellsExtension:
+    """Tells the page to save often, and whether there are sources to edit, since the list of files leaves them out."""
 
     root_dir: str
     web_app: Any
 
     def init_webapp(self) -> None:
         super().init_webapp()  # type: ignore[misc]
-        self.web_app.settings.setdefault("page_config_data", {})["dslabHidesSources"] = _has_sources(self.root_dir)
+        page = self.web_app.settings.setdefault("page_config_data", {})
+        page.update(dslabSavesOften=True, dslabHidesSources=_has_sources(self.root_dir))
 
 
 def _has_sources(folder: str) -> bool:
@@ -88,7 +89,7 @@ def app_on(taken: socket.socket, announcement: str, shell: list[str] | None, pag
     from jupyterlab.labapp import LabApp
     from traitlets import default
 
-    class Server(_OwnAddress, _PdfFromPng, _OffersEditing, LabApp.serverapp_class):
+    class Server(_OwnAddress, _PdfFromPng, _TellsExtension, LabApp.serverapp_class):
         """By itself it lets go of the port it found and binds it again later."""
 
         contents_manager_class = _contents_manager()

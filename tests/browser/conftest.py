@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import filecmp
 import json
 import os
 import shutil
@@ -63,10 +64,26 @@ def free_port() -> int:
 
 
 @pytest.fixture(scope="session")
-def lab_url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
+def lab_home(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("jupyter")
+
+
+@pytest.fixture(autouse=True)
+def fresh_notebooks(request: pytest.FixtureRequest) -> None:
+    """Puts back the shared server's notebooks that an earlier test has saved, as each check does."""
+    if "lab_url" not in request.fixturenames:
+        return
+    files = request.getfixturevalue("lab_home") / "notebooks"
+    for copy in files.rglob("*.ipynb"):
+        original = ROOT / "notebooks" / copy.relative_to(files)
+        if original.is_file() and not filecmp.cmp(original, copy):
+            shutil.copy2(original, copy)
+
+
+@pytest.fixture(scope="session")
+def lab_url(lab_home: Path) -> Iterator[str]:
     """Address of a JupyterLab whose files are a copy of the notebooks."""
-    home = tmp_path_factory.mktemp("jupyter")
-    files = home / "notebooks"
+    home, files = lab_home, lab_home / "notebooks"
     shutil.copytree(ROOT / "notebooks", files, ignore=shutil.ignore_patterns("source", ".ipynb_checkpoints"))
     port = free_port()
     private = {f"JUPYTER_{name}_DIR": str(home / name.lower()) for name in ("CONFIG", "DATA", "RUNTIME")}

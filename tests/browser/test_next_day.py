@@ -169,7 +169,7 @@ SHOW = """async (at) => {
 }"""
 
 
-def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(page: Page, course: Path, axe: Path):
+def test_ticks_survive_the_night_although_no_card_is_run(page: Page, course: Path, axe: Path):
     card, right = (page.locator(f'.dslab-card[aria-label="{name}"]:visible')
                    for name in ("Your progress", "Result of the check"))
     with day(course) as address:
@@ -192,6 +192,6 @@ def test_ticks_survive_the_night_although_no_card_is_run_and_nothing_is_saved(pa
         open_notebook(page, address.format("00-start-here"))
         page.evaluate(SHOW, -1)
         expect(card).to_contain_text("Next: pick the value (15 minutes), in the notebook “Consensus”")
-        expect(card).to_contain_text("1 answer passed earlier")  # it was not saved
+        expect(card).not_to_contain_text("passed earlier")  # the check has saved the answer
         card.get_by_role("link", name="Go on").click()
         page.wait_for_function(IS_AFTER_THE_CHECK)

@@ -3,6 +3,7 @@
 import { outputsOf, python } from "./cells.js";
 import { answersIn } from "./exercises.js";
 import { goToCell, views } from "./parts/view.js";
+import { withoutEditing } from "./saving.js";
 
 const PAUSE_MS = 800; // in typing, after which the cards are asked for
 // The line of anchors from authoring/links.py takes no room.
@@ -29,7 +30,7 @@ async function refreshCards(panel, hasRun, panels) {
     const card = python("dslab.widgets.progress.show", "Progress", notebook, screen(panels));
     kernel.requestExecute({ code: "", silent: true, stop_on_error: false, user_expressions: { card } }).done.then(({ content }) => {
       const data = content.user_expressions?.card?.data;
-      if (data && data["text/html"] !== output.data["text/html"]) output.setData({ data });
+      if (data && data["text/html"] !== output.data["text/html"]) withoutEditing(panel.context.model, () => output.setData({ data }));
     }, () => {}); // the kernel was ended
   }
 }

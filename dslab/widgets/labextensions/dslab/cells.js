@@ -8,6 +8,7 @@
  * @property {Set<any>} panels the open notebooks
  * @property {{first: string, editions: Record<string, string>, pages: Record<string, string[]>}} [site] only in JupyterLite
  * @property {boolean} [isOnBinder]
+ * @property {boolean} [savesOften] only under `dslab lab`
  * @property {(notebook: any) => any} panelOf the panel whose content this is
  * @property {(prepare: (panel: any) => void) => void} onNotebook calls this for each notebook that is opened
  * @property {(css: string) => void} addStyle

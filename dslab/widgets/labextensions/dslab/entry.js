@@ -3,9 +3,10 @@
 // JupyterLab loads this file as it is: the last lines are what its module loader asks for.
 {
   const FEATURES = ["announce", "fresh", "check_button", "saved", "cards", "steps", "reveal", "terms", "speech",
-    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow"];
-  // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image says so too.
-  const { dslabSite: site, dslabBinder: isOnBinder } = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
+    "parts/index", "course/index", "hand_in/index", "restore", "editing", "lost_runs", "narrow", "saving"];
+  // The site that `publishing/lab/` writes says so in its settings, and has more. Binder's image and `dslab lab` say so too.
+  const { dslabSite: site, dslabBinder: isOnBinder, dslabSavesOften: savesOften } =
+    JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
   if (site) FEATURES.push("site/kernel", "site/line", "site/recordings", "site/opening", "site/tabs", "site/first_lab");
   else FEATURES.push("server_line");
   const here = /** @type {HTMLScriptElement} */ (document.currentScript).src;
@@ -51,7 +52,7 @@
       return;
     }
     const lab = {
-      app, NotebookActions, load, panels, site, isOnBinder,
+      app, NotebookActions, load, panels, site, isOnBinder, savesOften,
       panelOf: (notebook) => [...panels].find(({ content }) => content === notebook),
       onNotebook: (prepare) => preparers.push(prepare),
       addStyle: (css) => document.head.append(Object.assign(document.createElement("style"), { textContent: css })),

@@ -4,7 +4,7 @@ import { answerOf, isCheck, sourceOf } from "../exercises.js";
 import { checkNotebook, runFresh } from "./check.js";
 import { ONLY_NOTEBOOK, STYLE, describeZip, notChecked, openDialog, sum, zipName } from "./dialog.js";
 import { encode, findProjects, projectFiles, readFiles } from "./files.js";
-import { queueSaves, saveForOtherTabs, saveWork } from "./save.js";
+import { saveForOtherTabs, saveWork } from "./save.js";
 import { zip } from "./zip.js";
 
 const COMMAND = "dslab:hand-in";
@@ -115,7 +115,6 @@ export async function activate(lab) {
   app.resolveOptionalService(ICommandPalette).then((palette) => palette?.addItem({ command: COMMAND, category: "Course" }));
   lab.onNotebook((panel) => panel.context.ready.then(() => {
     if (!wayOf(panel)) return;
-    queueSaves(panel.context);
     const button = new ToolbarButton({ label: "Hand in", tooltip: "Hand in: save, check and download your work", onClick: () => start(panel) });
     // What stands after the spacer moves when the kernel starts, so a click could miss it.
     if (!panel.toolbar.insertBefore("spacer", "dslab-hand-in", button)) panel.toolbar.addItem("dslab-hand-in", button);

@@ -18,16 +18,6 @@ export function saveForOtherTabs(app) {
   });
 }
 
-/** Makes each save of a file wait for the one before, such as an autosave, which would look like a change on the disk. */
-export function queueSaves(context) {
-  const saveNow = context.save.bind(context);
-  let last = Promise.resolve();
-  context.save = () => {
-    last = last.catch(() => {}).then(saveNow);
-    return last;
-  };
-}
-
 async function save(app, panel, folder) {
   const elsewhere = new Set(), unsaved = [], replied = after(REPLY_MS);
   tabs.onmessage = ({ data: { saving, saved } }) => (saving ? elsewhere.add(saving) : elsewhere.delete(saved));
