@@ -19,7 +19,6 @@ from typing import Any
 from IPython.core.getipython import get_ipython
 from IPython.display import clear_output, display
 
-from dslab.places import PACKAGE
 from dslab.sim import watchdog
 from dslab.widgets.needed import Cell
 from dslab.widgets.shell import cell_errors, register_take_away, watch_cells
@@ -28,7 +27,7 @@ from . import browser, recorded
 from .elsewhere import NotHere, Refusals
 from .packages import OnDemand
 
-DRIVE = Path("/drive")      # the files that the page shows; a browser offers it only to a secure address
+DRIVE = Path("/drive")      # the files that the page shows
 Reply = dict[str, Any]
 
 
@@ -131,9 +130,5 @@ def start() -> None:
     sys.meta_path.insert(0, OnDemand(runner.refusals))
     sys.path[:] = [*filter(None, sys.path), ""]     # each look into the working folder is a question to the page
     os.environ["DSLAB_PLAYGROUND"] = browser.full_address("../playground.html")
-    if not DRIVE.is_dir():
-        os.chdir(PACKAGE / "notebooks")
-        shell.starting_dir = str(Path.cwd())
-        sys.path.append(str(Path.cwd() / "workshops"))
     signal.signal(signal.SIGALRM, runner.tick)
     browser.send_every_second(signal.SIGALRM)

@@ -177,14 +177,20 @@ def test_a_link_to_a_part_opens_a_readable_notebook_on_a_phone(playwright, publi
         expect(page.locator(".jp-DirListing")).to_be_hidden()
 
 
-def test_without_https_the_exercise_is_checked_and_the_line_says_what_is_not_kept(playwright, publish, tmp_path):
+def test_without_https_python_does_not_start_and_stored_work_can_be_downloaded(playwright, publish, tmp_path):
     with served(publish(tmp_path / "course")) as server, opened(playwright, tmp_path / "profile") as page:
         page.goto(f"{server.url.replace('127.0.0.1', PLAIN_HOST)}lab/")
-        wait_for_python(page, "withoutFiles")
-        expect(answer(page, ANSWER).locator(".dc-tick")).to_be_visible()
-        page.wait_for_function(IS_SAVED)
+        wait_for_python(page, "refused")
+        expect(page.get_by_role("dialog")).to_contain_text("Python does not start without HTTPS")
+        page.evaluate(WRITE, "# stored work")
+        page.evaluate("() => window.saved")
         page.reload()
-        expect(page.locator(CELL)).to_contain_text(ANSWER)
+        page.get_by_role("dialog").get_by_role("button").last.click()
+        expect(page.locator(".dslab-site")).to_contain_text("Python does not start without HTTPS")
+        with page.expect_download() as download:
+            page.get_by_role("button", name="Download this notebook").click()
+        assert "# stored work" in download.value.path().read_text("utf-8")
+        assert not any(file.endswith(".wasm") for file in server.sent)
 
 
 def test_a_hard_reload_a_lost_download_and_a_disk(playwright, publish, tmp_path):

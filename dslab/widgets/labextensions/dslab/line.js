@@ -8,7 +8,7 @@ export const STYLE = `
   font: 400 var(--jp-ui-font-size1)/1.45 var(--jp-ui-font-family);
 }
 .dslab-site p { flex: 1; margin: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.dslab-site:not([data-state="ready"], [data-state="withoutFiles"], [data-state="binder"]) { background: var(--jp-layout-color2); font-weight: 600; }
+.dslab-site:not([data-state="ready"], [data-state="binder"]) { background: var(--jp-layout-color2); font-weight: 600; }
 .dslab-site button {
   flex: none; min-height: 24px; padding: 0; border: 0; background: none; color: inherit; font: inherit; cursor: pointer;
   text-decoration: underline; text-underline-offset: 3px;

@@ -1,16 +1,20 @@
 // Makes JupyterLite's kernel answer as ipykernel does, where the course depends on that. Python's side is dslab/lite/kernel.py.
 
-const PLUGIN = "@jupyterlite/pyodide-kernel-extension:kernel", RELOADED = "dslab-reloaded", WORKER_MS = 5000;
+const PLUGIN = "@jupyterlite/pyodide-kernel-extension:kernel", RELOADED = "dslab-reloaded", WORKER_MS = 5000, INSTALL_MS = 30_000;
 
-/** @type {Map<string, {ready: Promise<void>, hasFiles: boolean, stop: () => void}>} By the kernel's id. */
+/** @type {Map<string, {ready: Promise<void>, stop: () => void}>} By the kernel's id. */
 export const kernels = new Map();
 /** Says "start" whenever a kernel is made, also at a restart. */
 export const events = new EventTarget();
 
-/** Python reaches the page's files through a service worker. A first visit must wait for it. Says whether there is one. */
-async function serviceWorker() {
+const NEEDS_HTTPS = "Python does not start without HTTPS: your files would be lost.\nAsk your lecturer for an https:// address.";
+const NEEDS_WORKER = "Python does not start: this window would lose your files.\nReload the page, or leave private browsing.";
+
+/** Python reaches the page's files through a service worker. A first visit must wait for it. Says why there is none, or "". */
+async function waitForWorker() {
   const workers = navigator.serviceWorker;
-  if (!workers) return false;
+  if (!workers) return isSecureContext ? NEEDS_WORKER : NEEDS_HTTPS;
+  await Promise.race([workers.ready, new Promise((resolve) => { setTimeout(resolve, INSTALL_MS); })]);
   await new Promise((resolve) => {
     workers.addEventListener("controllerchange", resolve);
     setTimeout(resolve, workers.controller ? 0 : WORKER_MS);
@@ -20,10 +24,13 @@ async function serviceWorker() {
     sessionStorage.setItem(RELOADED, "once");
     location.reload();
   } else sessionStorage.removeItem(RELOADED);
-  return Boolean(workers.controller);
+  return workers.controller ? "" : NEEDS_WORKER;
 }
 
-async function adapted(create, options, hasFiles) {
+/** @type {Promise<string>} Why Python must not start, or "". The notebooks still open, so that stored work can be downloaded. */
+export let refusal;
+
+async function adapted(create, options) {
   let goesOn = false, alive = "";
   const sendMessage = (message) => {
     // After an error, JupyterLite drops all that waits, even if the request asks it not to. With this cause it does not.
@@ -45,7 +52,7 @@ async function adapted(create, options, hasFiles) {
     }
     await handle(message).finally(stop);
   };
-  kernels.set(options.id, { ready: kernel.ready, hasFiles, stop });
+  kernels.set(options.id, { ready: kernel.ready, stop });
   events.dispatchEvent(new Event("start"));
   return kernel;
 }
@@ -64,11 +71,14 @@ async function startWhenSeen({ sessionContext: session, node }, app) {
 
 /** @type {import("../cells.js").Feature} */
 export async function activate({ app, load, onNotebook }) {
-  const hasFiles = serviceWorker();
+  refusal = waitForWorker();
   await app.activatePlugin(PLUGIN);
   const { factories } = await app.resolveRequiredService((await load("@jupyterlite/services")).IKernelSpecs);
   const create = factories.get("python");
-  factories.set("python", async (options) => adapted(create, options, await hasFiles));
+  factories.set("python", async (options) => {
+    if (await refusal) throw new Error(await refusal);
+    return adapted(create, options);
+  });
   onNotebook((panel) => startWhenSeen(panel, app));
   onNotebook(({ sessionContext }) => sessionContext.kernelChanged.connect((_, { newValue: connection }) => {
     const interrupt = connection?.interrupt.bind(connection);

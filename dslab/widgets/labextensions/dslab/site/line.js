@@ -1,14 +1,13 @@
 // The line above each notebook: what Python is doing, where the work is kept, and whether the site has a newer edition.
 import { element } from "../cells.js";
 import { STYLE, createLine } from "../line.js";
-import { events, kernels } from "./kernel.js";
+import { events, kernels, refusal } from "./kernel.js";
 import { isOutdated, update } from "./update.js";
 
 const SAYS = {
   starting: "Python is starting in your browser. Meanwhile, you can read on.",
   failed: "Python could not start. Check your connection and reload the page.",
   ready: "Your work is saved only in this browser. Download the notebook to keep a copy.",
-  withoutFiles: "Your notebooks are saved only in this browser. Ticks and other files are not saved, but a reload may help.",
   outdated: "A newer version of this notebook is available. The update applies to all your notebooks.",
 };
 const PROGRESS_STYLE = `
@@ -27,19 +26,20 @@ export async function activate(lab) {
     const node = createLine(panel, element("progress", { ariaHidden: "true" }), words,
       element("button", { type: "button", className: "dslab-update", onclick: () => update(lab, panel) }, "Update and keep my answers"));
     let state;
-    const say = (now) => {
+    const say = (now, text = SAYS[now]) => {
       state = now;
       node.dataset.state = state;
-      words.textContent = words.title = SAYS[state];
+      words.textContent = words.title = text;
     };
     const present = () => kernels.get(panel.sessionContext.session?.kernel?.id);
     const look = async () => {
+      if (await refusal) return say("refused", await refusal);
       const kernel = present();
       if (!kernel) return say(panel.sessionContext.isReady ? "ready" : "starting"); // somebody may have shut it down
       say("starting");
       const started = await kernel.ready.then(() => true, () => false);
       if (panel.isDisposed || kernel !== present()) return undefined;
-      if (!started || !kernel.hasFiles) return say(started ? "withoutFiles" : "failed");
+      if (!started) return say("failed");
       return say(isOutdated(lab.site, panel) ? "outdated" : "ready");
     };
     panel.contentHeader.addWidget(new Widget({ node }));
@@ -48,5 +48,6 @@ export async function activate(lab) {
     events.addEventListener("start", look);
     panel.disposed.connect(() => events.removeEventListener("start", look));
     say("starting");
+    refusal.then((reason) => reason && look());
   });
 }
