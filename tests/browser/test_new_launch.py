@@ -62,7 +62,7 @@ def launch(home, is_binder):
 
 
 def answer_and_download(page, home, is_binder):
-    """Answers, ends the server before anything is saved, and returns the downloaded file."""
+    """Answers, ends the server, and returns the downloaded file."""
     with launch(home, is_binder) as (address, end):
         open_notebook(page, address)
         page.evaluate(ANSWER, ["start-echo", RIGHT])
