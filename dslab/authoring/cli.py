@@ -105,7 +105,7 @@ def _paths(folder: Path, names: list[str]) -> list[Path]:
             f"there are no sources in the folder {folder / 'source'}: pass --notebooks with the folder that contains "
             "source/. The sources are only in the course repository, not in a package or a release"
         )
-    by_name = {notebook_name(path): path for path in sources}
+    by_name = {notebook_name(path): path for path in sources + course.unlisted}  # a draft can be tried by its name
     chosen = []
     for name in names:
         key = notebook_name(Path(name))
@@ -328,7 +328,7 @@ def _prepare(options: argparse.Namespace) -> tuple[list[Path], bool]:
     """Renew the contents. Return the sources to build, and whether all is well."""
     paths = _paths(options.notebooks, options.names)
     if not options.check:
-        _name_text_cells(_paths(options.notebooks, []))
+        _name_text_cells([*dict.fromkeys(_paths(options.notebooks, []) + paths)])
     if options.instructor is not None:
         return paths, True
     drawn = _renew_figures(paths, options.check)

@@ -5,6 +5,7 @@ import shutil
 
 import pytest
 
+from dslab.authoring import cli
 from dslab.commands.course import release
 from dslab.commands.course.files import CourseError, names_below
 from dslab.commands.course.selection.decision import NOT_NAMED
@@ -72,6 +73,18 @@ def test_a_draft_that_was_once_built_leaves_with_its_files_and_its_place_in_the_
     build_unrun(root / "notebooks")
     assert {f"notebooks/{name}" for name in given_out(root / "notebooks")} == WHOLE
     assert not any(b"Resit" in data for data in release_course(root, tmp_path / "out", package=False).values())
+
+
+@pytest.mark.slow
+def test_a_draft_can_be_built_by_its_name_and_is_not_released(root, tmp_path, monkeypatch, capsys):
+    put(root, {"notebooks/source/12_resit.py": DRAFT})
+    assert cli.main(["--notebooks", str(root / "notebooks"), "12-resit"]) == 0
+    assert (root / "notebooks/12-resit.ipynb").exists()
+    monkeypatch.setattr(release, "ROOT", root)
+    assert main(["release", "--course", str(tmp_path / "out")]) == 0
+    assert "notebooks/12-resit.ipynb: course.toml does not list it" in capsys.readouterr().out
+    released = [path.read_bytes() for path in (tmp_path / "out").rglob("*.*")]
+    assert not any(b"Resit" in data or b"ms\n7" in data or b"worked.csv" in data for data in released)
 
 
 def given(root, kind, text, files):

@@ -13,7 +13,6 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from urllib.parse import unquote
 
-from dslab.check.exercises.modules import imported_names, syntax_tree, written_files
 from dslab.commands.course.cells import parse
 from dslab.commands.course.files import Files
 
@@ -80,6 +79,8 @@ def _module_paths(dotted: str) -> Iterator[str]:
 
 
 def _imported(code: str, name: str, folder: str) -> Iterator[str]:
+    from dslab.check.exercises.modules import imported_names
+
     module = name if name.startswith("dslab/") else name.removeprefix(f"{folder}/")
     for dotted in imported_names(code, module):
         start = "" if dotted.startswith("dslab.") else folder
@@ -97,6 +98,8 @@ class _Code(ast.NodeVisitor):
 
     def paths(self, cells: Sequence[str]) -> set[str]:
         """Return what these cells import or name, without what they write."""
+        from dslab.check.exercises.modules import syntax_tree, written_files
+
         self.written.update(written_files(cells))
         imported: set[str] = set()
         for cell in cells:
