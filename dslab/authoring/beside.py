@@ -12,7 +12,7 @@ from dslab.authoring.secret_modules import secret_modules_of_course
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import HandInError, hand_in_of
 from dslab.grading.reading.support_files import Beside, read_beside
-from dslab.grading.trial import trial_warnings, unproved
+from dslab.grading.trial import Trial, try_assignment, unproved
 
 
 def files_beside(source: Source) -> Beside:
@@ -41,17 +41,23 @@ def files_for_proofs(source: Source) -> Beside:
     return files_beside(replace(source, cells=tuple(cells)))
 
 
-def grading_warnings(source: Source) -> list[str]:
+def try_source(source: Source) -> Trial:
     """Say what can't be graded of the exercises that a lecturer has written or changed."""
     if not source.exercises:
-        return []
+        return Trial([], [])
     notebook = instructor_notebook(source)
     if not unproved(assignment_of(hand_in_of(notebook), source.name)):
-        return []
+        return Trial([], [])
     try:
-        return list(trial_warnings(notebook, files_beside(source)))
+        return try_assignment(notebook, files_beside(source))
     except BuildError as error:
-        return [f"the model answers could not be tested in the grader: {error}"]
+        return Trial([f"the model answers could not be tested in the grader: {error}"], [])
+
+
+def grading_warnings(source: Source) -> list[str]:
+    """Return all that a trial finds, for a draft that is not given out yet."""
+    faults, remarks = try_source(source)
+    return faults + remarks
 
 
 def may_be_ungradable(source: Source) -> bool:

@@ -19,7 +19,6 @@ from dslab.authoring import borrowed
 from dslab.authoring.cells import Source, SourceCell, short_name
 from dslab.authoring.notebooks import instructor_notebook
 from dslab.authoring.questions import problem_flaws
-from dslab.check.exercises.ungradable import ALWAYS_TRUE
 from dslab.grading.reading import regions
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
@@ -33,7 +32,7 @@ from dslab.grading.running.worker_pool import CallError, DiedError, Processes
 from dslab.grading.scoring.own_exercises import empty_tests
 from dslab.grading.scoring.points import message_of
 from dslab.grading.scoring.reference_solution import ungradable_checks
-from dslab.grading.trial import cannot_be_graded
+from dslab.grading.trial import cannot_be_graded, faults_in_text
 from dslab.marks.assignment import Assignment
 from dslab.sandbox import confinement
 
@@ -226,17 +225,6 @@ def run_model_answers(source: Source, exercises: list[str], beside: Beside, time
     return _run_all(assignment, [_Run(assignment.solutions, exercises)], beside, 1, timeout)[0]
 
 
-def _ungradable(assignment: Assignment, done: Sequence[Ran]) -> dict[str, str]:
-    """Return why checks cannot be graded. It takes a wrong answer to reveal that one tests a result for truth."""
-    revealed = {
-        check: reason
-        for ran in done[1:]
-        for check, reason in ungradable_checks(assignment, [ran]).items()
-        if reason.startswith(ALWAYS_TRUE)
-    }
-    return revealed | ungradable_checks(assignment, done[:1])
-
-
 def prove(
     source: Source,
     student: NotebookNode,
@@ -271,9 +259,9 @@ def prove(
         done = _run_all(assignment, [*runs, *calling], beside, workers, timeout)
     except (CallError, DiedError) as error:
         return [*problems, f"the exercises could not be verified: {error or 'the process exited'}"]
-    if reasons := always_true(assignment, beside) | _ungradable(assignment, done):
+    if reasons := always_true(assignment, beside) | ungradable_checks(assignment, done[:1]):
         return problems + cannot_be_graded(reasons)  # whatever else fails would hide the reason
-    problems += empty_tests(assignment, done[0].feedback)
+    problems += faults_in_text(assignment, beside) + empty_tests(assignment, done[0].feedback)
     right, blank, *mutated = [ran.outcomes for ran in done[: len(runs)]]
     for run, ran in zip(calling, done[len(runs) :], strict=True):
         problems += borrowed.problems_of(run.part or assignment, run.exercises, ran)

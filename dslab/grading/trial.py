@@ -37,12 +37,6 @@ def faults_in_text(assignment: Assignment, beside: Beside) -> list[str]:
     return faults + cannot_be_graded({name: reason for name, reason in reasons.items() if name in marked})
 
 
-def trial_warnings(notebook: dict[str, Any], beside: Beside) -> list[str]:
-    """Returns all that a trial finds, for a draft that is not given out yet."""
-    faults, remarks = try_assignment(notebook, beside)
-    return faults + remarks
-
-
 def try_assignment(notebook: dict[str, Any], beside: Beside) -> Trial:
     """Says what can't be graded of an instructor's notebook, and which model answers this machine could not try."""
     assignment = assignment_of(hand_in_of(notebook), "")

@@ -11,13 +11,15 @@ from jupyter_client.manager import start_new_kernel
 from dslab.authoring import cli
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
+from dslab.commands.course.files import CourseError
+from dslab.commands.course.release import refuse_ungradable
 from dslab.commands.course.selection.decision import select
 from dslab.grading import release
 from dslab.grading.reading.always_true import always_true
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.reading.support_files import NOTHING, read_beside
-from dslab.grading.trial import trial_warnings
+from dslab.grading.trial import try_assignment
 from dslab.sandbox import confinement
 from dslab.widgets.progress.record import Record
 
@@ -171,14 +173,12 @@ def test_a_text_of_several_lines_stays_as_it_is(tmp_path):
 @pytest.mark.parametrize(
     ("test", "is_named"),
     [
-        ("assert check_history(one())", True),
-        ("assert one() and dslab.check_trace(run), 'no'", True),
-        ("found = explore(system)\nassert found", True),
-        ("def legal(h):\n    return check_history(h)\nassert all(legal(h) for h in one())", True),
-        ("from dslab import explore_threads as orders\nassert orders(system)", True),
-        ("assert all(check_trace(run))", True),
-        ("assert any(verdict for verdict in check_trace(run))", True),
-        ("for verdict in check_trace(run):\n    print(verdict.status)\n    assert verdict", True),
+        ("assert check_history(one()) and all(check_trace(run)) and explore(system)", False),
+        ("assert one() and dslab.check_trace(run)[0].status, 'no'", True),
+        ("def legal(h):\n    return check_history(h)\nassert all(legal(h).verdict for h in one())", True),
+        ("from dslab import check_history as legal\nassert legal(one()).verdict", True),
+        ("assert all(verdict.status for verdict in check_trace(run))", True),
+        ("for verdict in check_trace(run):\n    assert verdict.status", True),
         ("first = check_trace(run)[0]\nassert first.status", True),
         ("assert check_history(one()).verdict", True),
         ("for v in check_trace(run):\n    assert v.status == 'held'\nfor v in one():\n    assert v", False),
@@ -186,8 +186,8 @@ def test_a_text_of_several_lines_stays_as_it_is(tmp_path):
         ("assert check_trace(run)[0].violation", False),
         ("assert check_history(one()).verdict == 'ok'", False),
         ("found = explore(system)\nassert found.passed", False),
-        ("assert find_failure(system)", False),
-        ("def explore(graph):\n    return one() == 1\nassert explore(graph)", False),
+        ("assert find_failure(system).verdict", False),
+        ("def check_history(h):\n    return one()\nassert check_history(h).verdict", False),
     ],
 )
 def test_a_result_that_is_always_true_is_found(test, is_named):
@@ -195,35 +195,29 @@ def test_a_result_that_is_always_true_is_found(test, is_named):
 
 
 @pytest.mark.slow
-def test_what_cannot_be_graded_is_built_and_released_with_a_warning_but_not_proved(tmp_path, capsys):
+def test_what_cannot_be_graded_is_built_with_a_warning_but_neither_proved_nor_released(tmp_path, capsys):
     source = written(tmp_path, "dslab.explore(dslab_cluster(Greeter)).passed")
     nbformat.write(instructor_notebook(source), tmp_path / "instructor.ipynb")
     for command, arguments, status in [
         (cli.main, ["--notebooks", tmp_path], 0),
         (cli.main, ["--notebooks", tmp_path, "--check"], 1),
-        (release.main, [tmp_path / "instructor.ipynb", "--out", tmp_path / "out"], 0),
+        (release.main, [tmp_path / "instructor.ipynb", "--out", tmp_path / "out"], 1),
     ]:
         assert command(list(map(str, arguments))) == status
         said = capsys.readouterr().err
         assert '"hello-check" cannot be graded' in said and "find_failure" in said
-
-
-@pytest.mark.slow
-def test_a_mutant_reveals_a_result_that_is_tested_for_truth(tmp_path, capsys):
-    written(tmp_path, "not [v for v in dslab.check_trace(dslab.simulate(dslab_cluster(Greeter), seed=1)) if not v]")
-    assert cli.main(["--notebooks", str(tmp_path)]) == 0
-    assert cli.main(["--notebooks", str(tmp_path), "--check"]) == 1
-    assert '"hello-check" cannot be graded, because the check uses a result as a condition' in capsys.readouterr().err
+    with pytest.raises(CourseError, match='"hello-check" cannot be graded'):
+        refuse_ungradable(tmp_path)
 
 
 @pytest.mark.slow
 def test_nbgraders_model_answer_is_tried_where_the_machine_can(monkeypatch):
-    assert not list(trial_warnings(nbgraders("assert one() == 1"), NOTHING))
-    (warning,) = trial_warnings(nbgraders("assert one() == 2"), NOTHING)
-    assert "lose points" in warning
+    assert try_assignment(nbgraders("assert one() == 1"), NOTHING) == ([], [])
+    (fault,) = try_assignment(nbgraders("assert one() == 2"), NOTHING).faults
+    assert "lose points" in fault
     monkeypatch.setattr(confinement, "why_too_reduced", lambda layers: "no sandbox")
-    (warning,) = trial_warnings(nbgraders("assert one() == 2"), NOTHING)
-    assert "not tested" in warning
+    faults, (remark,) = try_assignment(nbgraders("assert one() == 2"), NOTHING)
+    assert "not tested" in remark and not faults
 
 
 def test_a_module_that_only_hidden_checks_import_is_not_given_out(tmp_path):

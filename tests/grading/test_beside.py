@@ -44,6 +44,8 @@ def folder(tmp_path):
         (place / name).parent.mkdir(parents=True, exist_ok=True)
         (place / name).write_text(f"# {name}")
     (place / "helpers.py").write_text('MORE = "more.csv"')
+    (place / "tools/draw.py").write_text("plot = print")
+    (place / "expected.txt").write_text("81")
     notebook = nbgrader(test=TEST + "### END HIDDEN TESTS")
     notebook["cells"][0]["source"] = SETUP
     notebook["cells"].insert(0, cell("![a map](map.png)") | {"cell_type": "markdown"})

@@ -49,8 +49,9 @@ def test_a_hand_in_does_not_pass_for_ones_own_notebook(home, system):
     for arguments in (paths, paths[:1], ["."]):
         status, output = run_on(system, home, "grade", *arguments)
         assert status == 1 and RISK in output and not (home / "ran").exists()
-    status, output = run_on(system, home, "grade", "notebooks/class", "--allow-reduced")
-    assert status == 0 and "1 of 1 passed" in output and (home / "ran").exists()
+    if system != "Linux":  # where the answer, unlike the checks, is confined even so
+        status, output = run_on(system, home, "grade", "notebooks/class", "--allow-reduced")
+        assert status == 0 and "1 of 1 passed" in output and (home / "ran").exists()
 
 
 def test_a_mac_judges_no_teams_and_names_a_container_that_exists(home):

@@ -60,15 +60,21 @@ def _report_plan(notebooks: Path) -> Iterator[str]:
             yield f'The tables in notebooks/README.md are out of date: run "{build}" to update them.'
 
 
-def _report_trials(notebooks: Path) -> Iterator[str]:
-    """Try the model answers of the exercises that the lecturer has written or changed."""
-    from dslab.authoring.beside import grading_warnings
+def refuse_ungradable(notebooks: Path) -> list[str]:
+    """Try the exercises that the lecturer has written or changed, and say which of them could not be tried.
+
+    Raises:
+        CourseError: one of them would be graded wrongly.
+    """
+    from dslab.authoring.beside import try_source
     from dslab.authoring.course import read_course
     from dslab.authoring.source import read_source
 
     course = read_course(notebooks)
-    for source in (read_source(path, course) for path in course.sources):
-        yield from (f"Warning: {source.name}: {sentence}" for sentence in grading_warnings(source))
+    trials = {source.name: try_source(source) for source in (read_source(path, course) for path in course.sources)}
+    if faults := [f"{name}: {fault}" for name, trial in trials.items() for fault in trial.faults]:
+        raise CourseError("\n  ".join(["Nothing was released, because exercises would be graded wrongly:", *faults]))
+    return [f"Warning: {name}: {remark}" for name, trial in trials.items() for remark in trial.remarks]
 
 
 def _selected(root: Path, package: bool) -> Selection:
@@ -201,9 +207,9 @@ def main(argv: Sequence[str]) -> int:
         refuse_stale(ROOT / "notebooks")
         solutions = Solutions.asked(ROOT, options.solutions, options.withdraw, options.closed)
         selection, before = _selected(ROOT, not options.notebooks_only), set(names_below(options.course))
+        warnings = refuse_ungradable(ROOT / "notebooks")
         files = _release(selection, ROOT, options.course, not options.notebooks_only, solutions, link, colab)
-        warnings = [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]
-        warnings += _report_trials(ROOT / "notebooks")
+        warnings += [*_report_folder(selection, files, options.course, before), *_report_plan(ROOT / "notebooks")]
     except OSError as error:
         place = error.filename or options.course
         raise CourseError(why_no_room(error, place) or f"The release stopped at {place} ({error.strerror or error}): "

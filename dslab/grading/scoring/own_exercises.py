@@ -23,9 +23,14 @@ def fingerprints(assignment: Assignment) -> dict[str, str]:
     return {exercise: fingerprint("\n".join(parts)) for exercise, parts in texts.items()}
 
 
+def _proved() -> list[str]:
+    """Returns the fingerprints and the ids of the course's exercises."""
+    return (PACKAGE / PROVED).read_text("ascii").split()
+
+
 def unproved(assignment: Assignment) -> list[str]:
     """Returns the exercises that a lecturer has written or changed. The course's own tests prove the others."""
-    proved = (PACKAGE / PROVED).read_text("ascii").split()
+    proved = _proved()
     checked = {check.exercise for check in assignment.checks if not check.by_hand}
     return [name for name, digest in fingerprints(assignment).items() if name in checked and digest not in proved]
 
@@ -33,6 +38,9 @@ def unproved(assignment: Assignment) -> list[str]:
 def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
     """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes."""
     reasons = [(check.id, reason) for check in assignment.checks for reason in notes.get(check.id, {}).get("empty", ())]
+    # The course's checks need no such line, and those of an earlier edition have other fingerprints than today's.
+    proved = _proved()
+    shipped = {check.id for check in assignment.checks if check.exercise in proved and not check.by_value}
     reasons += [
         (
             check,
@@ -40,6 +48,7 @@ def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
             f'add the line "{REQUIRED}" to the check.',
         )
         for check in replying_checks(assignment, notes)
+        if check not in shipped
     ]
     return [f'the check "{check}" tests less than it seems to. {reason}' for check, reason in reasons]
 
