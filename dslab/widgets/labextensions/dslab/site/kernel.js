@@ -63,7 +63,8 @@ const seen = new WeakMap(); // by the session, which two views of a notebook sha
 async function startWhenSeen({ sessionContext: session, node }, app) {
   if (!seen.has(session)) {
     const initialize = session.initialize.bind(session), once = new Promise((resolve) => { seen.set(session, resolve); });
-    session.initialize = () => once.then(initialize);
+    // True asks the student to choose a kernel, which is no help after a refusal.
+    session.initialize = async () => (await once.then(initialize)) && !(await refusal);
   }
   await app.restored; // until then, each of them is in front for a moment
   new IntersectionObserver((entries) => entries.some(({ isIntersecting }) => isIntersecting) && seen.get(session)()).observe(node);
