@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import json
+import re
 import secrets
 import zipfile
 from collections import Counter
@@ -32,6 +33,8 @@ from dslab.outputs import Output, make_folder
 
 Data = dict[str, Any]
 SHORTEST_SEED = 12  # characters; a shorter one can be found by trying
+_OBVIOUS = re.compile(r"(?i)mid-?term|final|quiz|exam|resit|dslab|distributed|systems?|password|spring|summer|autumn"
+                      r"|fall|winter|20\d\d|1234\d*")  # what a student would try first
 
 
 class ExamError(Exception):
@@ -57,6 +60,11 @@ class Wishes(NamedTuple):
     syllabus: Syllabus | None = None
     quizzes: Mapping[Student, Data] = {}
     excluded: Sequence[str] = ()
+
+
+def _is_guessable(seed: str) -> bool:
+    rest = _OBVIOUS.sub("", seed)
+    return len(rest) < SHORTEST_SEED or len(set(rest)) < SHORTEST_SEED // 2
 
 
 def exams_folder(path: Path, inputs: Sequence[Path] = ()) -> Output:
@@ -185,9 +193,10 @@ class Folder:
         Raises:
             ExamError: a new exam would get a seed that students could guess.
         """
-        if wish and not self.seed and len(wish) < SHORTEST_SEED:
-            raise ExamError("--seed: a student could guess such a short seed and compute all the keys; leave out "
-                            f"--seed to get a random one, or pass a phrase of at least {SHORTEST_SEED} characters")
+        if wish and not self.seed and _is_guessable(wish):
+            raise ExamError("--seed: a student could guess this seed and compute all the keys; leave out --seed to "
+                            f"get a random one, or pass a phrase of at least {SHORTEST_SEED} varied characters, not "
+                            'counting years and obvious words such as "midterm"')
         return wish or self.seed or secrets.token_urlsafe(16)
 
     def begin(self, out: Output, kind: str, seed: str) -> None:

@@ -129,6 +129,19 @@ def test_a_new_exam_refuses_a_short_seed(kind, tmp_path, capsys):
     assert "could guess" in capsys.readouterr().err and not (tmp_path / "exams").exists()
 
 
+@pytest.mark.parametrize(
+    "seed", ["midterm-2026", "Distributed Systems Final Exam 2027", "ds-resit-autumn-26", "123456789012", "ab" * 9]
+)
+def test_a_long_seed_that_anybody_would_try_is_refused(seed, tmp_path, capsys):
+    assert run("exam", "midterm", "--versions", 1, "--seed", seed, "--out", tmp_path / "exams") == 2
+    assert "could guess" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("seed", ["midterm-2026 owls eat rye", "3f9a8c71b2e4", "8405917362058841"])
+def test_a_phrase_or_a_random_seed_is_accepted(seed, tmp_path):
+    assert Folder(tmp_path).choose_seed(seed) == seed
+
+
 def test_an_existing_exam_keeps_its_short_seed(tmp_path, monkeypatch):
     command = ["exam", "midterm", "--topics", "retries", "--students", tmp_path / "class.csv", "--out", tmp_path / "E"]
     (tmp_path / "class.csv").write_text("Email,Name\nanna@uni.example,Anna Ek\n")
