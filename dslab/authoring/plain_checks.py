@@ -42,7 +42,9 @@ def as_run(source: Source, cell: SourceCell) -> SourceCell:
 def _with_last_value_asserted(text: str, last: ast.stmt) -> str:
     """A last value of False fails a check, but inside a `with` statement nobody would see that value."""
     code = ast.get_source_segment(text, last) or ""
-    if not isinstance(last, ast.Expr) or code.startswith(("print(", "display(", "dslab.")):
+    if not isinstance(last, ast.Expr):
+        return text
+    if isinstance(last.value, ast.Call) and code.startswith(("print(", "display(", "dslab.")):
         return text
     start = text.index(code, sum(len(line) + 1 for line in text.split("\n")[: last.lineno - 1]))
     before, after = text[:start], text[start + len(code) :]

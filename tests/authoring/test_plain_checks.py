@@ -139,6 +139,12 @@ def test_only_a_check_that_handles_the_stub_itself_stays_unwrapped(tmp_path, res
     assert ("dslab.plain_check(" in check) == is_wrapped
 
 
+@pytest.mark.parametrize("last", ["dslab.simulate(system).time == 5", "dslab.explore(system).passed"])
+def test_a_last_value_is_asserted_even_if_it_begins_with_the_packages_name(tmp_path, last):
+    check = student_notebook(written(tmp_path, f"Greeter\n{last}")).cells[-1].source
+    assert check.splitlines()[-1].strip() in (f"assert {last}", f"assert ({last}) is not False")
+
+
 TIMED = SOURCE.replace("# # Greetings", "# ### Exercise: greet (20 minutes)")
 JUDGED = TIMED.replace("assert SEARCH", 'dslab.judge_search("hello", Greeter, lambda answer: SEARCH)')
 
