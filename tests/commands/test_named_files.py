@@ -87,6 +87,45 @@ def test_a_draft_can_be_built_by_its_name_and_is_not_released(root, tmp_path, mo
     assert not any(b"Resit" in data or b"ms\n7" in data or b"worked.csv" in data for data in released)
 
 
+HINTED = """
+# %% [markdown] name="delay-statement" tags=["exercise"]
+# ### Exercise: the delay (5 minutes)
+
+# %% name="delay-exercise" tags=["exercise"] learned="You can read a table."
+def delay():
+    ### BEGIN SOLUTION
+    return 12
+    ### END SOLUTION
+
+# %% [markdown] name="delay-hints" tags=["hints"]
+# 1. Which column has the delays?
+# 2. Look at `data/example.csv`.
+
+# %% name="delay-mutant-zero" tags=["mutant"] property="delay-check"
+def delay():
+    return 0
+
+# %% name="delay-mutant-seconds" tags=["mutant"] property="delay-check"
+def delay():
+    return 0.012
+
+# %% name="delay-check" tags=["check"] points=1 title="The delay"
+assert delay() == 12
+"""
+
+
+def test_students_get_a_file_that_only_a_hint_names(root):
+    put(root, {"notebooks/source/11_own/delay/lesson.py": LESSON + HINTED, "notebooks/data/example.csv": "ms\n3\n"})
+    build_unrun(root / "notebooks")
+    assert {f"notebooks/{name}" for name in given_out(root / "notebooks")} >= {*PART, "notebooks/data/example.csv"}
+
+
+def test_students_get_the_module_beside_a_script_that_a_cell_runs(tmp_path):
+    wanted = {"notebooks/scripts/server.py": "import wire", "notebooks/scripts/wire.py": ""}
+    files = wanted | {"notebooks/scripts/key.py": ""}
+    assert given(tmp_path, "code", "%run scripts/server.py", files) == wanted.keys()
+
+
 def given(root, kind, text, files):
     """Return which of these files students get beside a notebook that has one cell."""
     cell = {"cell_type": kind, "id": "own-cell", "source": text}

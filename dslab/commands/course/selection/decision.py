@@ -13,7 +13,7 @@ from dslab.commands.course.cells import has_name, is_answered, key, parse
 from dslab.commands.course.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
 from dslab.commands.course.front_page import README, has_own_readme
 from dslab.commands.course.selection import hand_ins, signatures
-from dslab.commands.course.selection.named import named_files, paths_in_page
+from dslab.commands.course.selection.named import named_files, paths_in_hints, paths_in_page
 from dslab.commands.course.selection.secret_text import Secrets, secrets_in
 from dslab.commands.course.selection.unpacking import UnreadableError, members_of
 from dslab.contents import contents_in, read_outline
@@ -22,7 +22,7 @@ from dslab.terminal import command_line
 
 PUBLIC = "source/public.txt"  # the lecturer's list of further files and folders for students
 NOT_NAMED = "no cell, page or module for students links to it, opens it or imports it"
-_PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
+PACKAGE_LIST = Path(__file__).with_name("package_files.txt")  # what dslab ships; all else there is a lecturer's
 _SEE = 'see "What students get" in dslab/docs/giving-out.md'
 
 # These teach dslab's formats, so they look like sources and projects, and a lecturer's exercise may be made from them.
@@ -148,7 +148,7 @@ class _Selector:
         self.selection = Selection(secrets_in(notebooks), self.public)
         self.candidates: Files = {}
         self.written: dict[str, str] = {}  # what dslab has recorded as its output, by digest
-        self.package = set(_PACKAGE_LIST.read_text("utf-8").splitlines())
+        self.package = set(PACKAGE_LIST.read_text("utf-8").splitlines())
         self._omit_drafts()
 
     def _omit_drafts(self) -> None:
@@ -283,6 +283,7 @@ class _Selector:
         folders = tuple(line for line in self.public if line.endswith("/"))
         roots = {name for name in own if name in self.public or name.startswith(folders)}
         roots |= files.keys() - own - self.package
+        roots.update(paths_in_hints(read_outline(self.notebooks)))
         if not has_own_readme(files):
             roots.discard(README)
             if contents := contents_in(self.notebooks):

@@ -15,6 +15,7 @@ from urllib.parse import unquote
 
 from dslab.commands.course.cells import parse
 from dslab.commands.course.files import Files
+from dslab.contents import Notebook
 
 _COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
 _CODE_BLOCK = re.compile(r"```.*?```", re.DOTALL)
@@ -62,6 +63,13 @@ def _paths_in(name: str, data: bytes, folder: str, only_imports: bool) -> Iterat
                 yield from paths_in_page(cell["source"], here)
 
 
+def paths_in_hints(outline: Sequence[Notebook]) -> Iterator[str]:
+    """Yield the paths that the exercises' hints spell. Students read these in the outline, and not in a cell."""
+    for notebook in outline:
+        hints = [hint for part in notebook.parts for exercise in part.exercises for hint in exercise.hints]
+        yield from paths_in_page("\n".join(hints), posixpath.dirname(f"notebooks/{notebook.place}"))
+
+
 def paths_in_page(text: str, folder: str) -> Iterator[str]:
     """Yield the targets of a page's links and pictures, and the paths and modules that it spells with their folder."""
     text = _CODE_BLOCK.sub("", _COMMENT.sub("", text))
@@ -83,8 +91,8 @@ def _imported(code: str, name: str, folder: str) -> Iterator[str]:
 
     module = name if name.startswith("dslab/") else name.removeprefix(f"{folder}/")
     for dotted in imported_names(code, module):
-        start = "" if dotted.startswith("dslab.") else folder
-        yield from (posixpath.join(start, path) for path in _module_paths(dotted))
+        starts = [""] if dotted.startswith("dslab.") else [folder, posixpath.dirname(name)]  # the second, for a script
+        yield from (posixpath.join(start, path) for start in starts for path in _module_paths(dotted))
 
 
 class _Code(ast.NodeVisitor):
