@@ -224,6 +224,6 @@ def test_a_wheel_and_one_made_from_the_source_archive_have_the_same_selection(tm
 @pytest.mark.landing
 @pytest.mark.slow
 def test_no_file_of_the_package_is_held_back():
-    """If this fails for a new file, run `git ls-files .readme dslab` into selection/package_files.txt."""
+    """If this fails for a new file, add it to Git and run `python -m tests.editions.record`."""
     files = select(ROOT, ["dslab"]).check().files
     assert files.keys() == {name for name in names_below(ROOT, "dslab") if "/." not in name}

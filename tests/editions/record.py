@@ -1,15 +1,17 @@
-"""Records what an edition's notebooks need of the package, and which exams its seeds draw.
+"""Records what an edition's notebooks need of the package, which exams its seeds draw, and which files it ships.
 
 See dslab/docs/releasing.md.
 """
 
 import argparse
 import json
+import subprocess
 from dataclasses import asdict, dataclass
 from random import Random
 from typing import Any
 
 from dslab.authoring.questions import with_questions
+from dslab.commands.course.selection.decision import PACKAGE_LIST
 from dslab.commands.ready import version_at
 from dslab.exams import compose, written
 from dslab.exams.syllabus import Syllabus
@@ -92,10 +94,17 @@ def _question_digest(question: dict[str, Any]) -> str:
     return compose.digest(question["story"], question["parts"], keys)
 
 
+def shipped_files() -> list[str]:
+    """List the package's files. Only those that Git tracks count, since any other may be somebody's private file."""
+    listed = subprocess.check_output(["git", "ls-files", "-z", ".readme", "dslab"], cwd=ROOT, encoding="utf-8")
+    return sorted(set(listed.split("\0")) - {""})
+
+
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(prog=COMMAND, description=__doc__)
     parser.add_argument("--release", action="store_true", help="seal the record, so that it is never written again")
     options = parser.parse_args(arguments)
+    PACKAGE_LIST.write_text("\n".join(shipped_files()) + "\n", encoding="utf-8", newline="\n")
     version = version_at(ROOT)
     earlier = read_records().get(version)
     if earlier and earlier.seal:

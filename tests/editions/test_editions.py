@@ -73,11 +73,34 @@ def test_changelog_and_records_agree_on_what_is_released():
     assert set(headings) == expected
 
 
-def test_an_edition_is_recorded_again_only_until_its_release(tmp_path, monkeypatch):
-    names = {"dslab.Lab"}
-    monkeypatch.setattr(record, "RECORDS", tmp_path)
+@pytest.mark.skipif(not (ROOT / ".git").exists(), reason="not a git clone")
+def test_the_list_of_the_packages_files_is_that_of_the_repository():
+    listed = set(record.PACKAGE_LIST.read_text("utf-8").splitlines())
+    differences = sorted(listed ^ set(record.shipped_files()))
+    assert not differences, f"Run `{record.COMMAND}`, unless a new file is private: students get all that it lists."
+
+
+def test_recording_renews_the_list_of_files_even_after_the_release(tmp_path, monkeypatch):
+    files = ["dslab/a.py"]
+    record_into(tmp_path, monkeypatch, files)
+    record.main(["--release"])
+    files.append("dslab/b.py")
+    with pytest.raises(SystemExit):
+        record.main([])
+    assert record.PACKAGE_LIST.read_bytes() == b"dslab/a.py\ndslab/b.py\n"
+
+
+def record_into(folder, monkeypatch, files=(), names=()):
+    monkeypatch.setattr(record, "RECORDS", folder)
+    monkeypatch.setattr(record, "PACKAGE_LIST", folder / "package_files.txt")
+    monkeypatch.setattr(record, "shipped_files", lambda: files)
     monkeypatch.setattr(record, "names_in_notebooks", lambda: names)
     monkeypatch.setattr(record, "draw_exams", dict)
+
+
+def test_an_edition_is_recorded_again_only_until_its_release(tmp_path, monkeypatch):
+    names = {"dslab.Lab"}
+    record_into(tmp_path, monkeypatch, names=names)
     record.main([])
     names.add("dslab.Row")
     record.main(["--release"])
