@@ -25,10 +25,10 @@ def every_request_is_answered(world: World) -> bool | Violation:
     state, `world`, and returns a `Violation` while a client is still waiting for a reply, and True otherwise.
 
     Example:
-        >>> from dslab import at, verdicts_on, every_request_is_answered, raft, simulate
+        >>> from dslab import at, check_trace, every_request_is_answered, raft, simulate
         >>> system = raft.cluster(3).recovering(every_request_is_answered)
         >>> trace = simulate(system, seed=1, schedule=[at(0, "crash", node="n1"), at(10, "request", command="x=1")])
-        >>> verdicts_on(trace)[-1].status
+        >>> check_trace(trace)[-1].status
         'held'
     """
     waiting = world.memory

@@ -11,15 +11,25 @@ from dslab.marks.text import visible
 from dslab.places import ROOT
 
 
+def _own_courses() -> list[Path]:
+    """Returns the course folder that holds the package, and those around the current folder."""
+    folders = (ROOT, Path.cwd(), *Path.cwd().parents)
+    return [folder.resolve() for folder in folders if os.access(folder / "notebooks" / OUTLINE, os.R_OK)]
+
+
 def is_in_own_course(path: Path) -> bool:
     """Whether a file or folder lies beside the notebooks that `lab` opens. A hand-in's copy of them does not count."""
-    for course in (ROOT, Path.cwd(), *Path.cwd().parents):
+    for course in _own_courses():
         notebooks = course / "notebooks"
-        if os.access(notebooks / OUTLINE, os.R_OK):
-            folders = {notebooks, *((notebooks / notebook.place).parent for notebook in read_outline(notebooks))}
-            if path.resolve().parent in {folder.resolve() for folder in folders}:
-                return True
+        folders = {notebooks, *((notebooks / notebook.place).parent for notebook in read_outline(notebooks))}
+        if path.resolve().parent in {folder.resolve() for folder in folders}:
+            return True
     return False
+
+
+def is_own_project(folder: Path) -> bool:
+    """Whether a project lies where the course starts one: beside the notebooks, or in a terminal's course folder."""
+    return is_in_own_course(folder) or folder.resolve().parent in _own_courses()
 
 
 def is_confirmed_as_own(path: Path) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
-from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
+from dslab.grading.own_code import is_confirmed_as_own, is_own_project
 from dslab.lessons.any_language.starting import LANGUAGES
 from dslab.live.keeper import ServiceError
 from dslab.marks.front_page import front_page_in
@@ -18,7 +18,6 @@ from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry
 from dslab.marks.text import points_text, visible
 from dslab.outputs import OutputError, check_file, marked, write_file
-from dslab.places import ROOT
 from dslab.project.briefs import BRIEFS
 from dslab.project.classroom import default_marking, find_teams, judge_class
 from dslab.project.conflicts import describe_lost_files
@@ -86,9 +85,7 @@ def _isolation() -> str:
 
 def _refuse_foreign(options: argparse.Namespace) -> None:
     """Raises ProjectError unless the project is the user's own, because it is about to run without a sandbox."""
-    folder = options.folder.resolve()
-    is_at_home = folder == Path.cwd().resolve() or folder.parent == ROOT or is_in_own_course(folder)
-    if not (options.allow_reduced or is_at_home or is_confirmed_as_own(options.folder)):
+    if not (options.allow_reduced or is_own_project(options.folder) or is_confirmed_as_own(options.folder)):
         raise ProjectError("not run, because it is not stored with your course notebooks, and its code could read and "
                            "change all your files. To judge hand-ins safely, use --teams. If it is your own work, pass "
                            "--allow-reduced")

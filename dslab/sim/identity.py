@@ -22,12 +22,18 @@ def identity_key(value: object) -> tuple[object, object]:
         return kind, value
     if kind is float or kind is complex:
         return kind, repr(value)  # because NaN is not equal to itself
+    return object_key(value)
+
+
+def object_key(value: object) -> tuple[object, object]:
+    """Returns a key that is equal only for the same object."""
     return id(value), value  # the key keeps the object alive, so that no other object gets its id
 
 
 # Among a function's globals, the key also travels to a process that receives the function pickled.
 HELPER = {KEY: identity_key}
 vars(builtins).update(HELPER)
+AS_IN_PYTHON = f"from {__name__} import object_key as {KEY}"  # this line gives `is` its usual meaning back
 
 
 class ByValue(ast.NodeTransformer):

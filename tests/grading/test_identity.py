@@ -86,3 +86,15 @@ def test_functions_nodes_and_threads_compare_alike_in_both(tmp_path):
         cells += [answer(f"answer-{at}", text), check(f"check-{at}", test, 1)]
     assert lost_in_the_grader(cells, tmp_path) == []
     assert errors_in_a_kernel([part["source"] for part in cells], tmp_path) == []
+
+
+def test_a_notebook_that_never_loads_dslab_keeps_the_points_that_it_shows(tmp_path):
+    pairs = "def pairs(times):\n    return sum(a is not b for a in times for b in times)"
+    cells = [answer("pairs", pairs), check("distinct", "assert pairs([float('2.5'), float('2.5')]) == 2", 1)]
+    cells += [
+        answer("leads", "def leads(role):\n    return role is 'leader'"),
+        check("copied", "assert leads('leader')", 1),
+    ]
+    assert errors_in_a_kernel([part["source"] for part in cells], tmp_path) == []
+    wrong = check("wrong", "assert pairs([1.5, 2.5]) == 1", 1)
+    assert [report["id"] for report in lost_in_the_grader([*cells, wrong], tmp_path)] == ["wrong"]

@@ -5,6 +5,7 @@ import json
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,10 @@ import pytest
 from dslab.authoring.notebooks import student_notebook
 from dslab.grading import cli as grade
 from dslab.grading import release
+from dslab.grading.own_code import is_own_project
+from dslab.grading.reading.assignment import assignment_of, missing_assert, read_assignment
+from dslab.grading.reading.hand_in_file import hand_in_of
+from dslab.grading.scoring.own_exercises import empty_tests, shipped_checks
 from dslab.project import cli as project
 from dslab.week import cli as week
 from tests import places
@@ -78,7 +83,31 @@ def test_a_teams_project_is_not_run_unconfined(tmp_path, monkeypatch, capsys, fl
     with Path("teams/a/server.py").open("a", encoding="utf-8") as server:
         server.write(f"\nopen({str(tmp_path / 'ran')!r}, 'w').close()\n")
     assert project.main(["teams/a", flag]) == 2
-    assert "--teams" in capsys.readouterr().err and not (tmp_path / "ran").exists()
+    monkeypatch.chdir("teams/a")
+    assert project.main([".", flag]) == 2
+    assert capsys.readouterr().err.count("--teams") == 2 and not (tmp_path / "ran").exists()
+
+
+@pytest.mark.parametrize(("place", "is_own"), [(".", True), ("notebooks", True), ("hand-ins", False)])
+def test_a_student_is_not_asked_about_a_project_in_a_copy_of_the_course(tmp_path, monkeypatch, place, is_own):
+    (folder := make_home(tmp_path) / place).mkdir(exist_ok=True)
+    monkeypatch.chdir(folder)
+    assert is_own_project(Path("my-project")) == is_own
+
+
+def test_an_answer_that_is_marked_by_hand_needs_no_assert():
+    essay = cell("essay", "safety is kept\nliveness is lost", "markdown", grade=True, solution=True, points=2)
+    assignment = assignment_of(hand_in_of(notebook(answer("x", "x = 1"), check("test", "assert x", 1), essay)), "hw")
+    assert [missing_assert(one) for one in assignment.checks] == ["", ""]
+
+
+def test_only_the_courses_own_checks_need_not_require_replies():
+    shipped = read_assignment(places.ROOT / "notebooks/00-start-here.ipynb")
+    changed = replace(shipped, solutions=dict.fromkeys(shipped.solutions, "another = 'edition'"))
+    notes = {one.id: {"replies": True} for one in changed.checks}
+    assert empty_tests(changed, notes) and not empty_tests(changed, notes, shipped_checks(changed))
+    namesake = notebook(answer("start-echo", "x = 1"), check("test", "assert x", 1))
+    assert not shipped_checks(assignment_of(hand_in_of(namesake), "hw"))
 
 
 @pytest.mark.slow

@@ -254,6 +254,8 @@ def _only_shows(statement: ast.stmt) -> bool:
 
 def missing_assert(check: Cell) -> str:
     """Says how a check gives its points to wrong answers for lack of an `assert`; "" if its text does not show that."""
+    if check.by_hand:
+        return ""
     try:
         body = ast.parse(without_magics(check.text)).body
     except (SyntaxError, ValueError, RecursionError):
@@ -263,7 +265,7 @@ def missing_assert(check: Cell) -> str:
     acts = [one for one in body if not _only_shows(one)]
     has_value = bool(acts) and acts[-1] is body[-1] and isinstance(acts[-1], ast.Expr)  # False, or a number of points
     may_raise = any(isinstance(node, ast.Assert | ast.Raise | ast.Call) for one in acts for node in ast.walk(one))
-    return "" if check.by_hand or has_value or may_raise else "can never fail: add an `assert`"
+    return "" if has_value or may_raise else "can never fail: add an `assert`"
 
 
 keep_names(__name__, {"dslab.marks.assignment": "total"})

@@ -12,7 +12,7 @@ from dslab.grading.reading.support_files import NOTHING, Beside
 from dslab.grading.running.outcome import NbvalError, Ran
 from dslab.grading.running.runner import close, is_placed, place, run_answers
 from dslab.grading.scoring import points
-from dslab.grading.scoring.own_exercises import empty_tests
+from dslab.grading.scoring.own_exercises import empty_tests, shipped_checks
 from dslab.grading.scoring.reference_solution import ungradable_checks, why_not_all
 from dslab.marks.assignment import Assignment
 from dslab.marks.results import MachineFailure, Result
@@ -85,7 +85,7 @@ def grade_task(task: Task, beside: Beside | None = None) -> Result | MachineFail
         result["why"] = why_not_all(task.assignment, result["json"], ran)
         result["ungradable"] = ungradable_checks(runnable, ran)
         notes = {check.id: ran[0].feedback.get(check.id, {}) for check in runnable.checks if ran and check.points}
-        result["empty_tests"] = empty_tests(runnable, notes)
+        result["empty_tests"] = empty_tests(runnable, notes, may_be_silent=shipped_checks(runnable))
     return result
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from dslab.check.expected_replies import REQUIRED
@@ -23,9 +23,15 @@ def fingerprints(assignment: Assignment) -> dict[str, str]:
     return {exercise: fingerprint("\n".join(parts)) for exercise, parts in texts.items()}
 
 
-def _proved() -> list[str]:
-    """Returns the fingerprints and the ids of the course's exercises."""
-    return (PACKAGE / PROVED).read_text("ascii").split()
+def _proved() -> dict[str, str]:
+    """Returns the ids of the course's exercises, by their fingerprints."""
+    return dict(line.split() for line in (PACKAGE / PROVED).read_text("ascii").splitlines())
+
+
+def shipped_checks(assignment: Assignment) -> set[str]:
+    """Returns the checks of the course's exercises. They are known by id, since an earlier edition's texts differ."""
+    names = set(_proved().values())
+    return {check.id for check in assignment.checks if check.exercise in names and not check.by_value}
 
 
 def unproved(assignment: Assignment) -> list[str]:
@@ -35,12 +41,13 @@ def unproved(assignment: Assignment) -> list[str]:
     return [name for name, digest in fingerprints(assignment).items() if name in checked and digest not in proved]
 
 
-def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
-    """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes."""
+def empty_tests(assignment: Assignment, notes: Notes, may_be_silent: Collection[str] = ()) -> list[str]:
+    """Returns a sentence for each way in which a check tested less than it seems to, given the model answers' notes.
+
+    Args:
+        may_be_silent: the checks that need no line that requires replies.
+    """
     reasons = [(check.id, reason) for check in assignment.checks for reason in notes.get(check.id, {}).get("empty", ())]
-    # The course's checks need no such line, and those of an earlier edition have other fingerprints than today's.
-    proved = _proved()
-    shipped = {check.id for check in assignment.checks if check.exercise in proved and not check.by_value}
     reasons += [
         (
             check,
@@ -48,7 +55,7 @@ def empty_tests(assignment: Assignment, notes: Notes) -> list[str]:
             f'add the line "{REQUIRED}" to the check.',
         )
         for check in replying_checks(assignment, notes)
-        if check not in shipped
+        if check not in may_be_silent
     ]
     return [f'the check "{check}" tests less than it seems to. {reason}' for check, reason in reasons]
 

@@ -17,6 +17,7 @@ from dslab.check.exercises.modules import (
     find_modules,
     is_reserved,
     starred,
+    syntax_tree,
 )
 from dslab.grading.reading import regions, written_pages
 from dslab.grading.reading.cell_code import names_in
@@ -36,6 +37,7 @@ from dslab.grading.scoring.partial_credit import credit
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.marks.assignment import Assignment, Cell, Points, total
 from dslab.marks.results import Check, Entry, Flag, Result, flag, result_for
+from dslab.sim.identity import AS_IN_PYTHON, doubtful_comparisons
 
 _ANSI = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
 # Control characters, and those that turn the direction of the text that follows them.
@@ -326,19 +328,19 @@ def grade_notebook(
         return unreadable(assignment, name, moved_answers(hand_in) or problem, merged.flags)
     modules = modules if modules.packages else modules_of(assignment, hand_in, merged)
     run = partial(run, modules=modules) if modules.packages else run
+    run = partial(run, seconds=seconds, layers=layers, own=merged.own)
     try:
-        ran = run(assignment, merged.answers, seconds=seconds, layers=layers, own=merged.own)
+        ran = run(assignment, merged.answers)
     except NbvalError as error:
         return unreadable(assignment, name, plain(str(error)))
-    verdicts = _verdicts(assignment, merged, ran)
+    verdicts = _with_usual_is(assignment, merged, _verdicts(assignment, merged, ran), run)
     borrowed = {one for one in merged.answers if _borrowed(assignment, one, ran) is not None}
-    carried = _carry_forward(assignment, replace(merged, untouched=merged.untouched | borrowed), verdicts,
-                             partial(run, seconds=seconds, layers=layers, own=merged.own))
+    carried = _carry_forward(assignment, replace(merged, untouched=merged.untouched | borrowed), verdicts, run)
     told = ran
     if unclear := _unclear(assignment, verdicts):
         visible = visible_part(assignment, unclear[-1])
         try:
-            told = run(visible, merged.answers, seconds=seconds, layers=layers, own=merged.own)
+            told = run(visible, merged.answers)
         except NbvalError as error:
             return unreadable(assignment, name, plain(str(error)))
         again = _verdicts(visible, merged, told)
@@ -389,6 +391,26 @@ def _verdicts(assignment: Assignment, merged: Merged, ran: Ran) -> dict[str, Ver
                 verdict = verdict._replace(message=f"{said}.\n\n{verdict.message}")
         verdicts[check.id] = verdict
     return verdicts
+
+
+def _with_usual_is(
+    assignment: Assignment, merged: Merged, verdicts: dict[str, Verdict], run: Callable[..., Ran]
+) -> dict[str, Verdict]:
+    """Runs failed checks of nbgrader's again with Python's own `is`, and returns the better verdicts.
+
+    A notebook with such checks may never load dslab, and then its `is` does not compare by value as the grader's does.
+    """
+    lost = [check.id for check in assignment.checks
+            if check.by_value and not check.by_hand and verdicts[check.id].status != "passed"]
+    if not lost:
+        return verdicts
+    answers = {name: f"{text}\n{AS_IN_PYTHON}" for name, text in merged.answers.items()
+               if name not in merged.untouched and any(doubtful_comparisons(syntax_tree(text)))}
+    try:
+        again = _verdicts(assignment, merged, run(assignment, merged.answers | answers)) if answers else verdicts
+    except NbvalError:
+        return verdicts
+    return verdicts | {name: again[name] for name in lost if again[name].points > verdicts[name].points}
 
 
 def _carry_forward(
