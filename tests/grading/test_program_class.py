@@ -270,5 +270,5 @@ def test_a_folder_in_a_zip_is_read_and_a_change_is_graded_again(group):
 def test_a_student_grades_her_own_folder(group, tracing):
     group.add_folder("anna", {"main.c": ECHO["c"]})
     group.root = group.root / "in" / "anna"
-    group.grade(".", DSLAB_NO_TRACING=tracing, DSLAB_BUILDS=str(group.temp))
+    group.grade(".", "--allow-reduced", DSLAB_NO_TRACING=tracing, DSLAB_BUILDS=str(group.temp))
     assert "2 of 2 passed" in group.said

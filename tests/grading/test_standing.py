@@ -22,7 +22,7 @@ def test_an_answer_may_use_a_cell_that_the_student_added(tmp_path, capsys):
     notebook["cells"].insert(1, new_cell("code", "def same(value):\n    return value"))
     (tmp_path / "mine.ipynb").write_bytes(to_bytes(notebook))
     (tmp_path / "data").mkdir()
-    assert main([str(tmp_path)]) == 0
+    assert main([str(tmp_path), "--allow-reduced"]) == 0
     assert "1 of 1 passed" in capsys.readouterr().out
 
 

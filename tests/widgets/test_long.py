@@ -35,7 +35,7 @@ def whole(monkeypatch):
 
 
 def test_nothing_is_told_judged_or_signed_until_somebody_looks(whole, monkeypatch):
-    for owner, name in ((runs, "narrate_with_story"), (runs, "check_trace"), (Trace, "digest")):
+    for owner, name in ((runs, "narrate_with_story"), (runs, "verdicts_on"), (Trace, "digest")):
         monkeypatch.delattr(owner, name)
     assert [(b["pending"], b["verdicts"], b["digest"]) for b in forked().branches] == [(True, [], None)] * 2
 
