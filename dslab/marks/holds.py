@@ -1,0 +1,111 @@
+"""The one rule for marks: a mark is final, held or excused, and only a final one has points.
+
+Holds are worked out on every run and never stored, so removing a cause is enough to end one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
+from dslab.marks.overrides import lacks_short_answers, was_run
+from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked, waiting_for_python
+
+HandIn = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Final:
+    """A mark that may be shown and uploaded."""
+
+    points: float
+
+
+@dataclass(frozen=True)
+class Held:
+    """A mark that could still change. Its reasons are keys of `KINDS`."""
+
+    reasons: tuple[str, ...]
+
+    @property
+    def for_student(self) -> str:
+        """The sentences that tell the student why there is no mark yet."""
+        return " ".join(dict.fromkeys(KINDS[reason].for_student for reason in self.reasons))
+
+
+@dataclass(frozen=True)
+class Excused:
+    """The work does not count for this student."""
+
+
+Outcome = Final | Held | Excused
+
+
+def mark_of(counted: HandIn | None, reasons: Sequence[str], is_excused: bool) -> Outcome | None:
+    """Return a student's mark, or None if nothing was handed in and nothing is in doubt."""
+    if is_excused:
+        return Excused()
+    if reasons:
+        return Held(tuple(reasons))
+    return Final(counted["points"]) if counted else None
+
+
+def mark_in(hand_in: HandIn) -> Outcome:
+    """Return the mark of an entry of results.json, or of one to which `Settled` has added its reasons as "held"."""
+    reasons = hand_in["held"] if "held" in hand_in else reasons_in(hand_in)
+    mark = mark_of(hand_in, reasons, bool(hand_in.get("excused")))
+    assert mark
+    return mark
+
+
+def reasons_in(hand_in: HandIn) -> tuple[str, ...]:
+    """Return the reasons for a hold that a hand-in shows by itself, with the marks that it has been given."""
+    if hand_in.get("total_by_hand"):
+        return ()
+    if waiting_for_python(hand_in):
+        return ("python",)
+    return tuple(dict.fromkeys([*_ungraded(hand_in), *_unfinished(hand_in), *_flagged(hand_in)]))
+
+
+def _ungraded(hand_in: HandIn) -> Iterator[str]:
+    if was_run(hand_in):
+        return
+    if hand_in["problem"].startswith(MACHINE):
+        yield "machine"
+    elif "typed" in hand_in:
+        yield "typed"
+    elif "on_paper" in hand_in:
+        yield "sheet" if has_no_full_sheet(hand_in) else "paper"
+    elif "marking" in hand_in and any("remark" in check for check in hand_in["checks"]):
+        yield "unjudged"
+    else:
+        yield "problem"
+
+
+def _unfinished(hand_in: HandIn) -> Iterator[str]:
+    if not was_run(hand_in) and "marking" not in hand_in:  # only a project's text can be marked without its code
+        return
+    if lacks_short_answers(hand_in):
+        yield "short"
+    waiting = unmarked(hand_in)
+    if any(check["max_points"] for check in hand_in.get("checks", ()) if check["id"] in waiting):
+        yield "sheet" if has_no_full_sheet(hand_in) else "unread"
+    if hand_in.get("struck_by_position"):
+        yield "strike"
+
+
+def _flagged(hand_in: HandIn) -> Iterator[str]:
+    for flag in hand_in.get("flags", ()) if was_run(hand_in) else ():
+        kind = FLAGS.get(flag["kind"], "flag")
+        if KINDS[kind].effect is Effect.HOLD and (kind in ("flag", "copy") or _could_gain(hand_in, flag["cell"])):
+            yield kind
+
+
+def _could_gain(hand_in: HandIn, check_id: str) -> bool:
+    """Tell whether a check lacks points on which no person has decided. An unknown id stands for all checks."""
+    checks = hand_in.get("checks", ())
+    decided = {*hand_in.get("entered", ()), *hand_in.get("struck_points", ())}
+    meant = [check for check in checks if check["id"] == check_id] or checks
+    return any(check["points"] < check["max_points"] and check["id"] not in decided for check in meant)
