@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from dslab.commands.main import main
-from dslab.marks.platforms.times import read_time
+from dslab.marks.platforms.times import read_deadline, read_time
 from tests.marks.test_moodle import report
 
 DATES = [
@@ -97,6 +97,7 @@ def test_rearranged_parts_give_the_intended_moment_or_a_refusal_with_its_cause()
             assert any(cause in str(error) for cause in causes(text, time, zone)), (text, error)
         else:
             assert is_intended(found, time, zone), (text, found)
+            assert not read_deadline(text).doubt, text
             accepted += 1
     assert accepted > 350, "refusing everything is not reading"
 
@@ -149,6 +150,57 @@ def test_the_hour_and_the_zone_are_kept(text, expected):
 def test_a_refusal_names_its_cause(text, cause):
     with pytest.raises(ValueError, match=cause):
         read_time(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("night before 30/10/2026", "night before"),
+        ("day after 30/10/2026", "day after"),
+        ("before class 30/10/2026", "before class"),
+        ("before 2026-10-30", "before"),
+        ("pre 30/10/2026", "pre"),
+        ("morgens 30.10.2026", "morgens"),
+        ("UK 30/10/2026 17:00", "UK"),
+        ("LA 10/30/2026 17:00", "LA"),
+        ("NY 10/30/2026 17:00", "NY"),
+        ("about 30 October 2026 17:00", "about"),
+        ("< 30/10/2026", "<"),
+    ],
+)
+def test_a_deadline_with_unknown_words_opens_with_a_doubt_and_is_refused_as_an_argument(text, words, capsys):
+    deadline = read_deadline(text)
+    assert f"{deadline.time:%F}" == "2026-10-30" and f'contains "{words}"' in deadline.doubt
+    assert deadline.earliest < datetime(2026, 10, 29), "whoever hands in on the night before may be late"
+    with pytest.raises(SystemExit):
+        main(["gradebook", "R", "class.csv", "--due", text])
+    assert f'contains "{words}"' in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "2026-10-30T17:00:00Z",
+        "Friday the 30th of October 2026 at 5 PM",
+        "before 5pm 30/10/2026",
+        "end of day 30/10/2026",
+        "Lab 3 due 30/10/2026",
+        "Abgabe bis Fr. 30.10.2026 um 17 Uhr",
+        "viernes, 30 de octubre de 2026, 17:00",
+        "pet, 30.10.2026",
+        "30 aout 2026",
+        "30 октября 2026 г., 17:00",
+        "2026年10月30日 17:00",
+    ],
+)
+def test_weekdays_months_and_known_labels_raise_no_doubt(text):
+    assert read_deadline(text) == (read_time(text), "", read_time(text))
+
+
+@pytest.mark.parametrize(("text", "earliest"), [("Wed 30 Oct 2026", 28), ("Sat 30 Oct 2026", 30)])
+def test_a_wrong_weekday_may_mean_the_nearest_such_day(text, earliest):
+    deadline = read_deadline(text)
+    assert "is a Friday" in deadline.doubt and deadline.earliest == datetime(2026, 10, earliest, 23, 59)
 
 
 @pytest.mark.parametrize("clock", ["5 p.m.", "5.00pm", "17 Uhr", "5 pm EST", "17:00 Europe/Berlin", "17:00+01:00"])

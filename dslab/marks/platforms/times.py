@@ -5,10 +5,13 @@ from __future__ import annotations
 import re
 import unicodedata
 from contextlib import suppress
-from datetime import datetime, tzinfo
+from datetime import datetime, timedelta, tzinfo
 from functools import cache, lru_cache
 from itertools import combinations
+from typing import NamedTuple
 from zoneinfo import ZoneInfo, available_timezones
+
+from dslab.marks.platforms.headings import plain
 
 _LONGEST = 80  # characters
 _NUMBERS = re.compile(r"(?<!\d)(?<!\d:)(\d{1,2})([./-]| ) ?(\d{1,2})\2 ?(\d{4})(?!\d)")
@@ -19,7 +22,7 @@ _ZONE = re.compile(
     r"|(?:\+|(?:(?<!\S)|(?<=:\d\d)|(?<=[AaPp][Mm]))-)(?:0\d|1[0-4])(?::?[0-5]\d)?(?![\d./:-])"  # not a date's hyphen
     r"|\(?(?<![^\W\d])(?:[A-Z]{2,5}|Z|(?i:utc|gmt|[ecmp][sd]t|ces?t))(?![^\W\d])\)?"
 )
-# These write every time of day with a colon, and remove the words that dateparser would reject.
+# These write every time of day with a colon.
 _REWORDINGS = (
     (r"(?<=\d) ?([ap])\. ?m\b\.?", r" \1m"),
     (r"\b(12([:.]00)? ?)?(noon|midday|mittags?|midi|mediod[ií]a|mezzogiorno)\b", "12:00"),
@@ -28,11 +31,20 @@ _REWORDINGS = (
     (r"(?<![\d:])(\d\d?) ?h(?: (?!\d\d(?:[./-]|th| \w+ 20\d\d(?![/-]))))?(\d\d)(?!\d)", r"\1:\2"),  # nor 17h 30 May
     (r"(?<![\d:./])(\d\d?) ?(?=([ap]m|uhr|h(?!.*:\d\d))\b)", r"\1:00 "),
     (r"(?<=\d) ?uhr\b( am\b)?|(?<=:\d\d) ?h\b", " "),
-    (r"\b(due|deadline|until|before|by|(?-i:Mon))\b[:.]?|\bon (?=\d+[./-])", " "),
 )
+# dateparser would reject these words.
+_FILLERS = re.compile(r"(?i)\b(due|deadline|until|before|by|(?-i:Mon))\b[:.]?|\bon (?=\d+[./-])")
 _NUMBERED_WORK = re.compile(  # its number is not an hour
     r"(?i)\b(assignment|exercise|homework|hw|lab|milestone|part|project|quiz|set|sheet|task|week) #?\d\d?\b(?!:\d)"
 )
+_LABELS = re.compile(  # besides weekdays and months, the only words of a deadline that may be left unread
+    r"(?i)(?<![^\W\d])(end of (the )?day|eod|due|deadline|date|new|extended|extension|submission|hw|lab|until|till|to"
+    r"|by|at|on|of|the|[ap]m|st|nd|rd|th|t|abgabe|frist|bis|zum|um|den|le|er|à|el|del?|a|las?|às|alle|ore|om|klo?|г|в"
+    r"|[年月日년월일])(?![^\W\d])"
+)
+_LOOKALIKE = re.compile(r"(?![AP]M|HW)[A-Z]{2}|[Pp]re")  # LA and NY are places, and not an article and a weekday
+_WORD = re.compile(r"[^\W\d]+|[<>~?]")
+_LARGEST_SHIFT = timedelta(days=8)  # how much earlier unknown words can make a deadline, as in "week before"
 _VAGUE_HOUR = re.compile(r"(?i)\b(morning|afternoon|evening|lunch\w*|o.clock|[ap]\.m|pm|(?-i:AM)|cob|business)\b")
 _VAGUE_ZONE = re.compile(r"(?i)\b(eastern|central|mountain|pacific|aoe|anywhere)\b|\w+ time\b(?!:)")
 _WEEKDAYS = {  # in English, German, French and Spanish, without abbreviations that are also months or common words
@@ -44,8 +56,25 @@ _WEEKDAYS = {  # in English, German, French and Spanish, without abbreviations t
     "Saturday": "sat|saturday|samstag|(?-i:Sa)|samedi|s[aá]bado",
     "Sunday": "sun|sunday|sonntag|(?-i:So)|dimanche|domingo",
 }
+_MONTHS = [
+    *("January", "February", "March", "April", "May", "June"),
+    *("July", "August", "September", "October", "November", "December"),
+]
 _EXAMPLE = 'write it as "2026-03-31 23:59"'
 ZONE_HINT = 'is not the full name of a time zone; use a name such as "America/New_York" or "Asia/Kolkata"'
+
+
+class WrittenDeadline(NamedTuple):
+    """A deadline that a person wrote, with the reason why it may mean another time.
+
+    Attributes:
+        doubt: the cause and the remedy, as the rest of a sentence about the text; "" if the text is clear.
+        earliest: the earliest time that the text may mean. The doubt affects every hand-in after it.
+    """
+
+    time: datetime
+    doubt: str
+    earliest: datetime
 
 
 @cache
@@ -79,31 +108,92 @@ def time_of(text: str) -> datetime | None:
 def read_time(text: str) -> datetime:
     """Returns the time in a text. A day without an hour ends at 23:59, and a time without a zone stays without one.
 
+    Unknown words before a date are skipped, which suits what platforms write. For a person's text, use `read_deadline`.
+
     Raises:
         ValueError: a part is unclear. The message gives the cause and the remedy, and calls the text "it".
     """
-    text = " ".join(unicodedata.normalize("NFKC", text).replace("\N{MINUS SIGN}", "-").split())
+    text = _normalized(text)
     if len(text) > _LONGEST or not re.search(r"(?<!\d)20\d\d(?!\d)", text):
         raise ValueError(f"it is not a single date with a four-digit year; {_EXAMPLE}")
     if re.match(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.,]* ?(Z|UTC|[+-](0\d|1[0-4])[\d:]*)?$", text):
         with suppress(ValueError):
             return datetime.fromisoformat(re.sub(r" (?=[Z+-])", "", text.replace("UTC", "Z")))
     text, zone = _split_zone(text)
-    for pattern, replacement in _REWORDINGS:
-        text = re.sub(pattern, replacement, text, flags=re.IGNORECASE)
+    text = _FILLERS.sub(" ", _with_plain_clocks(text))
     time = _parse_day_and_hour(_with_iso_date(" ".join(text.split()).strip(", ")))
     if zone and time.tzinfo:
         raise ValueError("it names more than one time zone; keep one")
     return time.replace(tzinfo=zone or time.tzinfo)
 
 
+def read_deadline(text: str) -> WrittenDeadline:
+    """Reads a deadline or an extension. The caller refuses a doubtful one, or holds the marks that it affects.
+
+    Raises:
+        ValueError: as `read_time`.
+    """
+    time = read_time(text)
+    if words := _unknown_words(text, time):
+        doubt = f'contains "{" ".join(words)}", which is not understood and could change its meaning; {_EXAMPLE}'
+        return WrittenDeadline(time, doubt, time - _LARGEST_SHIFT)
+    if conflict := weekday_conflict(text, time):
+        days_back = min((time.weekday() - list(_WEEKDAYS).index(day)) % 7 for day in _weekdays_in(text))
+        is_nearer_before = days_back <= 3
+        return WrittenDeadline(time, conflict, time - timedelta(days=days_back) if is_nearer_before else time)
+    return WrittenDeadline(time, "", time)
+
+
 def weekday_conflict(text: str, time: datetime) -> str:
     """Says how a weekday in `text` contradicts the `time` that was read from it, and what to do; "" if none does."""
-    named = {day: found[0] for day, names in _WEEKDAYS.items() if (found := re.search(rf"(?i)\b({names})\b", text))}
+    named = _weekdays_in(text)
     actual = list(_WEEKDAYS)[time.weekday()]
     if not named or actual in named:
         return ""
     return f'says "{next(iter(named.values()))}", but {time:%Y-%m-%d} is a {actual}; correct the weekday or the date'
+
+
+def _weekdays_in(text: str) -> dict[str, str]:
+    """Maps the English name of each weekday in a text to its spelling there."""
+    return {day: found[0] for day, names in _WEEKDAYS.items() if (found := re.search(rf"(?i)\b({names})\b", text))}
+
+
+def _unknown_words(text: str, time: datetime) -> list[str]:
+    """Returns the words of a text that neither spell `time` nor are known labels.
+
+    It looks at the whole text, because dateparser also skips words, such as "about" and "day".
+    """
+    text = _with_plain_clocks(_split_zone(_normalized(text))[0])
+    text = _LABELS.sub(lambda label: label[0] if _LOOKALIKE.fullmatch(label[0]) else " ", _NUMBERED_WORK.sub(" ", text))
+    words = [word for word in _WORD.findall(text) if _LOOKALIKE.fullmatch(word) or not _is_part_of(word, time)]
+    is_before_an_hour = [word.lower() for word in words] == ["before"] and _CLOCK.search(text)
+    return [] if is_before_an_hour else words
+
+
+def _is_part_of(word: str, time: datetime) -> bool:
+    """Whether a word names the zone, the month or the weekday of `time`, or a weekday for `weekday_conflict`."""
+    if _weekdays_in(word) or word.upper() == abbreviation(time):
+        return True
+    return plain(word) in _names_of(_MONTHS[time.month - 1]) | _names_of(list(_WEEKDAYS)[time.weekday()])
+
+
+@cache
+def _names_of(english: str) -> set[str]:
+    """Returns the words with which any language names this weekday or month."""
+    from dateparser.languages.loader import default_loader  # here, because it takes a second to load
+
+    names = (name for locale in default_loader.get_locales() for name in locale.info[english.lower()])
+    return {plain(word) for word in _WORD.findall(_normalized(" ".join(names)))} - {""}
+
+
+def _normalized(text: str) -> str:
+    return " ".join(unicodedata.normalize("NFKC", text).replace("\N{MINUS SIGN}", "-").split())
+
+
+def _with_plain_clocks(text: str) -> str:
+    for pattern, replacement in _REWORDINGS:
+        text = re.sub(pattern, replacement, text, flags=re.IGNORECASE)
+    return text
 
 
 def _split_zone(text: str) -> tuple[str, tzinfo | None]:
@@ -142,7 +232,7 @@ def _with_iso_date(text: str) -> str:
     if numbers[2] == "." and re.search(r"12:\d\d am$", before):
         raise ValueError(f'the time of day "12 am" is midnight in English but noon in German; {_EXAMPLE}')
     if not _VAGUE_HOUR.search(before) and not any(map(_tells_hour_or_zone, before.split())):
-        before = ""  # a weekday or a label, in any language
+        before = ""  # a weekday or a label, in any language; `read_deadline` doubts all other words
     return " ".join(filter(None, [f"{numbers[4]}-{month:02}-{day:02}", before, after]))
 
 
