@@ -9,6 +9,9 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any, cast
 
+from dslab.marks.class_holds import raise_holds
+from dslab.marks.doubts import Doubts
+from dslab.marks.holds import Final, Outcome, mark_of
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import (
     Deadline,
@@ -113,7 +116,7 @@ class Settled:
 
     def __init__(self, results: Sequence[Data], roster: Roster, rules: Rules, excused: Collection[int] = ()) -> None:
         results = with_canvas_users(results, roster)
-        self.roster, self.origins, self._rules = roster, origins(results), rules
+        self.roster, self.origins, self.rules = roster, origins(results), rules
         self.hand_ins = {one["name"]: one for one in sorted(results, key=lambda one: one["name"])}
         self.most = next((one["max_points"] for one in results if "max_points" in one), None)
         self.matches = {name: self._match(one) for name, one in self.hand_ins.items()}
@@ -169,6 +172,11 @@ class Settled:
         self.excused = {*excused, *(row for row, one in self.counted.items() if one.get("excused"))}
         self.zone_dependent, self.on_zone = self._check_zone(rules.deadline) if rules.deadline else (set(), [])
         self._note_outcome(excused)
+        self.doubts = Doubts()
+        for kind, rows in (("unfit", self.unfit), ("zone", self.zone_dependent)):
+            if rows:
+                self.doubts.raise_doubt(kind, rows)
+        raise_holds(self)
 
     def _note_outcome(self, excused: Collection[int]) -> None:
         """Adds the notes that depend on which hand-ins count."""
@@ -192,6 +200,8 @@ class Settled:
             said = f"{points_text(before['points'])} becomes {points_text(after['points'])}"
             if row in excused:
                 after["excused"], said = True, "excused"
+            if row in excused or any("now" in mark for mark in marks[row]):
+                self.doubts.lift([row])
             self.lines.append(f"{visible(self.roster.called(row), 120)}: {said}")
         for name in {self.counted[row]["name"] for row in rows} & self.hand_ins.keys():
             members = self.matches[name].rows
@@ -209,6 +219,7 @@ class Settled:
         self.counted = {rows[row]: hand_in for row, hand_in in self.counted.items() if row in rows}
         self._claims = {rows[row]: names for row, names in self._claims.items() if row in rows}
         self.excused = {rows[row] for row in self.excused if row in rows}
+        self.doubts = self.doubts.moved(rows)
         self.unfit = {rows[row] for row in self.unfit if row in rows}
         self.matches = {name: match._replace(rows=[rows[row] for row in match.rows if row in rows])
                         for name, match in self.matches.items()}
@@ -223,7 +234,7 @@ class Settled:
 
     def _leave_out(self, mark: Mark, error: GradebookError) -> None:
         """Refuses a new mark that does not fit. One that a new hand-in or a repaired check has outdated is noted."""
-        if mark.table not in self._rules.proven:
+        if mark.table not in self.rules.proven:
             raise error
         self._note_on_rules(f"{error}. This row does not count until you correct it.")
         members = [row for name in mark.target.hand_ins for row in self.matches[name].rows]
@@ -232,17 +243,26 @@ class Settled:
     @property
     def has_deadline(self) -> bool:
         """Whether anybody can be late."""
-        return self._rules.deadline is not None
+        return self.rules.deadline is not None
+
+    def mark(self, row: int) -> Outcome | None:
+        """Returns a student's mark, or None if nothing was handed in and nothing is in doubt."""
+        return mark_of(self.counted.get(row), self.doubts.holding(row), row in self.excused)
 
     @property
     def points(self) -> dict[int, int | float]:
-        """By row, of those who are not excused."""
-        return {row: one["points"] for row, one in self.counted.items() if row not in self.excused}
+        """The final marks, by row."""
+        return {row: mark.points for row in self.counted if isinstance(mark := self.mark(row), Final)}
 
     @property
     def entries(self) -> dict[str, Entry]:
         """`hand_ins` for the reports. Points alone are enough to fill a gradebook, so this class demands no more."""
-        return cast("dict[str, Entry]", self.hand_ins)
+        entries = dict(self.hand_ins)
+        for name, hand_in in self.hand_ins.items():
+            if rows := self.matches[name].rows:
+                reasons = (kind for row in rows if row not in self.excused for kind in self.doubts.holding(row))
+                entries[name] = hand_in | {"held": tuple(dict.fromkeys(reasons))}
+        return cast("dict[str, Entry]", entries)
 
     @property
     def apart(self) -> list[Data]:
@@ -253,7 +273,7 @@ class Settled:
             shared = self.hand_ins.get(one["name"], {})
             if any(one.get(part) != shared.get(part) for part in ("points", "excused")):
                 students.append(one | {"name": self.roster.called(row), "mail": self.roster.person(row)[2],
-                                       "max_points": self.most or ""})
+                                       "max_points": self.most or "", "held": self.doubts.holding(row)})
         return students
 
     def _called(self, name: str) -> str:
@@ -268,7 +288,7 @@ class Settled:
         match = self.roster.match(hand_in, origin)
         if match.rows or match.clear or not origin.platform or self.roster.find(origin.names, ["words"]):
             return match
-        history, rows = self._rules.history, set[int]()
+        history, rows = self.rules.history, set[int]()
         uploads = origins([{"name": name} for name in (hand_in["name"], *hand_in.get("earlier_names", ()))])
         for name, upload in uploads.items():
             for student in upload.names:
@@ -282,7 +302,7 @@ class Settled:
     def _earlier_keys(self) -> dict[str, str]:
         """The hand-ins by their earlier names. A file that was named by hand never takes over a student's name."""
         return {key(old): name for name, hand_in in self.hand_ins.items() for old in hand_in.get("earlier_names", ())
-                if self.origins[name].platform or not (self.roster.find([old]) or self._rules.history.knows(old))}
+                if self.origins[name].platform or not (self.roster.find([old]) or self.rules.history.knows(old))}
 
     def _check_owner(self, name: str, owners: list[int]) -> None:
         """An exam counts only for the student for whom it was written, and tells two students of one name apart."""
@@ -300,7 +320,7 @@ class Settled:
         """Whom a name in one of the instructor's tables stands for: a hand-in, a student or a team."""
         rows = self.roster.find([student])
         if not (rows or self._hand_in_called(student)):
-            rows = self._rules.history.rows(student, self.roster)
+            rows = self.rules.history.rows(student, self.roster)
         if (name := self._hand_in_called(student)) and not (len(rows) == 1 and {*rows} < {*self.matches[name].rows}
                                                             and self.matches[name].clear):  # a team's uploader
             return Target((name,))
@@ -315,15 +335,15 @@ class Settled:
     def _read_marks(self) -> list[tuple[int, Mark]]:
         """All marks, each with the number of its table."""
         found = []
-        for table, (called, rows) in enumerate(self._rules.marks):
+        for table, (called, rows) in enumerate(self.rules.marks):
             if saved_marks(rows):
                 continue
             marks, lines, notes = read_marks(called, rows, self._scope)
             self.lines += lines
             self.notes += notes
             found += [(table, mark) for mark in self._checked(marks)]
-        combined = Combined(self.hand_ins, self._rules.marks, found, "".join(self._rules.names[:1]),
-                            self._rules.history.files)
+        combined = Combined(self.hand_ins, self.rules.marks, found, "".join(self.rules.names[:1]),
+                            self.rules.history.files)
         self.hand_ins = combined.hand_ins
         self.lines += combined.lines
         self.routine |= combined.routine
@@ -349,10 +369,10 @@ class Settled:
     def _turn(self, table: int, mark: Mark) -> tuple[int, float, str]:
         """When a mark is applied: those for answers, then a new total, then bonuses, and deductions last."""
         is_change = mark.kind in ("add", "deduct")
-        if (mark.question and not is_change) or saved_marks(self._rules.marks[table][1]):
+        if (mark.question and not is_change) or saved_marks(self.rules.marks[table][1]):
             sizes = [len(checks_named(self.hand_ins[name], mark.question)) for name in mark.target.hand_ins]
             return int(is_change), max(sizes, default=0), ""  # a check goes before its exercise
-        if mark.table in self._rules.accepted:
+        if mark.table in self.rules.accepted:
             return 2, table, ""
         return 5 if is_change else 4 if mark.kind == "total" else 3, -mark.points, mark.remark
 
@@ -433,9 +453,9 @@ class Settled:
             one = self._marked(row, one, table, mark, ", for this member only" if team else ", without a hand-in")
         if team:
             self.hand_ins[team["name"]] = self.hand_ins[team["name"]] | {"members_differ": True}
-            if "late" in team and self._rules.deadline:
+            if "late" in team and self.rules.deadline:
                 one = one | {"marked_late": True} if "marked_late" in team else one
-                one = self._late(marks[0][1].student, one, team["late"]["days"], self._rules.deadline)
+                one = self._late(marks[0][1].student, one, team["late"]["days"], self.rules.deadline)
         self.counted[row] = one
 
     def _note_excused(self, in_the_gradebook: Collection[int]) -> None:
@@ -504,7 +524,7 @@ class Settled:
         names = zone_dependent(deadline, self._scope, self.times, self.granted)
         rows = {row for row, hand_in in self.counted.items()
                 if row not in self.excused and not hand_in.get("total_by_hand")
-                and names.intersection(self._claims.get(row, ()) if self._rules.best else [hand_in["name"]])}
+                and names.intersection(self._claims.get(row, ()) if self.rules.best else [hand_in["name"]])}
         return rows, zone_notes(deadline, times, [visible(self.roster.called(row), 120) for row in sorted(rows)])
 
     def _disputed_lateness(self, name: str, deadline: Deadline | None) -> str:
@@ -542,7 +562,7 @@ class Settled:
         """Returns a note if a later time came without a new file, or a new file has made a punctual student late."""
         said = (f"{self._called(name)}: the submission time was {before:%Y-%m-%d %H:%M} at the last export, and is "
                 f"{time:%Y-%m-%d %H:%M} now")
-        if not self._rules.history.has_new_file(self.hand_ins[name]):
+        if not self.rules.history.has_new_file(self.hand_ins[name]):
             return [f"{said}; make sure that the newer file was graded."]
         until = self.extended.get(name)
         if deadline.days_late(time, until) and not deadline.days_late(before, until):
@@ -559,7 +579,7 @@ class Settled:
             known = [listed.get(row) for row in match.rows if match.clear]
             known += map(self.times.get, [name, *reversed(one.get("earlier_names", []))])
             time = origin.time or next(filter(None, known), None)
-            if time and not origin.time and self._rules.history.has_old_time(one, time):
+            if time and not origin.time and self.rules.history.has_old_time(one, time):
                 notes.append(f"{self._called(name)}: the file has changed, but its submission time is still "
                              f"{time:%Y-%m-%d %H:%M}, so its lateness may be wrong; unless you changed it yourself, "
                              "download the worksheet and the hand-ins again.")
