@@ -37,6 +37,7 @@ class Deadline:
         penalty: per cent of the assignment's points, for each day that has begun.
         extensions: tables of a student and a later time, each with its name.
         grace: moves every deadline.
+        doubts: for each reason why `due` may be misread, a sentence and the earliest time that may be meant.
     """
 
     due: datetime
@@ -44,6 +45,7 @@ class Deadline:
     extensions: Sequence[tuple[str, Rows]] = ()
     grace: timedelta = timedelta()
     zone: CourseZone = field(default_factory=CourseZone)
+    doubts: Sequence[tuple[str, datetime]] = ()
 
     def days_after(self, time: datetime, due: datetime) -> int:
         """Counts the days begun between two times as they were written, without any grace."""
