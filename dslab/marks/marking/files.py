@@ -54,6 +54,11 @@ class Decisions:
         self.marks: dict[str, dict[str, Decision]] = defaultdict(dict)
         self.weights: dict[str, dict[str, Decision]] = defaultdict(dict)
         self.flags: dict[str, dict[str, tuple[float, bool]]] = defaultdict(dict)
+        self._absent: dict[str, tuple[float, bool]] = {}
+
+    def is_absent(self, exam: str) -> bool:
+        """Whether the student with this exam code is marked as absent. The newest word of any marker counts."""
+        return exam in self._absent and self._absent[exam][1]
 
     def read(self, file: str, text: str, assignment: str, owners: set[str]) -> str:
         """Adds a file, and returns a line on what it has. Raises GradebookError if it is damaged or for other work."""
@@ -80,6 +85,9 @@ class Decisions:
             for name, entry in saved.get("flags", {}).items():
                 flag = _number(entry["at"]), bool(entry["on"])
                 self.flags[name][marker.lower()] = max(flag, self.flags[name].get(marker.lower(), flag))
+            for exam, entry in saved.get("absent", {}).items():
+                said = _number(entry["at"]), entry["on"] is True
+                self._absent[exam] = max(said, self._absent.get(exam, said))
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
             raise GradebookError(f"{file}: the file is damaged or was not saved from the marking page; open "
                                  "by-hand.html in the marker's browser and save the file again") from None

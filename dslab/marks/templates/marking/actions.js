@@ -83,10 +83,10 @@ export function toggleAbsent(sitting) {
   const { answer } = sitting;
   if (answer.blank !== "no notebook") return say("This applies only to an exam with no hand-in.", { problem: true });
   const on = !sitting.isAbsent(answer);
-  sitting.change("local", `absent:${labelOf(answer)}`, { on }, { on: false });
+  sitting.change("absent", labelOf(answer), { on }, { on: !on });
   if (!on) return say(`The questions for ${answer.code} are open again.`);
   sitting.show(sitting.nextIn(sitting.open) ?? answer);
-  say(`${answer.code} is skipped as absent in all questions and gets no mark, not even 0. Press U to undo.`);
+  say(`${answer.code} is recorded as absent, and is skipped in all questions. Press U to undo.`);
 }
 
 /** Goes on without a decision. @param {Sitting} sitting */

@@ -14,6 +14,7 @@ const IS_WELL_FORMED = {
     && (!first || (IS_WELL_FORMED.marks(first) && first.rows.length === rows.length)),
   weights: ({ scheme, points }) => typeof scheme === "string" && areWithin(points, Infinity),
   flags: ({ on }) => typeof on === "boolean",
+  absent: ({ on }) => typeof on === "boolean",
 };
 
 /** @param {Ledger} ledger @param {string} marker */

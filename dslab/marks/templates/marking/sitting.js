@@ -39,7 +39,7 @@ export class Sitting {
     this.redraw = redraw;
     this.places = new Map(ledger.data.answers.map((answer, place) => [answer, place]));
     this.store.onchange = (kind, id) => {
-      if (kind === "weights" || id.startsWith("absent:")) this.recount();
+      if (kind === "weights" || kind === "absent") this.recount();
       if (kind === "marks" && ledger.answers.has(id)) this.#count(ledger.answers.get(id));
       redraw();
     };
@@ -54,6 +54,9 @@ export class Sitting {
     this.marker = this.store.recordsOf(marker)?.name ?? marker;
     this.settings = settings;
     this.store.put(this.marker, "local", "settings", settings);
+    for (const [id, record] of this.store.recordsOf(this.marker).local) { // Earlier pages kept absences out of the file.
+      if (id.startsWith("absent:")) this.store.merge(this.marker, "absent", id.replace("absent:", ""), record);
+    }
     this.share = new Set(shareOf(this.ledger.data.answers, settings));
     this.recount();
     const last = this.ledger.answers.get(this.store.get(marker, "local", "place")?.id);
@@ -94,9 +97,12 @@ export class Sitting {
     return !mark.done && (givesPoints(mark) || mark.remark !== "");
   }
 
-  /** Whether this marker has found no paper of a student without a notebook. @param {Answer} answer */
+  /** Whether a student without a notebook has no paper either. The newest word of any marker counts.
+   * @param {Answer} answer */
   isAbsent(answer) {
-    return answer.blank === "no notebook" && Boolean(this.store.get(this.marker, "local", `absent:${labelOf(answer)}`)?.on);
+    if (answer.blank !== "no notebook") return false;
+    const records = this.store.names.flatMap((marker) => this.store.get(marker, "absent", labelOf(answer)) ?? []);
+    return Boolean(records.sort((first, second) => first.at - second.at || first.on - second.on).at(-1)?.on);
   }
 
   /** @param {Answer} answer */

@@ -1,10 +1,10 @@
 // Keeps the markers' records in the browser. Each has an entry of its own, so two tabs do not overwrite each other's work.
 import { markerId } from "./points.js";
 
-/** @typedef {"marks" | "weights" | "flags" | "local"} Kind Local records, such as a share, go into no file. */
+/** @typedef {"marks" | "weights" | "flags" | "absent" | "local"} Kind Local records, such as a share, go into no file. */
 
 /** @type {Kind[]} */
-export const SAVED_KINDS = ["marks", "weights", "flags"];
+export const SAVED_KINDS = ["marks", "weights", "flags", "absent"];
 
 export class Store {
   /** By marker's id; `changed` is the time of the newest record that belongs in the file.
@@ -88,7 +88,7 @@ export class Store {
   #remember(name, kind, id, record) {
     if (this.get(name, kind, id)?.at >= record.at) return false;
     const records = this.recordsOf(name)
-      ?? { name, changed: 0, marks: new Map(), weights: new Map(), flags: new Map(), local: new Map() };
+      ?? { name, changed: 0, marks: new Map(), weights: new Map(), flags: new Map(), absent: new Map(), local: new Map() };
     this.markers.set(markerId(name), records);
     records[kind].set(id, record);
     if (kind !== "local") records.changed = Math.max(records.changed, record.at);

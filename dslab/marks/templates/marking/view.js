@@ -91,7 +91,7 @@ function drawRevisions(sitting) {
 /** @param {Sitting} sitting */
 function drawProgress({ share, open, disputed, marker, store, settling, isBlind }) {
   Object.assign(byId("bar"), { max: share.size, value: share.size - open.size });
-  const hasAbsent = [...store.recordsOf(marker).local].some(([id, { on }]) => on && id.startsWith("absent:"));
+  const hasAbsent = store.names.some((name) => [...store.recordsOf(name).absent.values()].some(({ on }) => on));
   setText("progress", `${share.size - open.size} of ${share.size} marked${hasAbsent ? " or absent" : ""}`);
   setText("marker-shown", marker);
   setText("disputes", isBlind ? "?" : String(disputed.size));
