@@ -752,3 +752,8 @@ def _meant(mark: Mark, hand_ins: Mapping[str, Data]) -> Sequence[str]:
     """Of a student's files, a mark is for those that could be graded, if there are any."""
     return [name for name in mark.target.hand_ins
             if was_run(hand_ins[name]) or "on_paper" in hand_ins[name]] or mark.target.hand_ins
+
+
+def settle(results: Sequence[Data], roster: Roster, rules: Rules, excused: Collection[int] = ()) -> Settled:
+    """Works out the marks of a graded class."""
+    return Settled(results, roster, rules, excused)
