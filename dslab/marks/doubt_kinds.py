@@ -278,6 +278,12 @@ KINDS: dict[str, Kind] = {
     "table": Kind(
         HOLD, _BY_HAND, "a table of marks or extensions may mean something else; correct it", can_confirm=True
     ),
+    "ambiguous-strike": Kind(
+        HOLD,
+        "A struck-out part has to be checked.",
+        "a struck-out part is a different task in each of several templates; name the template, as in TEMPLATE:b",
+        can_confirm=True,
+    ),
     "edited": Kind(
         HOLD,
         _BY_HAND,
@@ -311,6 +317,7 @@ FLAGS: dict[str, str] = {
     "not-checked": "unchecked",
     "other-version": "version",
     "unreadable-answer": "unreadable",
+    "copied-server": "copy",
     "similar-code": "similar",
     "inherited-design": "similar",
     "ready-solution": "similar",

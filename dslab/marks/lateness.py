@@ -10,10 +10,10 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from dslab.marks.assignment import number, total
-from dslab.marks.platforms.headings import kind_of, number_of, row_text
-from dslab.marks.platforms.lists import Listing, Scope
+from dslab.marks.platforms.headings import cell_of, kind_of, number_of, row_text
+from dslab.marks.platforms.lists import Listing, Scope, TableDoubt
 from dslab.marks.platforms.tables import GradebookError, Rows
-from dslab.marks.platforms.times import abbreviation, read_time, time_of, time_text, weekday_conflict
+from dslab.marks.platforms.times import abbreviation, read_deadline, time_of, time_text
 from dslab.marks.platforms.unread import check_unread
 from dslab.marks.text import some
 from dslab.marks.time_zones import CourseZone
@@ -68,6 +68,10 @@ def _is_time(text: str) -> bool:
     return len(text) < 80 and bool(duration_of(text) or (_DATE.search(text) and not text.isdecimal()))
 
 
+def _is_by_day_of(text: str, due: datetime) -> bool:
+    return bool((time := time_of(text)) and time.date() <= due.date())
+
+
 def _take_columns(table: Listing, due: datetime) -> None:
     """A heading such as "new deadline" goes before one such as "date", and that before the look of the cells."""
     clocks = [at for at in table.places("", "due", "until") if any(map(_CLOCK.fullmatch, table.cells(at)))]
@@ -84,11 +88,12 @@ def _take_columns(table: Listing, due: datetime) -> None:
     other_dates = [at for at in range(len(table.kinds))
                    if at not in table.taken and any(map(_is_time, table.cells(at)))]
     table.take("clock", [at for at in clocks if at - 1 not in other_dates])
-    usual = [at for at in other_dates
-             if all((time := time_of(cell)) and time.date() <= due.date() for cell in table.cells(at))]
-    table.notes += [f'{table.name}: "{row_text([table.headings[at]])}" contains a later date, which was not read; if '
-                    "it is the deadline, name the column "
-                    '"until".' for at in table.places("due") if at in {*other_dates} - {*usual}]
+    usual = [at for at in other_dates if all(_is_by_day_of(cell, due) for cell in table.cells(at))]
+    for at in sorted({*table.places("due")} & {*other_dates} - {*usual}):
+        later = [number for number, row in table.rows.items()
+                 if _is_time(cell := cell_of(row, at)) and not _is_by_day_of(cell, due)]
+        table.doubt_rows(later, f'{table.name}: "{row_text([table.headings[at]])}" contains a later date, which may be '
+                                'the deadline; name the column "until", or put "ignore" before its heading.')
     check_unread(table, 'name a column of extensions "until" or "extra days", and if the table contains points, also '
                         "pass it as marks", usual)
 
@@ -121,13 +126,13 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
         raise GradebookError(f'{table.where(row)}: {text} could mean days or hours; name its column "extra days" or '
                              '"extra hours", or write a time such as 2026-03-31 23:59')
     try:
-        time = due + span if (span := duration_of(text)) else read_time(text)
+        time, doubt = (due + span, "") if (span := duration_of(text)) else read_deadline(text)[:2]
     except ValueError as error:
         raise GradebookError(f"{table.where(row)}: the time is not recognised: {error}") from None
     if zone.is_trial:
         return time
-    if conflict := weekday_conflict(text, time):
-        table.notes.append(f"{table.where(row)}: the time {conflict}. Until then, the date counts.")
+    if doubt:
+        table.doubt_rows([row], f"{table.where(row)}: the time {doubt}.")
     if later and later.timestamp() != zone.timestamp(time):
         raise GradebookError(f"{table.where(row)}: this could mean {time:%Y-%m-%d %H:%M} or {later:%Y-%m-%d %H:%M}; "
                              "keep one")
@@ -136,14 +141,14 @@ def _time_in(table: Listing, row: int, deadline: Deadline) -> datetime | None:
     return time
 
 
-def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], list[str], list[str]]:
-    """The deadlines of the hand-ins that have their own, by name; lines on what was read; and notes.
+def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], list[str], list[TableDoubt]]:
+    """The deadlines of the hand-ins that have their own, by name; lines on what was read; and doubts.
 
     Raises:
         GradebookError: a row or a column can't be meant as it is, or can mean two things.
     """
     found: dict[str, datetime] = {}
-    lines, notes, timestamp = [], [], deadline.zone.timestamp
+    lines, doubts, timestamp = [], [], deadline.zone.timestamp
     for name, rows in deadline.extensions:
         table = Listing(name, rows, scope, _is_time)
         if not table.rows and not table.headings and table.left_out:
@@ -158,17 +163,19 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
                 whose = "" if target.row is None else ", for the whole team" if target.hand_ins else ", no hand-in"
                 lines.append(f"{student}: due {time_text(time)}{whose}")
                 if days := deadline.days_after(time, deadline.due):
-                    table.note_refusal(row)
+                    table.doubt_if_refused(row)
                 if days > 60:
-                    notes.append(f"{table.where(row)}: this extends the deadline by {days} days; check the date.")
+                    table.inform(f"{table.where(row)}: this extends the deadline by {days} days; check the date.")
                 if any(timestamp(found.get(one, time)) != timestamp(time) for one in target.hand_ins):
-                    notes.append(f"{student}: there are several extensions, so the latest deadline applies.")
+                    table.inform(f"{student}: there are several extensions, so the latest deadline applies.")
                 found |= {one: max(time, found.get(one, time), key=timestamp) for one in target.hand_ins}
-        notes += table.notes or [f"{name}: this table of extensions has no rows; fill it in."] * (not table.rows)
+        if not table.rows and not table.doubts:
+            table.inform(f"{name}: this table of extensions has no rows; fill it in.")
         if empty := [str(row + 1) for row, time in times.items() if not time]:
-            notes.append(f"{name}: ignored row{'s' * (len(empty) > 1)} {some(empty, 100)}, where no extension is "
+            table.inform(f"{name}: ignored row{'s' * (len(empty) > 1)} {some(empty, 100)}, where no extension is "
                          "given.")
-    return found, lines, notes
+        doubts += table.doubts
+    return found, lines, doubts
 
 
 def zone_dependent(deadline: Deadline, scope: Scope, times: Mapping[str, datetime],

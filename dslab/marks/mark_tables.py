@@ -21,12 +21,12 @@ from dslab.marks.platforms.headings import (
     number_of,
     plain,
 )
-from dslab.marks.platforms.lists import Listing, Scope
+from dslab.marks.platforms.lists import Listing, Scope, TableDoubt
 from dslab.marks.platforms.tables import GradebookError, Rows
 from dslab.marks.platforms.unread import check_unread
 from dslab.marks.text import some, visible
 
-Reading = tuple[list[Mark], list[str], list[str]]  # marks, lines on how they were read, and notes on what to look at
+Reading = tuple[list[Mark], list[str], list[TableDoubt]]  # marks, lines on how they were read, and doubts
 _EARNED = ("total", "points", "grade")
 _VALUES = (*_EARNED, "add", "deduct")
 _PERCENT = re.compile(r"(?i)%|per ?cent|prozent|pourcent|porcent|\bpct\b")
@@ -43,10 +43,10 @@ def _is_mark(text: str) -> bool:
 def _listing(name: str, rows: Rows, scope: Scope, most: float | None = None) -> Listing:
     """The table, with its row or column of maxima set apart, and with headings such as "Points /10" understood."""
     table = Listing(name, rows, scope, _is_mark, by_work=most is not None)
-    for number, row in table.left_out.items():  # only a note, because a title may also give the work's weight
+    for number, row in table.left_out.items():
         if most != 100 and _PERCENT.search(" ".join(row)) and not any(map(scope.find, filter(None, row))):
-            table.notes.append(f"{name}: row {number + 1} mentions percentages, but all numbers are read as points; if "
-                               "they are percentages, convert them to points.")
+            table.doubt_rows(table.rows, f"{name}: row {number + 1} mentions percentages, so the numbers may not be "
+                                         "points; convert them to points, or remove that row if they already are.")
     for number, row in list(table.rows.items()):
         if _MAXIMUM.fullmatch(plain(label := next(filter(None, row)))) and not scope.find(label) and not any(
                 scope.find(cell) for cell in (*row, " ".join(row[:2])) if not _is_mark(cell)):
@@ -155,6 +155,19 @@ def _decisions(table: Listing, number: int, are_earned: bool) -> Iterator[tuple[
                                  'number or "excused"')
 
 
+def _hold_stored_percentage(table: Listing, number: int) -> bool:
+    """Holds a row of a stored .xls table that has a percentage for points, and returns whether it is such a row.
+
+    Earlier versions read 80% there as 0.8 points, so the table must still open. No confirmation makes the row count.
+    """
+    is_stored = table.name.lower().endswith(".xls") and table.name not in table.scope.new
+    if not is_stored or "%" not in table.text(number, *_VALUES):
+        return False
+    detail = f"{table.where(number)}: a percentage is not a number of points; enter the points instead."
+    table.doubts.append(TableDoubt("unfit", (table.whom(number)[1],), detail))
+    return True
+
+
 def read_marks(name: str, rows: Rows, scope: Scope) -> Reading:
     """Reads a table of marks for graded hand-ins.
 
@@ -194,6 +207,8 @@ def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
     table.taken |= dict.fromkeys(questions, "points")
     marks = []
     for number, row in table.rows.items():
+        if _hold_stored_percentage(table, number):
+            continue
         table.check_commas(number, _VALUES)
         for at, question in questions.items():
             if (text := cell_of(row, at)) in ("", "-"):
@@ -209,7 +224,7 @@ def _read_columns(table: Listing, questions: dict[int, str]) -> Reading:
     for at in table.places("remark"):  # it belongs to no single question, so it is reported as unread
         table.kinds[at] = ""
     check_unread(table, 'name it after its question, such as "Q8"', of_answers)
-    return marks, table.how_read(), table.notes
+    return marks, table.how_read(), table.doubts
 
 
 def read_points(name: str, rows: Rows, scope: Scope, most: float, column: str = "") -> Reading:
@@ -232,14 +247,16 @@ def read_points(name: str, rows: Rows, scope: Scope, most: float, column: str = 
     if others and (changes := [at for at in table.places("add", "deduct", "excused") if table.cells(at)]):
         raise GradebookError(f"{name}: {column_name(table.headings, changes[0])} could apply to {shown} or to "
                              f"{column_name(table.headings, others[0])}; use a separate table for each piece of work")
-    marks, lines, notes = _read(table, [*others, *passed_over], are_earned=True)
+    marks, lines, _ = _read(table, [*others, *passed_over], are_earned=True)
     for mark in marks:
         if mark.most is not None and mark.most != most:
             raise GradebookError(f"{mark.where}: the table's points are out of {mark.most:g}, but `max_points` is "
                                  f"{most:g}; correct one of them")
     if most >= 5 and 0 < max((mark.points for mark in marks if mark.kind == kind), default=0) <= 1:
-        notes.append(f"{name}: nobody has more than 1 of {most:g} points; if these are fractions, set max_points = 1.")
-    return [mark._replace(kind="total") if mark.kind == kind else mark for mark in marks], lines, notes
+        table.doubt_rows([number for number in table.rows if number_of(table.text(number, kind))],
+                         f"{name}: nobody has more than 1 of {most:g} points; if these are fractions, set "
+                         "max_points = 1.")
+    return [mark._replace(kind="total") if mark.kind == kind else mark for mark in marks], lines, table.doubts
 
 
 def _place_of_points(table: Listing, column: str) -> int:
@@ -274,6 +291,8 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
         raise GradebookError(f"{name}: among the deductions, {min(taken_off):g} could either deduct or restore points; "
                              'use the same sign throughout, and put points to add in a "bonus" column')
     for number, row in table.rows.items():
+        if _hold_stored_percentage(table, number):
+            continue
         decisions, remark = list(_decisions(table, number, are_earned)), table.text(number, "remark")
         if table.headings and table.taken.get(len(table.headings) - 1) == "remark":  # its commas have no quotes
             remark = ", ".join(filter(None, [remark, *row[len(table.headings):]]))
@@ -283,15 +302,15 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
         if ("excused", 0) in decisions and not any(points for _, points in decisions):
             decisions = [("excused", 0)]
         elif is_excused(remark):
-            table.notes.append(f"{table.where(number)}: a remark does not excuse a student; to do that, enter EX as "
-                               "the points.")
+            table.doubt_rows([number], f"{table.where(number)}: a remark does not excuse a student; enter EX as the "
+                                       "points, or reword the remark.")
         if len(decisions) > 1 and {"total", "excused"} & {kind for kind, _ in decisions}:
             what = "total" if table.text(number, "total") else '"excused" entry'
             raise GradebookError(f"{table.where(number)}: this row's {what} conflicts with its other points; keep only "
                                  "one")
         is_marking = are_earned or table.text(number, "version")  # there, "rejected" may be about a message
         if any(kind == "excused" or (points > 0 and (kind == "add" or not is_marking)) for kind, points in decisions):
-            table.note_refusal(number)
+            table.doubt_if_refused(number)
         empty += [str(number + 1)] * (not decisions)
         if len(stated := {*maxima, number_of(table.text(number, "most"))} - {None}) > 1:
             raise GradebookError(f"{table.where(number)}: the table states different maxima for it; keep one")
@@ -305,9 +324,9 @@ def _read(table: Listing, other_work: Collection[int] = (), are_earned: bool = F
                  [*other_work, *_parts_of_the_sum(table)])
     for at in table.places("remark"):
         if table.cells(at) and not plain(table.headings[at]).startswith(("remark", "feedback")):
-            table.notes.append(f"{name}: students will see the text under {column_name(table.headings, at)}. Rename "
-                               'the column "remark" to confirm this, or "ignore" to hide the text.')
+            table.inform(f"{name}: students will see the text under {column_name(table.headings, at)}. Rename "
+                         'the column "remark" to confirm this, or "ignore" to hide the text.')
     lines = table.how_read() + [f"{name}: rows without points: {some(empty, 100)}."] * bool(empty)
-    if not marks and not table.notes:
-        table.notes.append(f"{name}: this table of marks contains no points; fill them in, or omit the table.")
-    return marks, lines, table.notes
+    if not marks and not table.doubts:
+        table.inform(f"{name}: this table of marks contains no points; fill them in, or omit the table.")
+    return marks, lines, table.doubts

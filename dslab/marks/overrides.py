@@ -12,6 +12,7 @@ from dslab.marks.assignment import number, total
 from dslab.marks.exam_tasks import is_shuffled
 from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.headings import key
+from dslab.marks.platforms.lists import TableDoubt, Target, information
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.results import by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
@@ -72,7 +73,7 @@ def _is_unidentified(check: Data) -> bool:
     return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
 
 
-def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> Iterator[str]:
+def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> Iterator[TableDoubt]:
     """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
     if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
         way_out = ("strike out the whole template instead, or give marks for the question" if "tasks" in unknown[0] else
@@ -80,36 +81,49 @@ def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> 
         problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
         if is_new:
             raise GradebookError(f"{problem}; {way_out}")
-        yield f"{problem}, so the part is struck out by position and the marks are provisional; {way_out}."
+        yield TableDoubt("strike", (), f"{problem}, so the part is struck out by position; {way_out}.")
     tasks = {check["template"]: check["tasks"][ord(part) - ord("a")] for check, part in struck
              if part and check.get("tasks")}
     for template, task in sorted(tasks.items()):
         tests = f', which tests "{task["tests"]}"' if task["tests"] else ""
-        yield (f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; parts.csv '
-               "shows where each student had it, and whether other tasks share its wording.")
+        yield information(f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; '
+                          "parts.csv shows where each student had it, and whether other tasks share its wording.")
 
 
-def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collection[str] = ()) -> list[str]:
-    """Sentences on struck-out questions that differ between students. The last export had the `earlier` names.
+def _ambiguous_part(name: str, hand_ins: Sequence[Data], templates: Sequence[str], is_new: bool) -> TableDoubt:
+    """Refuses a new strike of a part that is a different task in each template. A stored one holds whoever gains."""
+    choices = ", ".join(f"{template}:{key(name)[-1]}" for template in templates)
+    problem = f"--strike {name}: this part is a different task in each template; name one or more of {choices} instead"
+    if is_new:
+        raise GradebookError(problem)
+    gainers = [hand_in for hand_in in hand_ins if with_strikes(hand_in, [name], False)[0]["points"] > hand_in["points"]]
+    return TableDoubt("ambiguous-strike", tuple(Target((hand_in["name"],)) for hand_in in gainers), f"{problem}.")
+
+
+def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collection[str] = ()) -> list[TableDoubt]:
+    """Doubts about struck-out questions that differ between students. The last export had the `earlier` names.
 
     Raises:
         GradebookError: nobody has one of these questions, or a new name is for a part that cannot be identified.
     """
     graded = [one for one in hand_ins if not one.get("problem")]
-    notes: list[str] = []
+    notes: list[TableDoubt] = []
     for name in names:
         had = [found for one in graded if (found := _struck_in(one, name))]
         if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):
             raise GradebookError(f"--strike {name}: no hand-in has such a question; specify its number, such as 3 or "
                                  "3b, a template from questions.csv, or the id of a check")
-        notes += _task_notes(name, [piece for found in had for piece in found], key(name) not in map(key, earlier))
-        templates = sorted({check.get("template", "") for found in had for check, _ in found})
-        if len(templates) > 1:
-            notes.append(f"--strike {name}: this question came from several templates ({some(templates)}), and all are "
-                         "struck out; to strike out only one, specify its name.")
+        struck, is_new = [piece for found in had for piece in found], key(name) not in map(key, earlier)
+        notes += _task_notes(name, struck, is_new)
+        templates = sorted({check.get("template", "") for check, _ in struck})
+        if len(templates) > 1 and any(part for _, part in struck):
+            notes.append(_ambiguous_part(name, graded, templates, is_new))
+        elif len(templates) > 1:
+            notes.append(information(f"--strike {name}: this question came from several templates ({some(templates)}), "
+                                     "and all are struck out; to strike out only one, specify its name."))
         elif len(had) < len(graded):
-            notes.append(f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are "
-                         "affected.")
+            notes.append(information(f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only "
+                                     "those are affected."))
     return notes
 
 

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import NamedTuple
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.platforms.headings import (
     WHO,
     cell_of,
@@ -38,6 +39,23 @@ class Target(NamedTuple):
     row: int | None = None
 
 
+class TableDoubt(NamedTuple):
+    """A `Doubt` from a reader that knows whom a table means, but not their rows in the roster."""
+
+    kind: str
+    whom: tuple[Target, ...]
+    detail: str
+
+    def for_roster(self, rows_of: Callable[[Target], Iterable[int]]) -> Doubt:
+        """Returns the doubt with the rows of everybody whom it is about."""
+        return Doubt(self.kind, tuple(row for target in self.whom for row in rows_of(target)), self.detail)
+
+
+def information(detail: str) -> TableDoubt:
+    """Returns a sentence on how a rule or a table was applied, which holds no mark."""
+    return TableDoubt("rule", (), detail)
+
+
 class Scope(NamedTuple):
     """The class and the assignment that a table is read for.
 
@@ -48,6 +66,7 @@ class Scope(NamedTuple):
         shared: the names of the tables that are given both as marks and as extensions.
         accepted: those that an earlier version has exported; a column that it left unread stops nothing.
         has_left: knows the names of former students and their hand-ins, whose rows are skipped.
+        new: the tables that are refused if they may mean something else. Any other must open, and holds its rows.
     """
 
     find: Callable[[str], Target | None]
@@ -56,10 +75,11 @@ class Scope(NamedTuple):
     shared: Collection[str] = ()
     accepted: Collection[str] = ()
     has_left: Callable[[str], bool] = lambda name: False
+    new: Collection[str] = ()
 
 
 class Listing:
-    """The rows of such a table. Each filled one is in `rows`, holds the headings, is in `left_out`, or has a note.
+    """The rows of such a table. Each filled one is in `rows`, holds the headings, is in `left_out`, or has a doubt.
 
     Args:
         is_value: knows what the table is about, such as a number or a time.
@@ -69,7 +89,7 @@ class Listing:
         headings: as they are written; none if the table has none.
         kinds: of each column, what its heading means.
         taken: by place, what the columns that are read were taken for.
-        notes: what the instructor should look at.
+        doubts: what the instructor should look at.
 
     Raises:
         GradebookError: it is not clear which rows are about this assignment.
@@ -86,11 +106,11 @@ class Listing:
         self.left_out = {at: row for at, row in filled.items() if at not in self.rows}
         self.kinds = [kind_of(cell_of(self.headings, at)) for at in range(max(map(len, rows), default=0))]
         self.taken = {at: kind for at, kind in enumerate(self.kinds) if kind in (*WHO, "group")}
-        self.notes: list[str] = []
+        self.doubts: list[TableDoubt] = []
         if isinstance(rows, Sheet) and rows.hidden:
             hidden = some(f'"{visible(sheet, 40)}"' for sheet in rows.hidden)
-            self.notes.append(f"{name}: hidden sheets were not read: {hidden}; if one should count, save it as a "
-                              "separate file.")
+            self.inform(f"{name}: hidden sheets were not read: {hidden}; if one should count, save it as a separate "
+                        "file.")
         if self.rows and not self.taken:
             self._find_students()
         for at in self.places("assignment"):
@@ -113,8 +133,9 @@ class Listing:
             if not any(map(self.scope.find, names)) and (name := next(filter(self.scope.has_left, names), "")):
                 skipped[name].append(str(number + 1))
                 del self.rows[number]
-        self.notes += [f'{self.name}, row {some(numbers)}: skipped, because "{visible(name, 120)}" is no longer in the '
-                       "class; delete the row, or correct the name." for name, numbers in skipped.items()]
+        for name, numbers in skipped.items():
+            self.inform(f'{self.name}, row {some(numbers)}: skipped, because "{visible(name, 120)}" is no longer in '
+                        "the class; delete the row, or correct the name.")
 
     def _top(self, filled: dict[int, list[str]]) -> tuple[int, int]:
         """The row of the headings or -1, and the first row below titles and headings."""
@@ -150,15 +171,14 @@ class Listing:
             if len(values) > 1 or (theirs and numbers and not theirs & numbers):
                 raise GradebookError(f"{self.name}: the column {column} names {listed}, so a row could belong to this "
                                      "assignment or to another; specify this assignment's name with --rows-for NAME")
-            self.notes.append(f"{self.name}: the column {column} was not read, so its rows for {listed} count for this "
-                              "assignment; if that is a different assignment, specify this one's name with --rows-for "
-                              "NAME.")
+            self.inform(f"{self.name}: the column {column} was not read, so its rows for {listed} count for this "
+                        "assignment; if that is a different assignment, specify this one's name with --rows-for NAME.")
             return
         self.taken[at] = "assignment"
         for number in [number for number, row in self.rows.items() if key(cell_of(row, at)) not in ("", *ours)]:
             self.left_out[number] = self.rows.pop(number)
         if values and not self.rows:
-            self.notes.append(f"{self.name}: no row applies to this assignment.")
+            self.inform(f"{self.name}: no row applies to this assignment.")
 
     def places(self, *kinds: str) -> list[int]:
         """The columns whose headings mean one of these."""
@@ -242,11 +262,20 @@ class Listing:
                 raise GradebookError(f"{self.where(number)}: this could mean {whole} or {whole}.{rest}; use a decimal "
                                      "point, or give the next column a heading of its own")
 
-    def note_refusal(self, number: int) -> None:
-        """Adds a note if a row that grants something also says that it was refused."""
+    def inform(self, detail: str) -> None:
+        """Tells the instructor how the table was read, without doubting a mark."""
+        self.doubts.append(information(detail))
+
+    def doubt_rows(self, numbers: Iterable[int], detail: str) -> None:
+        """Records that these rows may mean something else, which refuses a new table and otherwise holds them."""
+        whom = tuple(self.whom(number)[1] for number in numbers if any(map(self.scope.find, self._names_in(number))))
+        self.doubts.append(TableDoubt("new-table" if self.name in self.scope.new else "table", whom, detail))
+
+    def doubt_if_refused(self, number: int) -> None:
+        """Doubts a row that grants something if it also says that it was refused."""
         if said := _REFUSED.search(" ".join(self.rows[number])):
-            self.notes.append(f'{self.where(number)}: the row says "{said[0]}" but still counts; if it should not, '
-                              "remove it.")
+            self.doubt_rows([number], f'{self.where(number)}: the row says "{said[0]}", so it may not be meant to '
+                                      "count; remove the row, or reword it if it should count.")
 
     def how_read(self) -> list[str]:
         """Lines on what each column was taken for, and on what was not read."""

@@ -27,7 +27,7 @@ _VALUE = re.compile(r"(minus |plus |x ?)?\d[\d t]*+\w*|absent|ill|sick|late|deni
 
 
 def check_unread(table: Listing, advice: str, harmless: Collection[int] = ()) -> None:
-    """Adds a note for each unread column of mere text.
+    """Reports each unread column. If an earlier version has exported the table, a decision there holds its row.
 
     Args:
         advice: how to make a column count.
@@ -54,6 +54,11 @@ def check_unread(table: Listing, advice: str, harmless: Collection[int] = ()) ->
         column = "column " + column_name(table.headings, at).removeprefix("column ")
         said = f'{table.name}: {column} contains "{row_text((values or cells)[:1])}"'
         way_out = 'If the column should not count, put "ignore" before its heading'
-        if values and table.name not in table.scope.accepted:
-            raise GradebookError(f"{said}, which could change a mark but would not be read; {advice}. {way_out}")
-        table.notes.append(f"{said}, which was not read and is not shown to students. {way_out}.")
+        problem = f"{said}, which could change a mark but would not be read; {advice}. {way_out}"
+        if not values:
+            table.inform(f"{said}, which was not read and is not shown to students. {way_out}.")
+        elif table.name in table.scope.accepted:
+            numbers = [number for number, row in table.rows.items() if cell_of(row, at) in values]
+            table.doubt_rows(numbers, f"{problem}.")
+        else:
+            raise GradebookError(problem)
