@@ -1,17 +1,144 @@
-"""Finds the holds that show only once a whole class is matched with its hand-ins."""
+"""Finds the holds that follow from a class's hand-ins: what is ungraded or unmarked, and whose work may be missing.
+
+`Settled` calls `raise_holds` itself, so the same marks are held with and without a semester file.
+"""
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from dslab.marks.holds import reasons_in
+from dslab.marks.doubt_kinds import KINDS
+from dslab.marks.holds import HandIn, reasons_in
+from dslab.marks.overrides import has_points
+from dslab.marks.platforms.canvas_names import ANONYMOUS
+from dslab.marks.platforms.class_list import is_test_student
+from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked
 
 if TYPE_CHECKING:
     from dslab.marks.gradebook_rows import Settled
 
+Found = Iterator[tuple[str, int]]  # kinds of hold, each with a student's row
+# A new total in a table of marks ends every hold except those on the owner and on the tables themselves.
+_ENDED_BY_A_TOTAL = KINDS.keys() - {"whose", "unfit", "table", "twice"}
+
 
 def raise_holds(settled: Settled) -> None:
-    """Raise each student's holds in `settled.doubts`."""
-    for row, hand_in in settled.counted.items():
-        for reason in reasons_in(hand_in):
-            settled.doubts.raise_doubt(reason, [row])
+    """Raise these holds in `settled.doubts`, and end those that an excuse or a new total has made irrelevant."""
+    rows_by_kind = defaultdict(list)
+    for kind, row in (*_in_own_hand_ins(settled), *_without_a_hand_in(settled), *_on_paper(settled)):
+        rows_by_kind[kind].append(row)
+    for kind, rows in rows_by_kind.items():
+        settled.doubts.raise_doubt(kind, rows)
+    totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
+    settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
+    settled.doubts.lift(settled.excused)
+
+
+def raise_unassigned(settled: Settled, shown_as_na: Collection[int]) -> None:
+    """Hold the students without a hand-in for whom Canvas shows N/A."""
+    if rows := lacking_work(settled).intersection(shown_as_na):
+        settled.doubts.raise_doubt("unassigned", rows)
+
+
+def is_placeholder(hand_in: HandIn) -> bool:
+    """Tell whether this is only the entry that an exam has for each student, in case the answers are on paper."""
+    return "on_paper" in hand_in and "problem" in hand_in and "added" not in hand_in
+
+
+def hand_ins_by_row(settled: Settled) -> dict[int, list[str]]:
+    """Return the names of the hand-ins that are, or may be, each student's."""
+    names = defaultdict(list)
+    for name, match in settled.matches.items():
+        if not is_placeholder(settled.hand_ins[name]):
+            for row in match.rows:
+                names[row].append(name)
+    return dict(names)
+
+
+def has_result(counted: HandIn | None) -> bool:
+    """Tell whether a hand-in or a new total counts for a student. A bonus alone is no result."""
+    return bool(counted and (counted["name"] or counted.get("total_by_hand")))
+
+
+def lacking_work(settled: Settled) -> set[int]:
+    """Return the students who have neither a hand-in, nor a new total, nor an excuse."""
+    rows = set(settled.roster.students) - hand_ins_by_row(settled).keys() - settled.excused
+    return {row for row in rows if not has_result(settled.counted.get(row))}
+
+
+def has_left(settled: Settled, name: str) -> bool:
+    """Tell whether a hand-in without a row is from somebody who was in the class at an earlier export."""
+    history = settled.rules.history
+    return not ANONYMOUS.search(name) and history.knows(name) and history.has_left(name, settled.roster)
+
+
+def to_identify(settled: Settled) -> list[str]:
+    """Return the hand-ins whose owner dslab has to find: all but placeholders, Canvas's test student's and `owners`."""
+    roster = settled.roster
+    testers = [
+        [row] for at, row in roster.own_rows.items() if roster.own_table and is_test_student(roster.own_table, at)
+    ]
+    return [
+        name
+        for name, match in settled.matches.items()
+        if name not in roster.owners and not is_placeholder(settled.hand_ins[name]) and match.rows not in testers
+    ]
+
+
+def _in_own_hand_ins(settled: Settled) -> Found:
+    for row, counted in settled.counted.items():
+        if counted["name"]:
+            yield from ((reason, row) for reason in reasons_in(counted))
+    for row, names in hand_ins_by_row(settled).items():
+        theirs = [settled.hand_ins[name] for name in names]
+        if not all(settled.matches[name].clear for name in names):
+            yield "whose", row
+        if any(hand_in.get("problem", "").startswith(MACHINE) for hand_in in theirs):
+            yield "machine", row
+        if not has_result(settled.counted.get(row)):
+            yield from ((reason, row) for reason in _why_none_counts(theirs))
+
+
+def _why_none_counts(hand_ins: list[HandIn]) -> list[str]:
+    reasons = [reason for hand_in in hand_ins for reason in reasons_in(hand_in)]
+    if "python" in reasons:
+        return ["python"]
+    return ["whose"] if any(map(has_points, hand_ins)) else reasons
+
+
+def _without_a_hand_in(settled: Settled) -> Found:
+    """Yield the students whose work may lie elsewhere: in a stray file, on Moodle, or in a group's hand-in."""
+    roster, lacking = settled.roster, sorted(lacking_work(settled))
+    if any(_is_stray(settled, name) for name in to_identify(settled)):
+        yield from (("whose", row) for row in lacking)
+    elif table := roster.own_table:
+        submitted = {row for at, row in roster.own_rows.items() if table.worksheet.has_submission(at)}
+        yield from (("download", row) for row in lacking if row in submitted)
+    if not roster.has_teams and any(map(settled.is_canvas_group, settled.matches.keys() - roster.owners)):
+        yield from (("group", row) for row in lacking)
+
+
+def _is_stray(settled: Settled, name: str) -> bool:
+    if not settled.matches[name].rows:
+        return not has_left(settled, name)
+    return not all(map(settled.roster.submitter, settled.hand_ins[name].get("submitters", ())))
+
+
+def _on_paper(settled: Settled) -> Found:
+    """Yield the students who have no notebook for an exam, unless a marker has found that they were absent."""
+    with_work = hand_ins_by_row(settled).keys() | settled.counted.keys()
+    may_be_on_paper = _may_be_on_paper(settled)
+    for name, hand_in in settled.hand_ins.items():
+        if is_placeholder(hand_in) and (may_be_on_paper or has_no_full_sheet(hand_in)):
+            rows = [row for row in settled.matches[name].rows if row not in with_work]
+            yield from ((reason, row) for row in rows for reason in reasons_in(hand_in))
+
+
+def _may_be_on_paper(settled: Settled) -> bool:
+    """Tell whether answers may lie in a pile of paper. They do not if all others used notebooks, which are marked."""
+    counted = [hand_in for hand_in in settled.counted.values() if hand_in["name"] and not is_placeholder(hand_in)]
+    if not counted or any("typed" in hand_in for hand_in in settled.hand_ins.values()):
+        return True
+    return any(unmarked(hand_in) or ("on_paper" in hand_in and "problem" not in hand_in) for hand_in in counted)

@@ -35,6 +35,7 @@ class Doubts:
 
     def __init__(self, doubts: Iterable[Doubt] = ()) -> None:
         self._open: dict[Doubt, None] = {}
+        self._holding: dict[int, dict[str, None]] = defaultdict(dict)  # the kinds of the open holds, by row
         self._confirmed: dict[str, set[int]] = defaultdict(set)
         self.extend(doubts)
 
@@ -53,7 +54,10 @@ class Doubts:
         doubt = Doubt(kind, tuple(sorted(set(rows))), detail)
         if doubt.effect is Effect.REFUSAL:
             raise GradebookError(detail)
-        self._open |= dict.fromkeys(_without(doubt, self._confirmed[kind]))
+        for rest in _without(doubt, self._confirmed[kind]):
+            self._open[rest] = None
+            for row in rest.rows if rest.effect is Effect.HOLD else ():
+                self._holding[row][kind] = None
 
     def extend(self, doubts: Iterable[Doubt]) -> None:
         """Raise each of the doubts that a step or a reader has returned."""
@@ -62,10 +66,15 @@ class Doubts:
 
     def holding(self, row: int) -> tuple[str, ...]:
         """Return the kinds that hold a student's mark."""
-        return tuple(dict.fromkeys(doubt.kind for doubt in self if row in doubt.rows and doubt.effect is Effect.HOLD))
+        return tuple(self._holding.get(row, ()))
 
     def lift(self, rows: Collection[int], kinds: Collection[str] = KINDS) -> None:
         """End the holds that were raised so far on these students, because a decision has made them irrelevant."""
+        rows = {row for row in rows if any(kind in kinds for kind in self.holding(row))}
+        if not rows:
+            return
+        for row in rows:
+            self._holding[row] = {kind: None for kind in self._holding[row] if kind not in kinds}
         doubts, self._open = self._open, {}
         for doubt in doubts:
             is_lifted = doubt.kind in kinds and doubt.effect is Effect.HOLD
@@ -78,7 +87,8 @@ class Doubts:
 
     def moved(self, rows: Mapping[int, int]) -> Doubts:
         """Return the same doubts for another roster. `rows` gives its row for each of ours that it has."""
-        moved = Doubts(replace(doubt, rows=tuple(rows[row] for row in doubt.rows if row in rows)) for doubt in self)
+        doubts = [replace(doubt, rows=tuple(rows[row] for row in doubt.rows if row in rows)) for doubt in self]
+        moved = Doubts(doubt for doubt in doubts if doubt.rows or doubt.detail)
         for kind, confirmed in self._confirmed.items():
             moved.confirm(kind, [rows[row] for row in confirmed if row in rows])
         return moved

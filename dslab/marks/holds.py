@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
-from dslab.marks.overrides import lacks_short_answers, was_run
+from dslab.marks.overrides import has_points, lacks_short_answers, was_run
 from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked, waiting_for_python
 
-HandIn = Mapping[str, Any]
+HandIn = dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Excused:
 Outcome = Final | Held | Excused
 
 
-def mark_of(counted: HandIn | None, reasons: Sequence[str], is_excused: bool) -> Outcome | None:
+def mark_of(counted: Mapping[str, Any] | None, reasons: Sequence[str], is_excused: bool) -> Outcome | None:
     """Return a student's mark, or None if nothing was handed in and nothing is in doubt."""
     if is_excused:
         return Excused()
@@ -52,9 +52,9 @@ def mark_of(counted: HandIn | None, reasons: Sequence[str], is_excused: bool) ->
     return Final(counted["points"]) if counted else None
 
 
-def mark_in(hand_in: HandIn) -> Outcome:
+def mark_in(hand_in: Mapping[str, Any]) -> Outcome:
     """Return the mark of an entry of results.json, or of one to which `Settled` has added its reasons as "held"."""
-    reasons = hand_in["held"] if "held" in hand_in else reasons_in(hand_in)
+    reasons = hand_in["held"] if "held" in hand_in else reasons_in(dict(hand_in))
     mark = mark_of(hand_in, reasons, bool(hand_in.get("excused")))
     assert mark
     return mark
@@ -77,15 +77,22 @@ def _ungraded(hand_in: HandIn) -> Iterator[str]:
     elif "typed" in hand_in:
         yield "typed"
     elif "on_paper" in hand_in:
-        yield "sheet" if has_no_full_sheet(hand_in) else "paper"
-    elif "marking" in hand_in and any("remark" in check for check in hand_in["checks"]):
-        yield "unjudged"
-    else:
-        yield "problem"
+        if not has_points(hand_in) and not hand_in.get("no_paper"):
+            yield "sheet" if has_no_full_sheet(hand_in) else "paper"
+    elif not _is_marked_instead(hand_in):
+        yield "unjudged" if "marking" in hand_in and has_points(hand_in) else "problem"
+
+
+def _is_marked_instead(hand_in: HandIn) -> bool:
+    """Tell whether a person has given the points that the grader could not. A mark for a project's text is not that."""
+    if "marking" not in hand_in and any("checks" not in mark for mark in hand_in.get("added", ())):
+        return True
+    ids = {check["id"] for check in hand_in.get("checks", ()) if check["max_points"]}
+    return bool(ids) and ids <= {*hand_in.get("entered", ())}
 
 
 def _unfinished(hand_in: HandIn) -> Iterator[str]:
-    if not was_run(hand_in) and "marking" not in hand_in:  # only a project's text can be marked without its code
+    if not has_points(hand_in) and "marking" not in hand_in:  # only a project's text can be marked without its code
         return
     if lacks_short_answers(hand_in):
         yield "short"

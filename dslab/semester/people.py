@@ -60,7 +60,6 @@ class People(Roster):
 
     Attributes:
         size: of the class.
-        owners: by hand-in, whose it is by the instructor's word; nobody's if there is no row.
     """
 
     def __init__(self, students: Sequence[Student], books: Sequence[tuple[Roster, dict[int, int]]] = (),
@@ -76,11 +75,15 @@ class People(Roster):
         self._listed = set(self._books[0][1].values()) if own else set()
         self._rows_in = [{student: row for row, student in found.items()} for _, found in self._books]
         self._places: dict[str, tuple[int, list[int], list[int]]] = {}  # by hand-in: a book, its rows, the students
-        self.owners: dict[str, list[int]] = {}
         super().__init__(rows, 0)
 
     def _is_student(self, number: int) -> bool:
         return True
+
+    @property
+    def own_table(self) -> Roster | None:
+        """The assignment's own table, if there is one."""
+        return self._books[0][0] if self._own else None
 
     @property
     def own_rows(self) -> dict[int, int]:

@@ -263,6 +263,7 @@ class _Reports:
         self.people = course.for_assignment(self.book, teams)
         self.comparison = self._comparison([column] * bool(filling or self.export.last) + [source.name], filling)
         excused |= self.comparison.excused
+        self.people.has_teams = self.has_teams
         self.people.owners = self._owners([one["name"] for one in results])
         rules = self._extended(replace(rules, names=(*rules.names, work.name)), decisions, len(work.sources) > 1)
         # The file does not say how old a strike is, so one that cannot be placed only makes marks provisional.

@@ -115,10 +115,14 @@ class Roster:
         columns: by kind, the places of those that say who somebody is.
         participants: by row, the numbers of Moodle's grading worksheet.
         worksheet: what else it says.
+        owners: by hand-in, whose it is by the instructor's word; nobody's if there is no row.
+        has_teams: the instructor has said who works with whom.
     """
 
     def __init__(self, rows: Rows, heading: int) -> None:
         self.rows, self.written = rows, rows[heading] if heading >= 0 else []
+        self.owners: dict[str, list[int]] = {}
+        self.has_teams = False
         self.headings = [key(cell) for cell in self.written]
         below = {at: row for at, row in enumerate(rows) if at > heading and any(row) and row != self.written}
         self._kinds = [kind_of(cell_of(self.written, at)) for at in range(max(map(len, rows[max(heading, 0):])))]
@@ -225,6 +229,16 @@ class Roster:
     def is_blind(self) -> bool:
         """Whether this is a grading worksheet that hides who its participants are."""
         return bool(self.participants) and not any(self.columns[way] for way in WHO if way != "id")
+
+    @property
+    def own_table(self) -> Roster | None:
+        """The platform's table for the assignment, if there is one."""
+        return self
+
+    @property
+    def own_rows(self) -> dict[int, int]:
+        """By row of `own_table`, its row here."""
+        return {row: row for row in self.students}
 
     def label(self, row: int) -> str:
         """Who is in a row, for a person to read."""
