@@ -51,6 +51,19 @@ def _with_percent_signs(data: bytes) -> bytes:
     return changed.getvalue()
 
 
+def _xls_percentages(data: bytes, sheet_name: str) -> dict[tuple[int, int], str]:
+    """Returns the cells of an .xls sheet that show a percentage, as texts by row and column."""
+    import xlrd
+
+    book = xlrd.open_workbook(file_contents=data, formatting_info=True, on_demand=True, ragged_rows=True,
+                              logfile=sys.stderr)
+    formats = {number for number, entry in book.format_map.items() if "%" in (entry.format_str or "")}
+    styles = {at for at, style in enumerate(book.xf_list) if style.format_key in formats}
+    return {(row, column): f"{100 * cell.value:.12g}%"
+            for row, cells in enumerate(book.sheet_by_name(sheet_name).get_rows()) for column, cell in enumerate(cells)
+            if cell.ctype == xlrd.XL_CELL_NUMBER and cell.xf_index in styles}
+
+
 def contents(data: bytes, most_rows: int, most_cells: int, most_characters: int) -> dict[str, Any]:
     """The names of the first two "sheets" that are shown and filled; the first one's "end", and "rows" if they fit."""
     from python_calamine import CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
@@ -64,6 +77,9 @@ def contents(data: bytes, most_rows: int, most_cells: int, most_characters: int)
     found["hidden"] = [sheet.name for sheet in book.sheets_metadata if sheet.visible != SheetVisibleEnum.Visible]
     if height <= most_rows and height * width <= most_cells:
         cells = filled[0].to_python(skip_empty_area=False) if filled else []
+        if filled and not data.startswith(b"PK"):
+            for (row, column), text in _xls_percentages(data, filled[0].name).items():
+                cells[row][column] = text
         rows = [[f"{cell:.15g}" if isinstance(cell, float) else str(cell).strip() for cell in row] for row in cells]
         if sum(len(cell) for row in rows for cell in row) <= most_characters:
             found["rows"] = rows
