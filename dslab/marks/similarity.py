@@ -8,16 +8,19 @@ from __future__ import annotations
 import keyword
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations
 
 from dslab.marks.assignment import Assignment
-from dslab.marks.results import Flag, flag
+from dslab.marks.results import Check, Flag, flag
 from dslab.places import PACKAGE
 
 Run = tuple[str | int, ...]
 
 ALIKE = 0.5  # the share of runs from which two texts are reported
+# The share from which a copy of the course's server is held. `python -m tests.builds.copied` finds at most 51% in
+# honest answers, even in those made of the model answers of build-raft, and 87% or more in renamed copies.
+COPIED = 0.7
 _RUN, _FEWEST = 10, 150  # tokens in a run; runs in a text that is worth comparing
 _LONGEST, _MOST_NAMED = 200_000, 3  # characters of a text that are read; students whom a line names
 _WORDS = r'''("[^"\n]*"|'[^'\n]*'|\w+|[^\s(),;])'''
@@ -73,6 +76,22 @@ def likenesses(exercise: str, answers: Mapping[str, str], stub: str = "",
     for one, other in combinations(theirs, 2):
         if (share := (bits[one] & bits[other]).bit_count() / min(len(theirs[one]), len(theirs[other]))) >= least:
             yield one, other, share
+
+
+def copied_server_flags(assignment: Assignment, answers: Mapping[str, str], checks: Sequence[Check]) -> list[Flag]:
+    """Flags each build of one hand-in that earns points as a nearly verbatim copy of the course's server.
+
+    These flags are stored with the result and hold its mark. Each names a check, so it survives a regrade of others.
+    """
+    flags = []
+    for cell in assignment.answers:
+        earning = [check["id"] for check in checks if check["exercise"] == cell.exercise and check["points"]]
+        if cell.exercise not in _COURSE or not earning:
+            continue
+        if any(likenesses(cell.exercise, {"": answers.get(cell.exercise, "")}, cell.text, COPIED)):
+            text = f"the answer to {cell.exercise} is very similar to the course's {_COURSE[cell.exercise][0]}"
+            flags.append(flag("copied-server", text, earning[0]))
+    return flags
 
 
 def copy_flags(assignment: Assignment, answers: Mapping[str, Mapping[str, str]]) -> dict[str, list[Flag]]:

@@ -10,18 +10,22 @@ import random
 import re
 import time
 from itertools import combinations
+from pathlib import Path
 
 from dslab.lessons.any_language.starting import LANGUAGES, starter_cell
 from dslab.marks import similarity
 from dslab.protocols import kv_store, raft
 from dslab.protocols.quorum import abd
 from dslab.sim import Node
+from tests.builds.from_workshop import FROM_WORKSHOP, MESSAGES
 from tests.builds.quorum_answers import model_answer
 from tests.builds.raft_answers import RIGHT
 from tests.builds.wrong_stores import FOLDER
 
 STORES = {"model": model_answer()} | {path.name: path.read_text("utf-8") for path in sorted(FOLDER.glob("right_*"))}
 OWN = {"whole-raft": RIGHT, "whole-quorum": STORES}
+HELD_OUT = {path.stem: path.read_text("utf-8") for path in sorted(Path(__file__).parent.glob("held_out/raft_*.py"))}
+HONEST = {"whole-raft": RIGHT | HELD_OUT | FROM_WORKSHOP, "whole-quorum": STORES}
 _KEPT = {*keyword.kwlist, "func", "var", "const", "let", "type", "struct", "map", "range", "function", "case", "new"}
 
 
@@ -61,10 +65,22 @@ def _changed(old):
     return [*ast.parse("self.steps += 1").body, old]
 
 
+def pasted_raft():
+    """The course's messages and server with the store's `execute`, which earns all points of `whole-raft`."""
+    server = inspect.getsource(raft.Server).replace("class Server(", "class MyRaft(")
+    store = re.search(r" +key, is_write, value = .*?result = self.store.get\(key\)\n", server, re.DOTALL)
+    server = server.replace(store[0], "            result = self.execute(entry)\n")
+    server = server.replace("ELECTION_TIMEOUT", "(150, 300)").replace("HEARTBEAT", "75")
+    execute = inspect.getsource(kv_store.Server.execute).replace(": raft.Entry) -> Any", ")")
+    return f"{MESSAGES}\n{server}\n{execute}"
+
+
 def of_the_course():
     """By exercise and name, copies of the course's code."""
     server, store = inspect.getsource(raft.Server), flattened(abd.Server)
-    return {"whole-raft": {"renamed": renamed(server), "edited": renamed(edited(server)),
+    return {"whole-raft": {"pasted": pasted_raft(),
+                           "pasted and renamed": renamed(ast.unparse(ast.parse(pasted_raft()))),
+                           "renamed": renamed(server), "edited": renamed(edited(server)),
                            "flattened": renamed(flattened(kv_store.Server)),
                            "flattened and edited": renamed(edited(flattened(kv_store.Server))),
                            "inside an own answer": RIGHT["pre_vote"] + renamed(server)},
@@ -79,8 +95,8 @@ def shares(exercise, answers):
 def main():
     for exercise, own in OWN.items():
         print(f"== {exercise}")
-        for name, text in (of_the_course()[exercise] | own).items():
-            print(f"{shares(exercise, {name: text})[name, None]:4.0%} {name}, and the course")
+        for name, text in (of_the_course()[exercise] | HONEST[exercise]).items():
+            print(f"{shares(exercise, {name: text}).get((name, None), 0):4.0%} {name}, and the course")
         for name, text in own.items():
             ways = {"renamed": renamed(text)} | ({} if text.startswith("%%") else {"edited": renamed(edited(text))})
             print(*(f"{shares(exercise, {'a': text, 'b': copy})['a', 'b']:4.0%} {way}" for way, copy in ways.items()),

@@ -78,14 +78,14 @@ def first_reply(name):
         return str(failed)
 
 
-def graded(name, only=None):
+def graded(name, only=None, answers=SHORT_CUTS):
     """Its entry of results.json. `only` has the ids of the checks to keep; the caller closes the worker."""
     build = name.partition("-")[0]
     source = read_source(NOTEBOOKS / "source" / "workshops" / f"whole_{build}.py")
     instructor, student = instructor_notebook(source), student_notebook(source)
     instructor.cells = [cell for cell in instructor.cells
                         if not only or cell.metadata.get("dslab", {}).get("role") != "check" or cell.id in only]
-    next(cell for cell in student.cells if cell.id == f"whole-{build}-exercise").source = SHORT_CUTS[name]
+    next(cell for cell in student.cells if cell.id == f"whole-{build}-exercise").source = answers[name]
     layers = tuple(layer.name for layer in confinement.probe() if layer.works)
     return worker.grade_task(worker.Task(assignment_of(hand_in_of(instructor), f"whole-{build}"), "student",
                                          nbformat.writes(student).encode(), 10.0, layers))["json"]

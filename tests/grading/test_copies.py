@@ -5,22 +5,37 @@ from nbformat.v4 import new_code_cell, new_notebook
 
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
+from dslab.grading.running import worker
 from dslab.grading.scoring.answer_listing import whole_answer
 from dslab.lessons.any_language.starting import starter_cell
+from dslab.lessons.whole_raft.judge import check_step
+from dslab.lessons.whole_raft.scenarios import VISIBLE
 from dslab.marks import similarity
+from dslab.marks.holds import Final, Held, mark_in
 from dslab.programs.source import Source
-from tests.builds.copied import OWN, STORES, edited, of_the_course, renamed
+from tests.builds.copied import HONEST, OWN, STORES, edited, of_the_course, renamed, shares
+from tests.builds.raft_answers import load
+from tests.builds.short_cuts import graded
 
 STUB = "class Store(Node):\n    pass"
 
 
-def flags(exercise, answers):
+def build(exercise):
     about = {"exercise": exercise}
-    assignment = assignment_of(hand_in_of(new_notebook(metadata={"dslab": {"name": "build"}}, cells=[
+    return assignment_of(hand_in_of(new_notebook(metadata={"dslab": {"name": "build"}}, cells=[
         new_code_cell(STUB, id="answer", metadata={"dslab": about | {"role": "answer"}}),
         new_code_cell("Store", id="check", metadata={"dslab": about | {"role": "check"}, "nbgrader": {"points": 1}}),
     ])), "build")
-    found = similarity.copy_flags(assignment, {name: {exercise: text} for name, text in answers.items()})
+
+
+def mark_for(exercise, text, points=1):
+    checks = [{"id": "check", "exercise": exercise, "status": "passed", "points": points, "max_points": 1}]
+    found = similarity.copied_server_flags(build(exercise), {exercise: text}, checks)
+    return mark_in({"name": "anna", "points": points, "max_points": 1, "checks": checks, "flags": found})
+
+
+def flags(exercise, answers):
+    found = similarity.copy_flags(build(exercise), {name: {exercise: text} for name, text in answers.items()})
     return {name: [one["text"] for one in ones] for name, ones in found.items() if ones}
 
 
@@ -29,6 +44,39 @@ def test_every_copy_of_the_courses_code_is_flagged_and_no_independent_answer(exe
     copied = of_the_course()[exercise]
     assert [name for name, texts in flags(exercise, copied).items() if "the course's" in texts[0]] == list(copied)
     assert flags(exercise, OWN[exercise]) == {}
+
+
+@pytest.mark.parametrize("exercise", OWN)
+def test_a_nearly_verbatim_copy_is_held_unless_it_earns_nothing(exercise):
+    for name, text in of_the_course()[exercise].items():
+        if "edited" not in name:
+            assert shares(exercise, {name: text})[name, None] > similarity.COPIED + 0.15, name
+            assert mark_for(exercise, text) == Held(("copy",)), name
+            assert mark_for(exercise, text, points=0) == Final(0), name
+
+
+@pytest.mark.parametrize("exercise", HONEST)
+def test_no_honest_design_comes_near_to_being_held(exercise):
+    for name, text in HONEST[exercise].items():
+        assert shares(exercise, {name: text})[name, None] < similarity.COPIED - 0.15, name
+        assert mark_for(exercise, text) == Final(1), name
+
+
+@pytest.mark.slow
+def test_the_design_from_the_workshop_is_a_right_answer():
+    assert "right" in check_step("whole-raft", load(HONEST["whole-raft"]["from build-raft"]), *VISIBLE, seeds=[1])
+
+
+@pytest.mark.slow
+def test_the_grader_stores_the_hold_with_the_result():
+    answers = {"raft-pasted": of_the_course()["whole-raft"]["pasted"],
+               "raft-honest": HONEST["whole-raft"]["from build-raft"]}
+    try:
+        pasted, honest = (graded(name, ["whole-raft-check"], answers) for name in answers)
+    finally:
+        worker.close()
+    assert pasted["points"] == honest["points"] == 6
+    assert "copy" in mark_in(pasted).reasons and honest["flags"] == []
 
 
 def test_copies_between_students_are_flagged_in_any_language_and_starters_are_not():

@@ -37,6 +37,7 @@ from dslab.grading.scoring.partial_credit import credit
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.marks.assignment import Assignment, Cell, Points, total
 from dslab.marks.results import Check, Entry, Flag, Result, flag, result_for
+from dslab.marks.similarity import copied_server_flags
 from dslab.sim.identity import AS_IN_PYTHON, doubtful_comparisons
 
 _ANSI = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
@@ -358,6 +359,7 @@ def grade_notebook(
         if "run" in checks[-1]:
             pages[check.id] = runs[check.id]
     flags = [*merged.flags, *_refused(assignment, ran), *_odd_credit(assignment, ran), *_not_checked(ran, verdicts)]
+    flags += copied_server_flags(assignment, to_read, checks)
     result = _result(assignment, name, checks, flags + _solution_flags(assignment, ran, verdicts))
     if not assignment.trusted:
         hold_for_newer_python(result["json"], assignment, hand_in, merged, modules, ran)
