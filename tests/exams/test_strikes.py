@@ -93,6 +93,19 @@ def test_a_stored_question_with_unknown_wording_is_refused():
         strike_notes([as_hand_in(question, Tasks([{"questions": [question]}]))], ["1b"])
 
 
+def test_a_part_of_several_templates_is_refused_unless_it_is_stored():
+    questions = {"anna": variant("retries/tickets", Random(1)), "ben": variant("offsets/moment", Random(1))}
+    tasks = Tasks([{"questions": list(questions.values())}])
+    hand_ins = [as_hand_in(question, tasks) | {"name": name} for name, question in questions.items()]
+    with pytest.raises(GradebookError, match="offsets/moment:b, retries/tickets:b"):
+        strike_notes(hand_ins, ["1b"])
+    assert {doubt.kind for doubt in strike_notes(hand_ins, ["1", "offsets/moment:b", "retries/tickets:b"])} == {"rule"}
+
+    hand_ins[1]["checks"][0]["parts"] = [[most, most] for _, most in hand_ins[1]["checks"][0]["parts"]]
+    (held,) = [doubt for doubt in strike_notes(hand_ins, ["1b"], earlier=["1b"]) if doubt.kind != "rule"]
+    assert held.kind == "ambiguous-strike" and [target.hand_ins for target in held.whom] == [("anna",)]
+
+
 @pytest.fixture(autouse=True)
 def in_a_course_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
