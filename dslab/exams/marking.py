@@ -29,7 +29,9 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
-from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_versions
+from dslab.grading.cli import collect_class
+from dslab.grading.download import Download
+from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.reading.regions import fingerprint
 from dslab.grading.reading.submission_metadata import described
@@ -88,7 +90,8 @@ def marked(exam: Data, hand_in: HandIn, accepted: Collection[tuple[str, str]] = 
             texts = written.get(name := label(count, place), [""])
             answer = read_answer(part, texts[-1])
             if answer is None:
-                flags.append(flag("unreadable-answer", f'the answer to {name} could not be read: "{texts[-1][:60]}"'))
+                flags.append(flag("unreadable-answer", f'the answer to {name} could not be read: "{texts[-1][:60]}"',
+                                  f"question-{count}"))
             if len({read_answer(part, text) for text in texts}) > 1:
                 flags.append(flag("several-answers", f"{name} has several answers; the last one counts"))
             is_accepted = (name, answer) in accepted
@@ -98,7 +101,7 @@ def marked(exam: Data, hand_in: HandIn, accepted: Collection[tuple[str, str]] = 
                           "points": _rounded(points), "accepted": is_accepted})
         if "" in [part["answer"] for part in parts] and (line := stray_line(hand_in, count, question)):
             flags.append(flag("unreadable-answer", f"question {count} is missing an answer, but contains the line "
-                                                   f'"{line[:60]}"'))
+                                                   f'"{line[:60]}"', f"question-{count}"))
         questions.append({"points": _rounded(earned), "parts": parts})
     return questions + [{"text": visible(text, LONGEST_PAGE)} for text in texts_in(hand_in, exam).values()], flags
 
@@ -160,7 +163,7 @@ class Marking:
         papers = map(folder.version, folder.versions) if folder.versions else map(folder.exam, folder.entries)
         self._tasks = Tasks(() if folder.builds else papers)
         self._accepted = AcceptedAnswers(folder, self._tasks)
-        self._absent: set[str] = set()
+        self.absent: set[str] = set()
         self.missing = {entry["code"]: numbers for entry in folder.entries  # of a quiz: who lacks which questions
                         if folder.builds and (numbers := missing_questions(folder.exam(entry)))}
         self.schemes = {cell.page: problem for cell, problem in zip(self.written, folder.written, strict=True)}
@@ -199,7 +202,7 @@ class Marking:
         names = {one["name"] for one in hand_ins}
         for row in typed_rows(tables, self.folder, {one["exam"] for one in hand_ins if "exam" in one}):
             if row.problem == ABSENT:
-                self._absent.add(row.code)
+                self.absent.add(row.code)
                 continue
             if len(self.missing.get(row.code, ())) == len(self.assignment.checks):  # there is nothing to type
                 continue
@@ -214,7 +217,7 @@ class Marking:
         back, names = {one.get("exam") for one in hand_ins}, {one["name"] for one in hand_ins}
         has_papers = self.written or any("typed" in hand_in for hand_in in hand_ins)
         for entry in self.folder.entries:
-            may_count = entry["code"] in self.missing or (has_papers and entry["code"] not in self._absent)
+            may_count = entry["code"] in self.missing or (has_papers and entry["code"] not in self.absent)
             if may_count and entry["code"] not in back:
                 name = entry["student"].called
                 data, answers = self._graded(f"{name}/paper" if name in names else name, entry, HandIn((), {}, ()))
@@ -273,11 +276,13 @@ def _flag_shared(hand_ins: Sequence[Entry]) -> None:
             one["flags"].append(flag("shared-exam", f"exam {one['exam']} was handed in by more than one student"))
 
 
-def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Sequence[Path] = ()) -> list[Entry]:
+def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Sequence[Path] = (),
+                download: Download | None = None) -> list[Entry]:
     """Writes the reports, with one student's pages in memory at a time; returns the hand-ins of results.json.
 
     Args:
         inputs: all that was given to the command. Tables among them have typed answers.
+        download: under `week`, which fills the gradebook next.
 
     Raises:
         ExamError, GradebookError: such a table has to be corrected.
@@ -299,6 +304,10 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
     with reports_folder(out, folder.kind, key=digest("reports", folder.seed), inputs=read) as reports:
         graded = list(map(marking.mark, found))
         graded += marking.typed(list(filter(is_table, inputs)), [data for data, _ in graded])
+        if download:
+            absent = [{"name": marking.entries[code]["student"].called} for code in sorted(marking.absent)]
+            download.refuse_partial([*(dict(data) for data, _ in graded), *absent], reports)
+            download.flag_older_files([data for data, _ in graded])
         graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
@@ -307,7 +316,7 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
         reports.write("questions.csv", items_csv(hand_ins))  # an earlier export renews it with its marks
         reports.write("parts.csv", parts_csv(hand_ins))
         write_reports(marking.assignment, results(reports), reports, isolation="not needed: no code runs",
-                      hand_ins=hand_ins, schemes=marking.schemes)
+                      hand_ins=hand_ins, schemes=marking.schemes, export_follows=bool(download))
     return hand_ins
 
 
@@ -323,20 +332,24 @@ def _arguments(argv: Sequence[str]) -> argparse.Namespace:
     return parser.parse_args(argv)
 
 
+def grade_sitting(options: argparse.Namespace, folder: Folder) -> list[Entry]:
+    """Collects the hand-ins and tables that `grade` or `week` was given, and continues as `grade_exams`."""
+    for path in options.hand_ins:
+        if not path.exists():
+            raise ExamError(f"{path}: there is no such file or folder; check the path")
+    others = [path for path in options.hand_ins if not is_table(path)]
+    found = collect_class(options, find_hand_ins(others), roster_of([entry["student"] for entry in folder.entries]))
+    if not found and not folder.written and others == options.hand_ins:
+        raise ExamError("no .ipynb files were found: pass the folder of hand-ins or a table of answers")
+    return grade_exams(folder, found, options.out, options.hand_ins, getattr(options, "download", None))
+
+
 def main(argv: Sequence[str]) -> int:
     """Grades; returns 0, or 2 if it can't."""
     options = _arguments(argv)
     try:
-        for path in options.hand_ins:
-            if not path.exists():
-                raise ExamError(f"{path}: there is no such file or folder; check the path")
-        others = [path for path in options.hand_ins if not is_table(path)]
-        found, folder = find_hand_ins(others), Folder(options.assignment)
-        for note in notes_on_versions(found):
-            print(note, file=sys.stderr)
-        if not found and not folder.written and others == options.hand_ins:
-            raise ExamError("no .ipynb files were found: pass the folder of hand-ins or a table of answers")
-        hand_ins = grade_exams(folder, found, options.out, options.hand_ins)
+        folder = Folder(options.assignment)
+        hand_ins = grade_sitting(options, folder)
     except (ExamError, GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2

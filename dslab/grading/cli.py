@@ -20,8 +20,9 @@ from dslab.disk_space import why_no_room
 from dslab.grading.download import Download
 from dslab.grading.own_code import is_confirmed_as_own, is_in_own_course
 from dslab.grading.reading.assignment import assignment_of, read_assignment, read_instructors
+from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment, is_course_folder, is_program_folder
-from dslab.grading.reading.discovery import Found, find_hand_ins, notes_on_unread, notes_on_versions, wrong_uploads
+from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.grading.reading.required_programs import lacking, provide_extras
 from dslab.grading.reading.submission_metadata import described
@@ -37,8 +38,10 @@ from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
 from dslab.marks.front_page import front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
+from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
+from dslab.marks.results import NOT_A_NOTEBOOK
 from dslab.marks.text import points_text
 from dslab.memory import free_bytes
 from dslab.outputs import OutputError
@@ -216,6 +219,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
                     again=options.again, kept=[result["json"]["name"] for result in kept],
                 )  # fmt: skip
         results = [result | {"json": {**result["json"], **about[result["json"]["name"]]}} for result in graded.results]
+        if download:
+            download.flag_older_files([result["json"] for result in results + kept])
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         waiting += download.waiting if download else []
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
@@ -235,12 +240,16 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
     return 0
 
 
-def _note(options: argparse.Namespace, note: str) -> None:
-    """Tells the lecturer now or, under `week`, among the things that need attention."""
-    if download := getattr(options, "download", None):
-        download.notes.append(note)
-    else:
-        print(note, file=sys.stderr)
+def collect_class(options: argparse.Namespace, found: Sequence[Found], roster: Roster | None = None) -> list[Found]:
+    """Returns all hand-ins. Tells the lecturer of the other files now or, under `week`, in its list."""
+    download: Download | None = getattr(options, "download", None)
+    collection = collect(options.hand_ins, found, roster or (download.roster if download else None))
+    for doubt in collection.doubts():
+        if download:
+            download.doubts.append(doubt)
+        else:
+            print(doubt.detail, file=sys.stderr)
+    return collection.hand_ins
 
 
 def _advise_newer_python(graded: Graded, arguments: Sequence[str]) -> None:
@@ -300,14 +309,11 @@ def _class(options: argparse.Namespace) -> int:
         if options.out is None:
             raise UsageError("grade --assignment requires --out FOLDER for the reports")
         name, exercises = options.assignment.stem, _exercises(options.assignment)
-        unread: list[Path] = []
-        found = find_hand_ins(options.hand_ins, unread.append, assignment=name, exercises=exercises)
-        found = for_assignment(found, name, exercises)
-        for note in [*notes_on_unread(unread), *notes_on_versions(found)]:
-            _note(options, note)
-        if not found:
+        found = find_hand_ins(options.hand_ins, assignment=name, exercises=exercises)
+        found = collect_class(options, for_assignment(found, name, exercises))
+        if all(hand_in.problem.startswith(NOT_A_NOTEBOOK) for hand_in in found):
             raise UsageError("no .ipynb files were found: pass the folder that contains the hand-ins")
-        return _graded(options, sorted(found + wrong_uploads(unread, found), key=lambda hand_in: hand_in.name))
+        return _graded(options, found)
     except HandInError as error:
         print(f"{options.source}: {error}", file=sys.stderr)
     except (UsageError, ClassroomError, OutputError) as error:

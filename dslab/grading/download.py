@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, cast
 
@@ -11,16 +11,19 @@ from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
 from dslab.grading.running.merge import merge
 from dslab.marks.assignment import Assignment
+from dslab.marks.doubts import Doubt
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, keep_result, kept_result
 from dslab.marks.platforms.origins import origins
+from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import earlier_hand_ins
-from dslab.marks.results import Entry, Result, Submission, result_for
+from dslab.marks.results import Entry, Result, Submission, flag, result_for, unmarked
 from dslab.marks.text import some, visible
 from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
 FindAbsent = Callable[[Sequence[Data], Sequence[Data]], list[Data]]
+_OLDER_FILE = "older-file"
 _CLEAR_LEAD = 3  # of right notebooks over wrong ones, after which no more are opened
 
 
@@ -29,32 +32,32 @@ class Download:
 
     Args:
         find_absent: is given the earlier hand-ins and the new ones, and returns the earlier ones that still count.
+        roster: the class, if it is known.
 
     Attributes:
         kept: the results of those.
         waiting: those of them that a stopped run did not get to.
-        notes: what the instructor should look at.
+        doubts: what the instructor should look at.
     """
 
-    def __init__(self, find_absent: FindAbsent) -> None:
-        self._find_absent = find_absent
+    def __init__(self, find_absent: FindAbsent, roster: Roster | None) -> None:
+        self._find_absent, self.roster = find_absent, roster
         self.kept: list[Result] = []
         self.waiting: list[Data] = []
-        self.notes: list[str] = []
+        self.doubts: list[Doubt] = []
+        self._before: list[Data] = []
 
     def compare(
         self, assignment: Assignment, found: Sequence[Found], about: Mapping[str, Submission], out: Output, again: bool
     ) -> None:
         """Finds what to keep, and adds each file's digest to `about`. Raises OutputError before it writes anything."""
-        before = earlier_hand_ins(out.path)
+        self._before = before = earlier_hand_ins(out.path)
         _refuse_other_work(assignment, found, before)
         for new in found:
             with suppress(HandInError):
                 about[new.name]["digest"] = hashlib.sha256(new.read()).hexdigest()[:16]
-        files = file_names([old["name"] for old in before if "points" in old], out.path)
-        files = file_names(sorted(old["name"] for old in before), out.path) | files
-        for old in self._find_absent(before, [{"name": name, **known} for name, known in about.items()]):
-            self._keep(old, kept_result(out.path / FOLDER, files[old["name"]], old["name"]))
+        for old, result in self._absent([{"name": name, **known} for name, known in about.items()], out):
+            self._keep(old, result)
         checks = [check.id for check in assignment.checks]
         for hand_in in (result["json"] for result in self.kept):
             has_same_checks = [check["id"] for check in hand_in["checks"]] == checks
@@ -65,17 +68,38 @@ class Download:
                     f"hand-ins of the whole class, or withdraw a hand-in by deleting its file in {out.path / FOLDER}"
                 )
         self._store(out, found)
-        self._note_older_files(before, about)
 
-    def _note_older_files(self, before: Sequence[Data], about: Mapping[str, Submission]) -> None:
-        """Canvas gives no times, but it numbers the files as they arrive."""
-        newest = _newest_in_canvas(before)
-        for student, (number, name) in _newest_in_canvas([{"name": name} for name in about]).items():
-            if student in newest and number < newest[student][0]:
-                self.notes.append(
-                    f"{visible(name, 120)}: this file is older than the one graded earlier, but now replaces it; if "
-                    "that is not intended, download the hand-ins again."
-                )
+    def refuse_partial(self, hand_ins: Sequence[Data], out: Output) -> None:
+        """Raises OutputError if an exam that was graded before is missing. All of a sitting are graded together."""
+        self._before = [old for old in earlier_hand_ins(out.path) if "on_paper" not in old]
+        if absent := [old["name"] for old, result in self._absent(hand_ins, out) if result and "problem" not in old]:
+            raise OutputError(
+                f"this download is missing {some(visible(name, 120) for name in absent)}, so nothing was changed: pass "
+                f"all the hand-ins and tables of answers, or withdraw one by deleting its file in {out.path / FOLDER}"
+            )
+
+    def _absent(self, hand_ins: Sequence[Data], out: Output) -> Iterator[tuple[Data, Result | None]]:
+        """Yields each earlier hand-in that still counts although it is not among these, and its stored result."""
+        files = file_names([old["name"] for old in self._before if "points" in old], out.path)
+        files = file_names(sorted(old["name"] for old in self._before), out.path) | files
+        for old in self._find_absent(self._before, hand_ins):
+            yield old, kept_result(out.path / FOLDER, files[old["name"]], old["name"])
+
+    def flag_older_files(self, hand_ins: Sequence[Entry]) -> None:
+        """Flags each file that replaces a newer one with other points. The flag stays for as long as the file does.
+
+        Canvas gives no times, but it numbers the files as they arrive.
+        """
+        before, newest = {old["name"]: old for old in self._before}, _newest_in_canvas(self._before)
+        now = {hand_in["name"]: hand_in for hand_in in hand_ins}
+        for student, (number, name) in _newest_in_canvas([{"name": name} for name in now]).items():
+            if student not in newest or number > newest[student][0]:
+                continue
+            old, new = before[newest[student][1]], now[name]
+            flags = [noted for noted in old.get("flags", ()) if noted["kind"] == _OLDER_FILE]
+            if number < newest[student][0] and (old.get("points") != new["points"] or unmarked(new)):
+                flags = [flag(_OLDER_FILE, f"this file is older than {visible(old['name'], 120)}, which it replaces")]
+            new["flags"] = [*(noted for noted in new["flags"] if noted["kind"] != _OLDER_FILE), *flags]
 
     def _keep(self, old: Data, result: Result | None) -> None:
         if "problem" in old and "absent" not in old and not (result and "problem" in result["json"]):
@@ -86,9 +110,8 @@ class Download:
         elif "points" not in old:
             self.waiting.append(old)
         else:
-            self.notes.append(
-                f"{visible(old['name'], 120)}: withdrawn, because it is neither in the download nor in {FOLDER}/."
-            )
+            detail = f"{visible(old['name'], 120)}: withdrawn, because it is neither in the download nor in {FOLDER}/."
+            self.doubts.append(Doubt("withdrawn", detail=detail))
 
     def _store(self, out: Output, found: Sequence[Found]) -> None:
         """Makes sure that the journal has the kept results, since a new hand-in may take a similar name's file."""

@@ -307,6 +307,9 @@ KINDS: dict[str, Kind] = {
     "low-marks": Kind(INFORMATION),
     "weights": Kind(INFORMATION),
     "resit": Kind(INFORMATION),
+    "ignored-files": Kind(INFORMATION),
+    "versions": Kind(INFORMATION),  # which of a student's differing notebooks are graded
+    "withdrawn": Kind(INFORMATION),
     "rule": Kind(INFORMATION),  # how a rule or a table was applied, or that it had no effect
     "upload": Kind(INFORMATION),  # the platform lacks a mark that is final
     "integrity": Kind(INFORMATION),  # an entry of integrity.csv that changes no points
@@ -318,6 +321,7 @@ FLAGS: dict[str, str] = {
     "other-version": "version",
     "unreadable-answer": "unreadable",
     "copied-server": "copy",
+    "older-file": "attempt",
     "similar-code": "similar",
     "inherited-design": "similar",
     "ready-solution": "similar",

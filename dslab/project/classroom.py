@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import hashlib
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
 from urllib.parse import unquote
 
 from dslab.disk_space import why_no_room, why_no_scratch
@@ -18,17 +17,16 @@ from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal, keep_result, kept_result
 from dslab.marks.marking.sketches import Sketches, add_sketches
 from dslab.marks.report_pages import table_page
-from dslab.marks.reports import check_reports, write_reports
+from dslab.marks.reports import check_reports, earlier_hand_ins, write_reports
 from dslab.marks.results import DESIGN, MACHINE, Entry, Result
-from dslab.marks.text import points_text
+from dslab.marks.text import points_text, some
 from dslab.outputs import Output, OutputError
 from dslab.project.bounds import bounded
 from dslab.project.briefs import BRIEFS, Brief
 from dslab.project.dossier import dossier_of, notes_on_documents
 from dslab.project.examiner import Examiner
 from dslab.project.files import Place, notes_on_zips, project_in
-from dslab.project.files import find_teams as find_teams
-from dslab.project.markings import DEFAULT, MARKINGS, THIRD
+from dslab.project.markings import FIRST, MARKINGS, SECOND, THIRD
 from dslab.project.report import MEASURES, assignment_of, not_judged, result_of
 from dslab.project.safety import saved
 from dslab.project.safety_report import safety_csv
@@ -51,19 +49,23 @@ def _python_files(team: Team) -> dict[str, str]:
     return saved.code_of(team)
 
 
-def default_marking(teams: Mapping[str, Place]) -> int:
-    """Returns the marking without the flag, which is 3 if most forms say so, and prints what that means."""
-    asked = []
-    for place in teams.values():
+def marking_for(teams: Mapping[str, Place], reports: Path) -> int:
+    """Returns the marking without the flag: that of earlier results in the reports, or else 3.
+
+    Raises:
+        ProjectError: a form names an older marking, so only the lecturer knows which one was announced.
+    """
+    if earlier := earlier_hand_ins(reports):
+        return int(max(hand_in.get("marking", FIRST.number) for hand_in in earlier))
+    older = []
+    for name, place in teams.items():
         with suppress(Exception), bounded():  # its report will say why
-            asked.append(marking_in_form(project_in(place)))
-    if 2 * (count := asked.count(THIRD.number)) > len(asked):
-        print(f"Using marking 3, as specified in {count} of {len(asked)} forms. Pass --marking 2 if that is what you "
-              "announced.", file=sys.stderr)
-        return THIRD.number
-    print("Using marking 2. Its faults never overlap and are not targeted, so it misses most unsafe designs, which can "
-          "then outrank safe ones. --marking 3 searches for them; announce it to your class first.", file=sys.stderr)
-    return DEFAULT.number
+            if (number := marking_in_form(project_in(place))) in (FIRST.number, SECOND.number):
+                older.append(f"{name} (marking {number})")
+    if older:
+        raise ProjectError(f"the forms of {some(older)} name an older marking; pass --marking 3, or the older one if "
+                           "you announced it")
+    return THIRD.number
 
 
 def _key(name: str, team: Team, journal: Journal) -> str:
@@ -122,8 +124,7 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
 
 
 def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: Output, isolation: str, names: bool,
-                on_judged: Callable[[Entry], object], marking: int = DEFAULT.number,
-                briefs: Mapping[str, Brief] = BRIEFS) -> list[str]:
+                on_judged: Callable[[Entry], object], marking: int, briefs: Mapping[str, Brief] = BRIEFS) -> list[str]:
     """Writes the reports of any assignment, and class.html. A team that is finished and unchanged is not judged again.
 
     Args:

@@ -19,17 +19,17 @@ from dslab.marks.results import Entry
 from dslab.marks.text import points_text, visible
 from dslab.outputs import OutputError, check_file, marked, write_file
 from dslab.project.briefs import BRIEFS
-from dslab.project.classroom import default_marking, find_teams, judge_class
+from dslab.project.classroom import judge_class, marking_for
 from dslab.project.conflicts import describe_lost_files
 from dslab.project.dossier import notes_on_documents
 from dslab.project.examiner import Examiner
 from dslab.project.faults import PUBLISHED, RUSH, Scenario, hidden
-from dslab.project.files import Place
+from dslab.project.files import Place, collect_teams
 from dslab.project.guarantees import broken_in
 from dslab.project.hosting import diagnosis_of, loaded_here
 from dslab.project.judge import is_sound
 from dslab.project.judged import flood_in
-from dslab.project.markings import DEFAULT, MARKINGS
+from dslab.project.markings import MARKINGS
 from dslab.project.real.processes import as_processes
 from dslab.project.report import NAME, Judged, failures, result_of, urgent
 from dslab.project.safety import saved
@@ -65,9 +65,8 @@ def _parser() -> Parser:
                         help="the lecturer's own service; its code runs without a sandbox")
     parser.add_argument("--seed", metavar="S", help="draw new faults and bugs instead of the published ones")
     parser.add_argument("--marking", type=int, choices=list(MARKINGS),
-                        help="the version of the marking rules: 1, 2 or 3. By default, a single project uses the "
-                             "version in its claims.toml, or 1 if there is none. With --teams, the default is 3 if "
-                             f"most teams specify 3, and {DEFAULT.number} otherwise")
+                        help="the version of the marking rules. --teams uses 3, or that of the existing reports; a "
+                             "single project uses the one in its claims.toml, or 1 if there is none")
     parser.add_argument("--language", choices=list(LANGUAGES), help="with --new: write the server as a program")
     parser.add_argument("--out", type=Path, metavar="FOLDER", help="where to put reports (default: the project folder)")
     parser.add_argument("--names", action="store_true",
@@ -210,13 +209,15 @@ def _class(options: argparse.Namespace) -> int:
     if isolation != "full" and not options.allow_reduced:
         raise ProjectError(f"isolation is reduced: {confinement.why_reduced(confinement.probe())}. Alternatively, pass "
                            "--allow-reduced")
-    if not (teams := find_teams(options.folder, options.out)):
+    teams, doubts = collect_teams(options.folder, options.out, options.service)
+    if not teams:
         raise ProjectError("no projects found: put each team's project in its own folder or zip file")
-
+    for doubt in doubts:
+        print(doubt.detail, file=sys.stderr)
     for file in options.service:
         if any(file.resolve().is_relative_to(one.path.resolve()) for one in teams.values()):
             raise ProjectError(f"{file} belongs to a team and would run without a sandbox; pass your own copy")
-    marking = options.marking or default_marking(teams)
+    marking = options.marking or marking_for(teams, options.out)
     briefs, copied = services(options.service), list[str]()
 
     def say(one: Entry) -> None:

@@ -9,14 +9,16 @@ import zipfile
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, reduce
 from itertools import islice
 from pathlib import Path, PurePosixPath
 
 from dslab.grading.reading import archives
+from dslab.grading.reading.collection import collect
 from dslab.grading.reading.discovery import Found, is_zip
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.limits import HAND_IN_BYTES, MB, PROJECT_ZIPS, ZIP_FILES
+from dslab.marks.doubts import Doubt
 from dslab.marks.platforms.origins import origins
 from dslab.marks.reports_folder import written_in
 from dslab.marks.text import visible
@@ -79,6 +81,11 @@ class Place:
         """As a hand-in, by which the files that a platform has put beside it are found."""
         return Found(name, self.path)
 
+    @property
+    def place(self) -> Path:
+        """Its path, in which a zip file counts as a folder."""
+        return self.path
+
 
 class _Packed(Place):
     """A file or a folder in a zip file; `below` has its entries, each with the rest of its name."""
@@ -115,6 +122,11 @@ class _Packed(Place):
 
     def found(self, name: str) -> Found:
         return Found(name, self.path, entry=self._below[0][1])
+
+    @property
+    def place(self) -> Path:
+        rest, entry = self._below[0]
+        return self.path / archives.place_of(entry).as_posix().removesuffix(rest)
 
 
 def _is_shown(name: str) -> bool:
@@ -189,6 +201,20 @@ def find_teams(path: Path, out: Path | None = None) -> dict[str, Place]:
             break
         teams = inner
     return {name: one for name, one in teams.items() if not _is_online_text(name, one, teams)}
+
+
+def collect_teams(path: Path, out: Path | None = None,
+                  services: Sequence[Path] = ()) -> tuple[dict[str, Place], list[Doubt]]:
+    """Like `find_teams`, but a file that was handed in instead of a project is a team's too. Doubts list the rest."""
+    teams = find_teams(path, out)
+    collection = collect([path, *services], [Found(name, team.place) for name, team in teams.items()])
+    for file in collection.hand_ins if teams else ():
+        if file.problem:
+            team = Place(file.path, follow=True)
+            if file.entry:
+                team = reduce(lambda at, name: at.inside[name], archives.place_of(file.entry).parts, team.opened())
+            teams[file.name] = team
+    return teams, list(collection.doubts())
 
 
 def _is_online_text(name: str, place: Place, teams: dict[str, Place]) -> bool:

@@ -86,5 +86,3 @@ SECOND = Marking(
 THIRD = SECOND._replace(number=3, bugs=(), draw=lambda seed: (), automatic=AUTOMATIC - FOR_TESTS, safety_runs=500,
                         erratum=True)
 MARKINGS = {one.number: one for one in (FIRST, SECOND, THIRD)}
-DEFAULT = SECOND  # for a class whose lecturer chooses none and whose forms don't ask for 3, so it keeps its marks
-NEWEST = DEFAULT  # its name in older scripts

@@ -19,6 +19,7 @@ from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.marks.cli import Exported, add_rule_options
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
@@ -34,19 +35,29 @@ from dslab.week.summary import print_summary
 from dslab.week.trust import lies_in, refuse_handed_in, refuse_unpacked
 
 _SEMESTER = Path("semester.toml")
-_OTHER_COMMANDS = {"design-project": "`project`", "midterm": "`grade`", "final": "`grade`", "quiz": "`grade`"}
+_NAME_THE_EXAMS = "name the folder of the exams under `assignment` in the semester file, or pass it with --assignment"
+_NO_NOTEBOOKS = {
+    "design-project": "use `project --teams`; see dslab/docs/project.md",
+    **dict.fromkeys(("midterm", "final", "quiz"), _NAME_THE_EXAMS),
+}
 
 
 def _parser() -> Parser:
     parser = Parser(
         prog="python -m dslab week",
-        description="Grade a class's hand-ins for one assignment and enter the points in the gradebook. To bring the "
-        "gradebook up to date, run the command again whenever a late hand-in arrives or you have marked "
-        "answers by hand.",
+        description="Grade a class's hand-ins for one assignment, exam or quiz, and enter the points in the "
+        "gradebook. To bring the gradebook up to date, run the command again whenever a late hand-in arrives or you "
+        "have marked answers by hand.",
     )
     add = parser.add_argument
-    add("name", metavar="NAME", help="a section such as 02-consensus, or a workshop")
-    add("hand_ins", nargs="+", type=Path, metavar="HAND_INS", help="the platform's zip file, or a folder")
+    add("name", metavar="NAME", help="a section such as 02-consensus, a workshop, or an exam such as midterm")
+    add(
+        "hand_ins",
+        nargs="+",
+        type=Path,
+        metavar="HAND_INS",
+        help="the platform's zip file, a folder, or an exam's table of typed answers",
+    )
     add(
         "--semester",
         type=Path,
@@ -68,7 +79,12 @@ def _parser() -> Parser:
     add("--column", metavar="NAME", help="the column for the points (default: the name of the work)")
     add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
-    add("--assignment", type=Path, metavar="INSTRUCTOR.ipynb", help="grade with this notebook instead of the sources")
+    add(
+        "--assignment",
+        type=Path,
+        metavar="INSTRUCTOR.ipynb",
+        help="grade with this notebook instead of the sources, or with this folder from `exam --out`",
+    )
     add(
         "--notebooks",
         type=Path,
@@ -81,9 +97,9 @@ def _parser() -> Parser:
 
 
 def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
-    """Return the instructor's notebook if one is named, or else the notebook's source."""
+    """Return the instructor's notebook or the folder of exams if one is named, or else the notebook's source."""
     given: Path | None = options.assignment
-    if given and name != plain_name(given.name):
+    if given and not given.is_dir() and name != plain_name(given.name):
         raise OutputError(f"{given} is not the notebook {quoted(options.name)}: correct the name or --assignment")
     if notebook := given or week.assignment:
         return notebook
@@ -93,10 +109,8 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
             f'the folder "{options.notebooks}" has no sources, so the hidden checks are missing: run `week` in the '
             "course repository, or pass --assignment INSTRUCTOR.ipynb. Students check their own notebook with `grade`"
         )
-    if command := _OTHER_COMMANDS.get(name.lstrip("0123456789-")):
-        raise OutputError(
-            f"{name} is not a weekly assignment: use {command}; see dslab/docs/exams.md and dslab/docs/project.md"
-        )
+    if advice := _NO_NOTEBOOKS.get(name.lstrip("0123456789-")):
+        raise OutputError(f"{name} is not a weekly assignment: {advice}")
     if name not in sources:
         similar = [known for known in sources if name in known]
         raise OutputError(f"there is no notebook {quoted(options.name)}; {nearest(name, similar or sources)}")
@@ -109,7 +123,7 @@ def _find_week(options: argparse.Namespace, name: str) -> Week:
         return Week(
             options.out or Path("reports", name),
             name,
-            notes=[f"{file} was not found here, so no semester file was used"],
+            notes=[Doubt("rule", detail=f"{file} was not found here, so no semester file was used")],
         )
     refuse_handed_in([file], options.hand_ins)
     if not options.semester:
@@ -117,11 +131,24 @@ def _find_week(options: argparse.Namespace, name: str) -> Week:
     return read_week(file, name, options.out)
 
 
+def _grade_exams(options: argparse.Namespace) -> int:
+    """Mark an exam or a quiz. The exams' package is slow to load, and notebooks do not need it."""
+    from dslab.exams.folder import ExamError, Folder
+    from dslab.exams.marking import grade_sitting
+
+    try:
+        grade_sitting(options, Folder(options.assignment))
+    except ExamError as error:
+        print(error, file=sys.stderr)
+        return 2
+    return 0
+
+
 def _grade(options: argparse.Namespace, source: Path) -> int:
     """Grade with a temporary instructor's notebook, which can neither go stale nor be given out by mistake."""
     options.source, options.export_follows = source, True
     if options.assignment:
-        return grade.run(options)
+        return _grade_exams(options) if source.is_dir() else grade.run(options)
     with TemporaryDirectory(prefix="dslab-week-") as folder:
         with redirect_stdout(io.StringIO()):
             status = build.main([notebook_name(source), f"--instructor={folder}", f"--notebooks={options.notebooks}"])
@@ -131,7 +158,8 @@ def _grade(options: argparse.Namespace, source: Path) -> int:
 
 def _download(week: Week, export: WeeklyExport) -> Download:
     course = Class(week.plan.section).people if week.plan else None
-    return Download(partial(find_absent, export.roster, course, Export(week.reports, afresh=True).history))
+    history = Export(week.reports, afresh=True).history
+    return Download(partial(find_absent, export.roster, course, history), export.roster)
 
 
 def _overview(reports: Path, exported: Exported | None) -> Overview:
@@ -160,17 +188,21 @@ def _print_files(reports: Path, export: WeeklyExport, caution: str) -> None:
     )
 
 
-def _run(options: argparse.Namespace) -> int:
-    name = plain_name(options.name)
-    for path in options.hand_ins:
+def _check_downloads(paths: Sequence[Path]) -> None:
+    for path in paths:
         if not (path.is_dir() or (path.is_file() and path.suffix.lower() == ".zip")):
             raise OutputError(
                 f"{path} is not a folder or zip file: pass the folder or zip file that contains all the hand-ins"
             )
-    if not any(path.is_dir() or zipfile.is_zipfile(path) for path in options.hand_ins):
-        raise OutputError(f"{options.hand_ins[0]} is not a zip file, or it is corrupt: download it again")
+    if paths and not any(path.is_dir() or zipfile.is_zipfile(path) for path in paths):
+        raise OutputError(f"{paths[0]} is not a zip file, or it is corrupt: download it again")
+
+
+def _run(options: argparse.Namespace) -> int:
+    name = plain_name(options.name)
     week = _find_week(options, name)
     source = _find_source(options, week, name)
+    _check_downloads([path for path in options.hand_ins if not source.is_dir() or path.suffix.lower() == ".zip"])
     options.assignment = options.assignment or week.assignment
     refuse_handed_in([source, week.reports], options.hand_ins)
     if lies_in(week.reports, options.notebooks) or lies_in(week.reports, NOTEBOOKS):
@@ -183,7 +215,7 @@ def _run(options: argparse.Namespace) -> int:
     options.out, options.download = week.reports, _download(week, export)
     if status := _grade(options, source):
         return status
-    week.notes += options.download.notes
+    week.notes += options.download.doubts
     try:
         exported = export.run()
     except (GradebookError, OutputError) as error:

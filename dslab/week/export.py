@@ -6,6 +6,7 @@ import argparse
 from pathlib import Path
 
 from dslab.marks import cli as gradebook
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.roster import Roster
@@ -21,6 +22,18 @@ FILLED = "gradebook.csv"
 _STUDENTS = "export/students.csv"  # takes the place of a gradebook
 
 
+def with_saved_marks(reports: Path, options: argparse.Namespace) -> list[Path]:
+    """Return the files of marks in the reports, and those of --marks. Raises GradebookError if --drop names one."""
+    saved = saved_marks(reports)
+    for path in saved:
+        if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
+            raise GradebookError(
+                f"the marks in {path} apply while the file is in that folder. To drop them, move it elsewhere and "
+                "run this command again"
+            )
+    return [*saved, *options.marks]
+
+
 class WeeklyExport:
     """An export that is prepared before grading, so that a wrong file or rule is refused at once.
 
@@ -30,14 +43,7 @@ class WeeklyExport:
 
     def __init__(self, week: Week, options: argparse.Namespace) -> None:
         self.week, self.kept = week, Export(week.reports, afresh="all" in options.drop)
-        saved = saved_marks(week.reports)
-        for path in saved:
-            if any(rule in ("marks", path.name) or is_same(Path(rule), path) for rule in options.drop):
-                raise GradebookError(
-                    f"the marks in {path} apply while the file is in that folder. To drop them, move it elsewhere and "
-                    "run this command again"
-                )
-        marks = [*saved, *options.marks]
+        marks = with_saved_marks(week.reports, options)
         worksheet = None if week.worksheet and self.kept.is_superseded(week.worksheet) else week.worksheet
         self.table = options.gradebook or worksheet or self._earlier_table()
         refuse_handed_in(filter(None, [*week.files, self.table, *marks, *options.extensions]), options.hand_ins)
@@ -77,9 +83,8 @@ class WeeklyExport:
         if self.week.plan and is_same(path, self.week.plan.section.paths("class")[0]):
             return None
         if not path.is_file():
-            self.week.notes.append(
-                f"{table['name']} is missing, so the saved copy was filled instead; pass a new one with --gradebook"
-            )
+            detail = f"{table['name']} is missing, so the saved copy was filled instead; pass one with --gradebook"
+            self.week.notes.append(Doubt("rule", detail=detail))
         return path if path.is_file() else self.week.reports / table["copy"]
 
     def run(self) -> gradebook.Exported | None:

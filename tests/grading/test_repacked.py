@@ -7,8 +7,9 @@ import zipfile
 
 import pytest
 
+from dslab.grading.reading.collection import collect
 from dslab.grading.reading.course_folders import for_assignment
-from dslab.grading.reading.discovery import find_hand_ins, notes_on_versions
+from dslab.grading.reading.discovery import find_hand_ins
 from dslab.grading.reading.module_files import ClassFiles
 from dslab.limits import HAND_IN_NOTEBOOKS, HAND_IN_ZIPS
 from dslab.project.files import ProjectError, find_teams, project_in
@@ -126,7 +127,8 @@ def test_the_only_notebook_at_the_top_of_a_zip_counts(course, tmp_path, name):
     }
     files = {f"{who}.zip": zipped(top | more) for who, more in beside.items()}
     assert discover(course, files, tmp_path / "in") == dict.fromkeys(beside, "# new")
-    anna, ben = notes_on_versions(find_hand_ins([tmp_path / "in.zip"]))
+    download = [tmp_path / "in.zip"]
+    anna, ben = (doubt.detail for doubt in collect(download, find_hand_ins(download)).doubts())
     assert "not backup/01-sums.ipynb" in anna and "not old.zip/01-sums.ipynb" in ben
 
 

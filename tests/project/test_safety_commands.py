@@ -40,21 +40,31 @@ def skeleton(folder, more=""):
     return read_team(Path(folder))
 
 
+def write_forms(markings):
+    for name, marking in enumerate(markings):
+        Path(f"T/{name}").mkdir(parents=True)
+        Path(f"T/{name}/claims.toml").write_text("" if marking == "-" else f"marking = {marking}")
+
+
+@in_sandbox
+@pytest.mark.parametrize(("forms", "flag", "used"), [("33", None, 3), ("3?", None, 3), ("33", 2, 2), ("22", 3, 3)])
+@pytest.mark.usefixtures("isolation")
+def test_a_class_gets_marking_3_or_the_flags_and_its_reports_keep_it(capsys, forms, flag, used):
+    write_forms(forms)
+    for arguments in ([*CLASS, "--marking", str(flag)] if flag else CLASS, CLASS):
+        assert cli.main(arguments) == 0
+        assert f"marking {used}; reports" in capsys.readouterr().out
+
+
 @in_sandbox
 @pytest.mark.parametrize(
-    ("forms", "flag", "used"),
-    [("332", None, 3), ("3?", None, 3), ("32", None, 2), ("1", None, 2), ("33", 2, 2), ("22", 3, 3)],
+    ("forms", "named"), [("332", "2 (marking 2)"), ("1", "0 (marking 1)"), ("3-", "1 (marking 1)")]
 )
 @pytest.mark.usefixtures("isolation")
-def test_a_class_keeps_marking_2_unless_most_forms_say_3(monkeypatch, capsys, forms, flag, used):
-    for name, marking in enumerate(forms):
-        Path(f"T/{name}").mkdir(parents=True)
-        Path(f"T/{name}/claims.toml").write_text(f"marking = {marking}")
-    status = cli.main([*CLASS, "--marking", str(flag)] if flag else CLASS)
-    said = capsys.readouterr()
-    assert status == 0 and f"marking {used}; reports" in said.out
-    assert (f"Using marking {used}" in said.err) == (not flag)
-    assert ("misses" in said.err) == (not flag and used == 2)
+def test_a_form_with_an_older_marking_asks_for_the_flag(capsys, forms, named):
+    write_forms(forms)
+    assert cli.main(CLASS) == 2 and not Path("R").exists()
+    assert f"the forms of {named} name an older marking; pass --marking" in capsys.readouterr().err
 
 
 @pytest.mark.landing

@@ -17,7 +17,7 @@ from dslab.project.faults import PUBLISHED, RUSH
 from dslab.project.guarantees import AVAILABLE, FLOOR, OPTIONAL, Broken
 from dslab.project.judge import Failure, Trial, try_out
 from dslab.project.judged import Judged
-from dslab.project.markings import DEFAULT, NEWEST, THIRD
+from dslab.project.markings import THIRD
 from dslab.project.measures import Measures
 from dslab.project.reference import Reference, serving
 from dslab.project.runs import Run, simulated
@@ -139,7 +139,7 @@ def test_a_search_that_stops_early_gives_the_points_of_a_whole_one():
     broke = [(run, "session") for run in range(THIRD.enough_failures)]
     assert points(broke=broke) == points(broke=broke, searched=len(broke)) == 0
     assert points(broke=broke[1:]) == 0.2
-    assert (THIRD.safety_runs, DEFAULT.number, NEWEST.number) == (SAFETY_RUNS, 2, 2)
+    assert THIRD.safety_runs == SAFETY_RUNS
 
 
 def test_a_guarantee_that_only_the_search_breaks_is_not_called_passed():

@@ -10,6 +10,7 @@ from zipfile import ZipFile
 
 import pytest
 
+from dslab.grading.reading.collection import collect
 from dslab.grading.reading.discovery import find_hand_ins
 from dslab.semester.cli import main as semester_main
 from dslab.week.cli import main as week_main
@@ -175,7 +176,8 @@ def test_no_wrong_file_becomes_a_final_mark(course, platform):
 )
 def test_each_upload_is_one_hand_in_and_other_files_are_none(tmp_path, names, problems):
     (tmp_path / "in.zip").write_bytes(zipped({name: RIGHT if name.endswith(".json") else "x" for name in names}))
-    for hand_in, problem in zip(find_hand_ins([tmp_path / "in.zip"]), problems, strict=True):
+    download = [tmp_path / "in.zip"]
+    for hand_in, problem in zip(collect(download, find_hand_ins(download)).hand_ins, problems, strict=True):
         assert hand_in.problem.startswith(problem) and bool(hand_in.problem) == bool(problem)
 
 

@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from dslab.exams.quiz.hand_ins import SERVERS, Code, code_of
+from dslab.grading.reading.collection import Collection, collect
 from dslab.grading.reading.course_folders import for_assignment
-from dslab.grading.reading.discovery import Found, find_hand_ins, is_zip, notes_on_unread
+from dslab.grading.reading.discovery import Found, find_hand_ins, is_zip
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
 from dslab.grading.reading.module_files import ClassFiles, modules_of
 from dslab.grading.reading.program_folders import handed_in_folders
@@ -60,11 +61,13 @@ class ClassWork:
         """Read folders, zips and notebooks. Each folder or zip is a download, and may come from another platform."""
         downloads = [[place] for place in places if place.is_dir() or is_zip(place)]
         for turn, paths in enumerate([*downloads, [place for place in places if [place] not in downloads]]):
-            unread: list[Path] = []
+            ignored = []
             for build, assignment in assignments.items():
-                found = find_hand_ins(paths, unread.append, assignment=build, exercises=[build])
-                self._add(assignment, for_assignment(found, build, [build]), turn)
-            self.notes += notes_on_unread(list(dict.fromkeys(unread)))
+                found = find_hand_ins(paths, assignment=build, exercises=[build])
+                collection = collect(paths, for_assignment(found, build, [build]), self._listed)
+                self._add(assignment, collection.hand_ins, turn)
+                ignored += collection.ignored
+            self.notes += [doubt.detail for doubt in Collection([], list(dict.fromkeys(ignored))).doubts()]
 
     def counted(self, build: str, student: Student) -> list[Version]:
         """Return the files of a student's last attempt. Only their points would tell which of them was graded."""

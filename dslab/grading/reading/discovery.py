@@ -6,7 +6,7 @@ import os
 import re
 import zlib
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
@@ -16,26 +16,22 @@ from zipfile import ZipInfo
 
 from dslab.grading.reading import archives
 from dslab.grading.reading.duplicates import Owner, Work, cells_digest, code_beside, owners, uses_folder
-from dslab.grading.reading.hand_in_file import HandInError, notebook_of, read_bytes
+from dslab.grading.reading.hand_in_file import HandInError, read_bytes
 from dslab.limits import HAND_IN_BYTES, HAND_IN_NOTEBOOKS, HAND_IN_ZIPS, MB
 from dslab.marks.platforms.origins import split_upload
 from dslab.marks.reports_folder import written_in
-from dslab.marks.results import MISNAMED, NOT_A_NOTEBOOK
 from dslab.marks.text import some, visible
 from dslab.moved import keep_names
 
 # Control characters, signs that turn the direction of text, halves of a character.
 _UNSEEN = re.compile("[\x00-\x1f\x7f-\x9f\u200e\u200f\u2028-\u202e\u2066-\u2069\ud800-\udfff]")
 _NOTEBOOK = re.compile(r"\.ipynb(\.txt|\.json)?$", re.IGNORECASE)
-# What students hand in by mistake. Platforms add an index.html, and receipts and tables of other kinds.
-_DOCUMENT = re.compile(r"(?!\.|index\.html$).*\.(pdf|html?|docx?|odt|pages|py|rar|7z|tar|t?gz)$", re.IGNORECASE)
 _PLUGIN = re.compile(r"(?<=\d_assignsubmission_).*")  # Moodle has a folder for files, another one for online text
-_ADVICE = "hand in the file created by the Hand in button"
-_EMPTY = f"there is no .ipynb file in this folder: {_ADVICE}"
-_RECEIPT = f"the download has Blackboard's receipt, but no file: check the attempt in Blackboard, or {_ADVICE}"
-_OUTSIDE = f"its path points outside the zip: {_ADVICE}"
+ADVICE = "hand in the file created by the Hand in button"
+_EMPTY = f"there is no .ipynb file in this folder: {ADVICE}"
+_OUTSIDE = f"its path points outside the zip: {ADVICE}"
 _TOO_MUCH = (f"it contains more than {HAND_IN_ZIPS} zips, {HAND_IN_NOTEBOOKS} notebooks or {HAND_IN_BYTES // MB} MB of "
-             f"such files: unpack it, or {_ADVICE}")
+             f"such files: unpack it, or {ADVICE}")
 _TWICE = "the zip contains another file with this name, which was used instead: hand in a single .ipynb file"
 
 
@@ -83,7 +79,6 @@ class Found:
 class _Search(NamedTuple):
     """The arguments of `find_hand_ins`."""
 
-    on_unread: Callable[[Path], object]
     assignment: str
     exercises: Collection[str]
 
@@ -103,7 +98,7 @@ class _Candidate(NamedTuple):
         return None
 
 
-def _is_notebook(place: PurePath) -> bool:
+def is_notebook(place: PurePath) -> bool:
     return bool(_NOTEBOOK.search(place.name)) and not place.name.startswith("._")
 
 
@@ -118,7 +113,7 @@ def is_zip(place: PurePath) -> bool:
     return place.name.lower().endswith(".zip")
 
 
-def _is_left_behind(name: str) -> bool:
+def is_left_behind(name: str) -> bool:
     """Folders that editors and systems make: checkpoints, a Mac's second halves of files, the backups of `update`."""
     return name in ("__MACOSX", "before-update") or name.startswith(".")
 
@@ -144,7 +139,7 @@ def _students_level(notebooks: Collection[PurePath], folders: Collection[PurePat
 
 
 def _candidates(files: Mapping[PurePath, Found]) -> dict[PurePath, _Candidate]:
-    beside = code_beside(sorted(filter(_is_notebook, files)), files)
+    beside = code_beside(sorted(filter(is_notebook, files)), files)
     return {place: _Candidate(files[place], code, files) for place, code in beside.items()}
 
 
@@ -169,14 +164,14 @@ def _distinct(candidates: Mapping[PurePath, _Candidate], owner: Mapping[PurePath
 
 def _top_notebook(places: Iterable[PurePath]) -> PurePath | None:
     """Returns the only notebook at the top of a student's zip, where the button *Hand in* puts it."""
-    notebooks = [place for place in places if len(place.parts) == 1 and _is_notebook(place)]
+    notebooks = [place for place in places if len(place.parts) == 1 and is_notebook(place)]
     return notebooks[0] if len(notebooks) == 1 else None
 
 
 def _packed_files(path: Path, search: _Search) -> dict[PurePath, Found]:
     """Lists the files in a student's zip, and in the zips in it. Raises HandInError."""
     if os.path.islink(path):  # noqa: PTH114 - never raises
-        raise HandInError(f"this is a link, not a file: {_ADVICE}")
+        raise HandInError(f"this is a link, not a file: {ADVICE}")
     files: dict[PurePath, Found] = {}
     zips, sizes = [path], list[int]()
     for archive in zips:  # the list grows
@@ -187,11 +182,11 @@ def _packed_files(path: Path, search: _Search) -> dict[PurePath, Found]:
                 raise
             continue
         entries = {archive.relative_to(path) / place: entry for place, entry in listed.items()
-                   if not place.is_absolute() and not any(map(_is_left_behind, place.parts[:-1]))}
+                   if not place.is_absolute() and not any(map(is_left_behind, place.parts[:-1]))}
         files |= {place: Found("", archive, entry=entry) for place, entry in entries.items()}
         zips += [path / place for place in _zips(entries)]
-        sizes += [entry.file_size for place, entry in entries.items() if _is_notebook(place) or is_zip(place)]
-        notebooks = sum(map(_is_notebook, files))
+        sizes += [entry.file_size for place, entry in entries.items() if is_notebook(place) or is_zip(place)]
+        notebooks = sum(map(is_notebook, files))
         if len(zips) > HAND_IN_ZIPS or notebooks > HAND_IN_NOTEBOOKS or sum(sizes) > HAND_IN_BYTES:
             top = _top_notebook(files)
             if top and _relevance(files[top], search, is_top=True) >= (2 if search.exercises else 1):
@@ -233,7 +228,7 @@ def _packed_notebook(upload: Found, search: _Search) -> _Candidate:
     """Finds the notebook in a student's zip. No name in the zip says whose it is. Raises HandInError."""
     candidates = _candidates(_packed_files(Path(upload.place), search))
     if not candidates:
-        raise HandInError(f"it does not contain an .ipynb file: {_ADVICE}")
+        raise HandInError(f"it does not contain an .ipynb file: {ADVICE}")
     top = _top_notebook(candidates)
     if len(candidates) > 1:
         rank = {place: _relevance(candidate.found, search, place == top) for place, candidate in candidates.items()}
@@ -279,53 +274,10 @@ def _collected(files: Mapping[PurePath, Found], folders: Mapping[PurePath, Path]
             first = next((place for place in problems if folder in place.parents), folder)
             found.append(Found(folder.as_posix(), folders[folder], problems.pop(first, _EMPTY)))
     for place, problem in problems.items():
-        if place.parent == level or split_upload(place.name)[0]:
+        is_among_all = len(notebooks) > 1 and all(place.parent in notebook.parents for notebook in notebooks)
+        if place.parent == level or is_among_all or split_upload(place.name)[0]:
             found.append(replace(files[place], name=place.with_suffix("").as_posix(), problem=problem))
-        else:
-            search.on_unread(Path(files[place].place))
-    for place in _other_uploads(files, [*candidates, *problems], level):
-        found.append(replace(files[place], name=place.as_posix(), problem=_why_not_graded(files[place])))
-    unnamed = [place for place in files if place.parent == level and not split_upload(place.name)[0]]
-    for place in _lone_documents(unnamed, candidates):
-        search.on_unread(Path(files[place].place))
     return found
-
-
-def _other_uploads(places: Iterable[PurePath], hand_ins: Collection[PurePath], level: PurePath) -> list[PurePath]:
-    """Returns one file of each upload that has no notebook or zip, so that its student does not count as absent."""
-    uploads = {(place.parent, upload) for place in hand_ins if (upload := split_upload(place.name)[0])}
-    # Other files can look like uploads, as "marks_2026_10_30.csv" does, so a download is known by its notebooks.
-    counts = Counter((folder, upload[0]) for folder, upload in uploads)
-    downloads = {(folder, platform) for (folder, platform), count in counts.items() if folder == level or count > 1}
-    chosen = {}
-    for place in sorted(places):  # Blackboard's receipt sorts first, so any other file takes its place
-        upload = split_upload(place.name)[0]
-        if not upload or place.name.startswith(".") or (place.parent, upload) in uploads:
-            continue
-        is_likely = not hand_ins or _DOCUMENT.match(place.name)  # a later download may have only wrong files
-        if (place.parent, upload[0]) in downloads or (place.parent == level and is_likely):
-            chosen[place.parent, upload] = place
-    return list(chosen.values())
-
-
-def _why_not_graded(file: Found) -> str:
-    """Says what is wrong with an upload whose name is not that of a notebook or a zip."""
-    upload, own_name = split_upload(file.place.name)
-    if upload[0] == "blackboard" and own_name == ".txt":
-        return _RECEIPT
-    try:
-        notebook_of(file.read())
-    except HandInError:
-        return f"{NOT_A_NOTEBOOK}: {_ADVICE}"
-    return MISNAMED
-
-
-def _lone_documents(places: Iterable[PurePath], candidates: Mapping[PurePath, _Candidate]) -> list[PurePath]:
-    """Finds the files, such as a PDF, that may have been handed in instead of a notebook."""
-    notebooks = set(map(without_ending, candidates))
-    code = {place for candidate in candidates.values() for place in candidate.code.values()}
-    return sorted(place for place in places
-                  if _DOCUMENT.match(place.name) and place not in code and without_ending(place) not in notebooks)
 
 
 def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],
@@ -333,7 +285,7 @@ def _without_outputs(files: Sequence[PurePath], folders: Sequence[PurePath],
     """Files and folders without those that dslab wrote. Somebody else's notebook among them is still a hand-in."""
     written = {place for place in files for folder in place.parents
                if folder in outputs and place.relative_to(folder).as_posix() in outputs[folder]}
-    used = {folder for place in files if place not in written and _is_notebook(place) for folder in place.parents}
+    used = {folder for place in files if place not in written and is_notebook(place) for folder in place.parents}
     gone = written | {*outputs, *(folder for place in written for folder in place.parents[:-1])} - used
     kept = {place for place in (*files, *folders) if gone.isdisjoint((place, *place.parents))}
     return [place for place in files if place in kept], [place for place in folders if place in kept]
@@ -356,9 +308,9 @@ def _in_folder(root: Path, search: _Search) -> list[Found]:
         below = PurePosixPath(Path(here).relative_to(root).as_posix())
         if (written := written_in(Path(here))) is not None and (below.parts or "results.json" in written):
             outputs[below] = written
-        inside[:] = sorted(name for name in inside if not _is_left_behind(name))
+        inside[:] = sorted(name for name in inside if not is_left_behind(name))
         files += [below / name for name in names]
-        misnamed = [name for name in inside if _is_notebook(below / name) and not any(Path(here, name).glob("*.ipynb"))]
+        misnamed = [name for name in inside if is_notebook(below / name) and not any(Path(here, name).glob("*.ipynb"))]
         files += [below / name for name in misnamed]
         inside[:] = [name for name in inside if name not in misnamed]
         folders += [below / name for name in inside]
@@ -376,12 +328,12 @@ def _in_zip(path: Path, search: _Search) -> list[Found]:
     inside: dict[PurePath, Found] = {}
     for entry in entries:
         place = archives.place_of(entry)
-        if any(map(_is_left_behind, set(place.parts[:-1]) - {".."})):
+        if any(map(is_left_behind, set(place.parts[:-1]) - {".."})):
             continue
         if place.is_absolute() or ".." in place.parts:
-            if _is_notebook(place):
+            if is_notebook(place):
                 found.append(Found(place.with_suffix("").as_posix(), path, _OUTSIDE))
-        elif place in inside and _is_notebook(place):
+        elif place in inside and is_notebook(place):
             found.append(Found(place.with_suffix("").as_posix(), path, _TWICE))
         else:
             inside[place] = Found("", path, entry=entry)
@@ -400,8 +352,7 @@ def _single(paths: Sequence[Path]) -> list[Found]:
     return [Found(name, path) for name, path in zip(named, paths, strict=True)]
 
 
-def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = str, *, assignment: str = "",
-                  exercises: Collection[str] = ()) -> list[Found]:
+def find_hand_ins(paths: Sequence[Path], *, assignment: str = "", exercises: Collection[str] = ()) -> list[Found]:
     """Every hand-in among files, folders and zip files, with a name of its own, sorted by it.
 
     A file's own name is used where files are given; below a folder or in a zip it is the path, without the
@@ -409,10 +360,9 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
     What a student has handed in twice is listed once, and what differs is listed twice.
 
     Args:
-        on_unread: gets the path of each zip or document that can't be used and that no `problem` tells of.
         assignment, exercises: tell the wanted notebook from others in a student's zip.
     """
-    search = _Search(on_unread, assignment, exercises)
+    search = _Search(assignment, exercises)
     found: list[Found] = []
     files = [path for path in paths if not os.path.isdir(path) and not is_zip(path)]  # noqa: PTH112 - never raises
     if files:
@@ -420,12 +370,17 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
     for path in paths:
         if path in files:
             continue
-        if _is_notebook(path):
+        if is_notebook(path):
             found.append(Found(without_ending(path).name, path))
         elif os.path.isdir(path):  # noqa: PTH112 - never raises
             found += _in_folder(path, search)
         else:
             found += _in_zip(path, search)
+    return with_unique_names(found)
+
+
+def with_unique_names(found: Iterable[Found]) -> list[Found]:
+    """Returns the hand-ins sorted by name, with a number behind each name that is already taken."""
     taken: set[str] = set()
     unique = []
     for one in sorted(found, key=lambda one: (one.name, one.problem)):  # what can be graded has the plain name
@@ -436,42 +391,6 @@ def find_hand_ins(paths: Sequence[Path], on_unread: Callable[[Path], object] = s
         taken.add(name)
         unique.append(replace(one, name=name))
     return sorted(unique, key=lambda one: one.name)
-
-
-def wrong_uploads(unread: Sequence[Path], hand_ins: Sequence[Found]) -> list[Found]:
-    """Returns the documents that `on_unread` got as hand-ins with a problem, so that nobody counts as absent.
-
-    A document is left out if a hand-in or a student's folder already has its name.
-    """
-    taken = {part.casefold() for hand_in in hand_ins for part in hand_in.name.split("/")}
-    documents: dict[str, Found] = {}
-    for path in unread:
-        name = _UNSEEN.sub("\N{REPLACEMENT CHARACTER}", path.stem.removesuffix(".tar").removesuffix(".ipynb"))
-        if not is_zip(path) and name.casefold() not in taken:
-            documents.setdefault(name.casefold(), Found(name, path, f"{NOT_A_NOTEBOOK}: {_ADVICE}"))
-    return list(documents.values())
-
-
-def notes_on_unread(paths: Sequence[Path]) -> Iterator[str]:
-    """Tells the lecturer of the files that `on_unread` got."""
-    for path in filter(is_zip, paths):
-        yield (f"{path.as_posix()!r} was not graded, because no single notebook could be identified in it. If it is a "
-               "hand-in, unpack it.")
-    if documents := [repr(path.name) for path in paths if not is_zip(path)]:
-        yield f"{some(documents, 100)}: not a notebook, so not graded. If it is a hand-in, ask for the .ipynb file."
-
-
-def notes_on_versions(hand_ins: Iterable[Found]) -> Iterator[str]:
-    """Tells the lecturer who has handed in several versions, and which of them are graded."""
-    names = defaultdict(list)
-    for found in hand_ins:
-        names[found.owner].append(found.name)
-        if found.ignored:
-            yield (f"{found.name}: the notebook at the top level of the zip is graded, not {some(found.ignored)}. To "
-                   "choose another, unpack the zip.")
-    for owner, theirs in names.items():
-        if owner and len(theirs) > 1:
-            yield f"{' and '.join(theirs)} seem to be from the same student, but they differ, so each is graded"
 
 
 keep_names(__name__, {"dslab.marks.file_names": "file_names"})
