@@ -5,7 +5,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds import Final, Held
 from dslab.marks.items import Item, items_csv, items_of, mean_of
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.report_pages import TEMPLATES, page_from
@@ -21,21 +23,21 @@ Rows = Iterator[list[Any]]  # the first has the headings
 
 
 def _students(settled: Settled, questions: Questions) -> Rows:
-    yield ["student", "name", "total", "so far", *questions, "other changes", "lateness"]
-    claimed = {row for match in settled.matches.values() for row in match.rows}
+    yield ["student", "name", "total", *questions, "other changes", "lateness"]
     for row in settled.roster.students:
-        who, hand_in = [settled.roster.called(row), settled.roster.person(row)[3]], settled.counted.get(row)
-        if hand_in is None or row in settled.excused:
-            state = "excused" if row in settled.excused else "open" if row in claimed else "nothing graded"
-            yield [*who, state, *[""] * (len(questions) + 3)]
-            continue
+        who, mark = [settled.roster.called(row), settled.roster.person(row)[3]], settled.mark(row)
+        hand_in = settled.counted.get(row, {})
         points = {name: item.counted for name, item in items_of(hand_in).items()}
-        lacking = "not marked" if hand_in.get("total_by_hand") else "open"
+        lacking = "open" if isinstance(mark, Held) else "not marked"
         cells = [lacking if points.get(name, "") is None else points.get(name, "") for name in questions]
-        totals = ["open", hand_in["points"]] if "open" in cells else [hand_in["points"], ""]
-        penalty = hand_in.get("late", {}).get("penalty", 0)
-        other = round(hand_in["points"] + penalty - sum(filter(None, points.values())), 6)
-        yield [*who, *totals, *cells, other or "", -penalty or ""]
+        if isinstance(mark, Final):
+            penalty = hand_in.get("late", {}).get("penalty", 0)
+            other = round(mark.points + penalty - sum(filter(None, points.values())), 6)
+            yield [*who, mark.points, *cells, other or "", -penalty or ""]
+        elif isinstance(mark, Held):
+            yield [*who, "held", *cells, "", ""]
+        else:
+            yield [*who, "excused" if mark else "nothing graded", *[""] * (len(questions) + 2)]
 
 
 def _parts(item: Item) -> Iterator[tuple[str, list[float]]]:
@@ -81,9 +83,9 @@ def _markers(questions: Questions) -> Rows:
             yield [name, marker, len(own), items[0].most, mean_of(own), mean_of(others, ""), disputed]
 
 
-def write_after_marking(out: Output, assignment: str, settled: Settled) -> list[str]:
+def write_after_marking(out: Output, assignment: str, settled: Settled) -> list[Doubt]:
     """Writes `FILES`, and renews an exam's questions.csv. Returns a note if it can't, since no mark depends on them."""
-    names = {settled.counted[row]["name"] for row in settled.points}  # so a team counts once
+    names = {settled.counted[row]["name"] for row in settled.counted.keys() - settled.excused}  # so a team counts once
     hand_ins = [hand_in for name, hand_in in settled.hand_ins.items() if name in names]
     questions: Questions = defaultdict(list)
     for hand_in in hand_ins:
@@ -93,9 +95,8 @@ def write_after_marking(out: Output, assignment: str, settled: Settled) -> list[
               "students": list(_students(settled, questions))}
     totals = [row[2] for row in tables["students"][1:]]
     final = [points for points in totals if not isinstance(points, str)]
-    so_far = [row[3] for row in tables["students"][1:] if row[3] != ""]
     page = page_from(TEMPLATES, PAGE, assignment=assignment, tables=tables, files=TABLES, totals=totals, final=final,
-                     most=settled.most, median=statistics.median(final or [0]), mean=mean_of(final), so_far=so_far,
+                     most=settled.most, median=statistics.median(final or [0]), mean=mean_of(final),
                      unmatched=[name for name, match in settled.matches.items() if not match.rows])
     try:
         out.write(PAGE, page)
@@ -105,5 +106,5 @@ def write_after_marking(out: Output, assignment: str, settled: Settled) -> list[
         if "questions.csv" in out.record.files:
             out.write("questions.csv", items_csv(hand_ins))
     except OutputError as error:
-        return [f"{PAGE} or one of its tables is not up to date ({error})."]
+        return [Doubt("output", (), f"{PAGE} or one of its tables is not up to date ({error}).")]
     return []

@@ -7,24 +7,27 @@ import os
 import re
 import sys
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
-from dslab.marks.export_record import FILE, Export, unrecorded
+from dslab.marks.doubt_list import as_lines
+from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
-from dslab.marks.front_page import count_unmarked, front_page_in, write_front_page
+from dslab.marks.front_page import Overview, count_unmarked, front_page_in, write_front_page
 from dslab.marks.gradebook_column import Book, fill, filled
-from dslab.marks.gradebook_rows import Rules, Settled
+from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.holds import Final, mark_in
 from dslab.marks.journal import FOLDER, kept_result
 from dslab.marks.lateness import duration_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS
 from dslab.marks.platforms.headings import WORDS, key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Record, read_bytes, rows_in, text_in
-from dslab.marks.platforms.times import ZONE_HINT, read_time, time_text, weekday_conflict, zone_named
+from dslab.marks.platforms.times import ZONE_HINT, read_deadline, time_text, zone_named
 from dslab.marks.reports import grades_table, read_results, write_for_students
 from dslab.marks.reports_folder import reports_folder
 from dslab.marks.results import Entry, Result, result_for
@@ -46,9 +49,9 @@ Data = dict[str, Any]
 
 
 class Exported(NamedTuple):
-    """What an export leaves to look at, its zip files of feedback, and the front page if it wrote one."""
+    """What an export has written: the filled gradebook, its zip files of feedback, and the front page."""
 
-    notes: list[str]
+    upload: Path | None  # None if the platform's column has another maximum
     archives: list[Path]
     page: Path | None
     settled: Settled
@@ -94,7 +97,7 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
         GradebookError: a name that no hand-in has, a name twice, or points that are no number.
     """
     rules = Rules([("the marks", rows_in(csv_text.encode("utf-8", "replace"), "the marks"))])
-    marked = Settled(results, Roster([["name"]], 0), rules).hand_ins
+    marked = settle(results, Roster([["name"]], 0), rules).hand_ins
     return [dict(marked[hand_in["name"]]) for hand_in in results]
 
 
@@ -107,18 +110,20 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
         name = one["name"]
         return result_for(one) if one.get("problem") else kept_result(out.path / FOLDER, files[name], name)
 
-    if own := [visible(one["name"], 120) for one in apart if "excused" not in one]:
-        settled.notes.append(f"{some(own, 100)}: these points were awarded to an individual team member or without a "
-                             "hand-in. They have their own row in grades.csv, but no feedback page shows them or their "
-                             "remarks.")
+    if own := [visible(one["name"], 120) for one in apart if isinstance(mark_in(one), Final)]:
+        settled.doubts.raise_doubt("output", (), (
+            f"{some(own, 100)}: these points were awarded to an individual team member or without a hand-in. They have "
+            "their own row in grades.csv, but no feedback page shows them or their remarks."))
     if lost := has_pages and next((one["name"] for one in hand_ins if kept(one) is None), ""):
-        settled.notes.append(f"the students' pages were not updated, because {visible(lost, 120)} is missing from "
-                             f"{out.path / FOLDER}; grade again to add marks and late penalties to them.")
+        settled.doubts.raise_doubt("output", (), (
+            f"the students' pages were not updated, because {visible(lost, 120)} is missing from {out.path / FOLDER}; "
+            "grade again to add marks and late penalties to them."))
     if lost or not has_pages:
         try:
             out.write("grades.csv", grades_table(assignment, hand_ins, apart))
         except OutputError as error:
-            settled.notes.append(f"grades.csv does not contain the points from this export ({error}).")
+            settled.doubts.raise_doubt("output", (),
+                                       f"grades.csv does not contain the points from this export ({error}).")
         return []
     out.check(["grades.csv"])
     results = ((kept(one) or result_for(one)) | {"json": one} for one in hand_ins)
@@ -127,11 +132,11 @@ def _write_again(out: Output, assignment: str, settled: Settled) -> list[Path]:
 
 def _time(text: str) -> datetime:
     try:
-        time = read_time(text)
+        time, doubt, _ = read_deadline(text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(f"{text!r} is not a recognised date and time: {error}") from None
-    if conflict := weekday_conflict(text, time):
-        raise argparse.ArgumentTypeError(f"{text!r} {conflict}")
+    if doubt:
+        raise argparse.ArgumentTypeError(f"{text!r} {doubt}")
     return time
 
 
@@ -219,7 +224,7 @@ def prepare_export(options: argparse.Namespace) -> Export:
     """Reads the rules and their tables, and writes nothing. The command line goes before what was kept."""
     export = Export(options.reports, afresh="all" in options.drop)
     export.is_weekly |= options.is_weekly
-    export.notes += options.notes
+    export.doubts += options.notes
     if options.semester:
         export.rules = export.flags
     for what in options.drop:
@@ -264,22 +269,29 @@ def _account(export: Export, settled: Settled, results: Sequence[Data], changes:
     return lines
 
 
-def _upload(options: argparse.Namespace, export: Export, book: Book, results: Sequence[Data],
-            assignment: str) -> tuple[str, Settled, Comparison]:
-    """Returns the file to upload, which leaves typed marks alone; how its points came about; and their comparison."""
+def _upload(options: argparse.Namespace, export: Export, book: Book,
+            out: Output) -> tuple[str | None, Settled, Comparison]:
+    """Returns the file to upload, which leaves typed and held marks alone; the class; and their comparison."""
     column, rows = options.column.strip(), {row: row for row in book.roster.students}
     download = Download(options.gradebook, book.roster, rows, book.place_to_fill(column))
     if options.semester:
         settled, comparison, rows = options.semester.settle(export, options.column, download)
     else:
+        assignment, results, waiting = read_results(out.path)
         comparison = Comparison(uploads_of(export, book.roster), Rulings())
         comparison.uploads.is_foreign = is_other_worksheet(book.roster, results)
         comparison.uploads.read([], download)
-        settled = Settled(results, book.roster, export.to_apply(assignment, options.column), comparison.excused)
+        settled = settle(results, book.roster, export.to_apply(assignment, options.column), comparison.excused)
+        hold_waiting(settled, waiting)
+        for name, note in ({} if export.last else unrecorded(out.path, list(settled.entries.values()))).items():
+            settled.doubts.raise_doubt("lost", settled.matches[name].rows, note)
+        export.raise_doubts(settled, results)
         comparison.settle(settled)
     uploaded = {at for at, row in rows.items() if row in comparison.to_upload}
     place = fill(book, column, settled, uploaded if export.last or comparison.uploads.platform else None)
-    settled.notes += comparison.not_uploaded()
+    if any(doubt.kind == "other-maximum" for doubt in settled.doubts):
+        return None, settled, comparison
+    settled.doubts.extend(replace(doubt, rows=()) for doubt in comparison.not_uploaded())
     return book.for_upload(comparison.export(book, rows, place), [place]), settled, comparison
 
 
@@ -289,9 +301,8 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     export = prepare_export(options)
     text, encoding = text_in(data := read_bytes(options.gradebook), str(options.gradebook))
     book = export.copy(options.gradebook, data)
-    text, settled, comparison = _upload(options, export, Book(text, book["name"]), results, assignment)
-    settled.notes += export.stale_marks(settled)
-    content = text.encode(encoding, "replace")
+    filled_text, settled, comparison = _upload(options, export, Book(text, book["name"]), out)
+    content = (filled_text or "").encode(encoding, "replace")
     others = [out.path / name for name in (FILE, "grades.csv", *(f"{one}-feedback.zip" for one in PLATFORMS))]
     others += [out.path / name for name in (*FILES, front_page_in(out.path).name)]
     check_file(options.out, inputs=inputs, others=others, receipt=True, ours=lambda file: (
@@ -299,23 +310,26 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     out.check([FILE, RECORD])
     changes = export.changes(settled) if export.last else None
     lines = _account(export, settled, results, changes)
-    if not export.last:
-        export.notes += unrecorded(out, list(settled.entries.values()))
-    caution = _DOWNLOAD_AGAIN if comparison.is_unconfirmed else ""
+    if not export.last and unrecorded(out.path, list(settled.entries.values())):
+        export.copy(out.path / "grades.csv", read_bytes(out.path / "grades.csv"))
+    upload = options.out if content else None
+    caution = _DOWNLOAD_AGAIN if upload and comparison.is_unconfirmed else ""
     archives = _write_again(out, assignment, settled)
     comparison.uploads.save(out, content)
-    export.save(out, assignment, options.column, book, settled, options.out)
-    write_file(options.out, content, inputs=inputs, receipt=True, private=True)
-    settled.notes[:0] = dict.fromkeys(export.notes)
+    export.save(out, assignment, options.column, book, settled, upload)
+    if upload:
+        write_file(upload, content, inputs=inputs, receipt=True, private=True)
+    else:
+        options.out.unlink(missing_ok=True)  # an earlier export's, which somebody would take for this one's
     if waiting or any(hand_in.get("checks") for hand_in in results):
-        settled.notes += write_after_marking(out, assignment, settled)
+        settled.doubts.extend(write_after_marking(out, assignment, settled))
         try:
             work = options.semester.work if options.semester else ""
             write_front_page(out, assignment, list(settled.entries.values()), waiting, settled, changes, work)
-            return Exported(settled.notes, archives, front_page_in(out.path), settled, changes, lines, caution)
+            return Exported(upload, archives, front_page_in(out.path), settled, changes, lines, caution)
         except OutputError as error:
-            settled.notes.append(f"the front page is not up to date ({error}).")
-    return Exported(settled.notes, archives, None, settled, changes, lines, caution)
+            settled.doubts.raise_doubt("output", (), f"the front page is not up to date ({error}).")
+    return Exported(upload, archives, None, settled, changes, lines, caution)
 
 
 def run(options: argparse.Namespace) -> Exported:
@@ -332,16 +346,19 @@ def main(argv: Sequence[str] | None = None, semester_of: Callable[[Path], Semest
     options = read_options(sys.argv[1:] if argv is None else argv)
     try:
         options.semester = semester_of(options.reports) if semester_of else None
-        notes, archives, page, _, _, lines, caution = run(options)
+        upload, archives, page, settled, _, lines, caution = run(options)
+        assignment, _, waiting = read_results(options.reports)
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
     print(*filter(None, [caution, *lines]), sep="\n", flush=True)
-    for note in notes:
-        print(note, file=sys.stderr)
+    overview = Overview(options.reports, list(settled.entries.values()), waiting, settled)
+    for line in as_lines(overview.reasons, overview.new_file(assignment)):
+        print(line, file=sys.stderr)
     if page:
         print(f"report: {page}")
-    print(f"filled: {options.out}" + (f" ({len(notes)} to review)" if notes else ""))
+    to_review = f" ({len(overview.reasons)} to review)" if overview.reasons else ""
+    print(f"filled: {upload}{to_review}" if upload else "not filled, because the column has another maximum")
     for archive in archives:
         print(f"feedback to upload: {archive}" + f". {MOODLE_ORDER}" * archive.name.startswith("moodle"))
     return 0

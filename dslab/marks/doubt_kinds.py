@@ -79,7 +79,7 @@ KINDS: dict[str, Kind] = {
     "platform": Kind(
         HOLD,
         "The learning platform shows a different mark, and your instructor has not decided which one counts.",
-        "the platform shows a different mark; paste one of the lines suggested in the note on this student",
+        "the platform shows a different mark; decide for each student which one counts",
     ),
     "cell": Kind(
         HOLD,
@@ -290,6 +290,16 @@ KINDS: dict[str, Kind] = {
         "a table was edited after the last export, whose copy still counts; name the table in the semester file",
         can_confirm=True,
     ),
+    "replayed": Kind(
+        HOLD,
+        "Your instructor's decisions have not been applied to this result yet.",
+        "grading alone could not apply all decisions of the last export; run `week` or `gradebook` again",
+    ),
+    "no-total": Kind(
+        HOLD,
+        "You are excused from all work that counts towards the total.",
+        "they are excused from all weighted work, so there is no total; give them work that counts",
+    ),
     # Refusals. The doubt's detail is the whole message.
     "new-table": Kind(Effect.REFUSAL),
     "cannot-fail": Kind(Effect.REFUSAL),
@@ -297,6 +307,11 @@ KINDS: dict[str, Kind] = {
     "no-hand-in": Kind(INFORMATION, is_routine=True),
     "late": Kind(INFORMATION, is_routine=True),
     "several-files": Kind(INFORMATION, is_routine=True),
+    "newer-table": Kind(INFORMATION, is_routine=True),
+    "absent": Kind(INFORMATION),  # the newest download lacks a hand-in
+    "earlier-upload": Kind(INFORMATION),  # the platform shows a number for a mark that is held
+    "column": Kind(INFORMATION),  # the gradebook's column may not be the one that was meant
+    "output": Kind(INFORMATION),  # a page or a table could not be written, or lacks somebody
     "draft": Kind(INFORMATION),
     "turned-name": Kind(INFORMATION),
     "outsider": Kind(INFORMATION),

@@ -14,16 +14,19 @@ from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
 from copy import deepcopy
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
 from fnmatch import fnmatch
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 from zoneinfo import ZoneInfo
 
 from dslab.marks.after_marking import write_after_marking
+from dslab.marks.doubt_kinds import FLAGS, KINDS
+from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_column import filled
-from dslab.marks.gradebook_rows import Rules, Settled
+from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.holds import Excused, Final, Held
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun
@@ -42,6 +45,9 @@ FILE, COPIES = "export.json", "export"
 OWN_DEADLINES = "export/semester-extensions.csv"  # what came of the semester file's extensions, for a later `grade`
 SCHEMA = 1
 _KNOWN_BY = ("login", "mail", "id", "name")
+# The holds that grading can end. Every other one lasts until the next export.
+_ENDED_BY_GRADING = {"machine", "python", "typed", "paper", "sheet", "short", "problem", "unjudged", "unread", "strike",
+                     "attempt", "whose", "download", "flag", *FLAGS.values()}
 
 
 @dataclass
@@ -92,7 +98,7 @@ class Export:
         flags: those that were given by flag. Beside a semester file, only these carry over to the next export.
         semester: what the next export.json says about that file; empty without one.
         is_weekly: `week` looks after this folder, so new files of marks and new rows in its tables count at once.
-        notes: what the instructor should look at.
+        doubts: those that were found before the class was known.
 
     Raises:
         GradebookError: export.json is damaged, and `afresh` is not set.
@@ -104,7 +110,8 @@ class Export:
         self.last: Data = {}
         self.semester: Data = {}
         self.history = History()
-        self.notes: list[str] = []
+        self.doubts: list[Doubt] = []
+        self._edited: list[tuple[dict[str, str], str]] = []  # tables whose file differs from the copy, each with a note
         self._new: dict[str, bytes] = {}  # copies to write
         self._rows: dict[str, Rows] = {}
         try:
@@ -183,8 +190,8 @@ class Export:
             tables.append(table | {"read": "strictly"})  # the tables of earlier versions lack this
             return tables[-1]
         if same[0]["copy"] != table["copy"]:
-            self.notes.append(f"{table['name']} takes the place of the earlier {same[0]['name']}, a copy of which is "
-                              f"kept in {self.folder / same[0]['copy']}.")
+            self.doubts.append(Doubt("newer-table", (), f"{table['name']} takes the place of the earlier "
+                                     f"{same[0]['name']}, a copy of which is kept in {self.folder / same[0]['copy']}."))
             table["read"] = "strictly"
         same[0].update(table)
         return same[0]
@@ -200,8 +207,8 @@ class Export:
         if self.is_weekly and "followed" in table and table["copy"] not in self._new and self._is_blank_sheet(table):
             for rules in (self.rules, self.flags):
                 rules.marks = [kept for kept in rules.marks if kept != table]
-            self.notes.append(f"{table['name']} no longer contains any marks, so its earlier ones no longer count; a "
-                              f"copy is kept in {self.folder / table['copy']}.")
+            self.doubts.append(Doubt("rule", (), f"{table['name']} no longer contains any marks, so its earlier ones "
+                                     f"no longer count; a copy is kept in {self.folder / table['copy']}."))
 
     def _take_new_rows(self, table: dict[str, str]) -> None:
         """Follows a remembered table that has only grown. Any other change may be its reuse for another work."""
@@ -216,12 +223,18 @@ class Export:
                 kept.update(self.copy(source, data))
             self._rows[table["copy"]] = rows
         elif self._is_blank_sheet(table) and is_begun(self._read(table)):
-            self.notes.append(f"{table['name']} is blank, but its earlier marks still count. Copy "
-                              f"{self.folder / table['copy']} over it before you continue marking, or discard them "
-                              f"with --drop {table['name']}.")
+            self._edited.append((table, f"{table['name']} is blank, but had marks at the last export. Copy "
+                                 f"{self.folder / table['copy']} over it before you continue marking, or discard them "
+                                 f"with --drop {table['name']}."))
         else:
-            self.notes.append(f"{table['name']} has changed since the last export, but the earlier version still "
-                              "counts; pass the table again to use the changes.")
+            self._edited.append((table, f"{table['name']} has changed since the last export; pass the table again to "
+                                 "use the changes."))
+
+    def unchanged(self, tables: Sequence[dict[str, str]]) -> list[Path]:
+        """The files outside the reports that still are what these tables' copies have."""
+        files = {self.folder / table["source"]: self.folder / table["copy"] for table in tables}
+        return [file for file, copy in files.items() if file.is_file() and fingerprint(file) == fingerprint(copy)
+                and not file.resolve().is_relative_to(self.folder.resolve())]
 
     def _proven(self) -> set[str]:
         """The names of the tables of marks that have all their rows of the last export."""
@@ -277,9 +290,12 @@ class Export:
                    for name, time in self.last.get("granted", {}).items()}
         strict = {table["name"] for table in (*rules.marks, *rules.extensions) if "read" in table}
         accepted = [name for name, _ in (*marks, *extensions) if name not in strict]
+        earlier = self.last.get("rules", {})
+        exported = {table["copy"] for kind in ("marks", "extensions") for table in earlier.get(kind, ())}
+        new = [table["name"] for table in (*rules.marks, *rules.extensions) if table["copy"] not in exported]
         return Rules(marks, deadline, rules.attempt == "best", rules.strike, rules.struck == "average",
                      (assignment, column), rules.rows_for, times, accepted, granted, self._proven(), self.history,
-                     earlier_strikes=self.last.get("rules", {}).get("strike", ()))
+                     earlier_strikes=earlier.get("strike", ()), new_tables=new)
 
     def changes(self, settled: Settled) -> list[str]:
         """A line for each student whose points are not those of the last export."""
@@ -304,12 +320,58 @@ class Export:
         return {row: {mark: earlier.get(row, {}).get(mark, now) for mark, now in grounds(hand_in).items()}
                 for row, hand_in in settled.counted.items() if "added" in hand_in}
 
-    def stale_marks(self, settled: Settled) -> list[str]:
-        """Notes on totals and bonuses that are older than a new hand-in, a repaired check or a struck-out one."""
-        return [f"{visible(settled.roster.display_name(row), 120)}: the {visible(mark, 200)} was decided when the "
-                f"checks awarded {then[mark]}, but they now award {now}. It still counts; delete it, or change its "
-                "reason to confirm it." for row, then in self._grounds(settled).items() if row not in settled.excused
-                for mark, now in grounds(settled.counted[row]).items() if now != then[mark]]
+    def raise_doubts(self, settled: Settled, results: Sequence[Data] | None = None) -> None:
+        """Gives a class the doubts that only the last export can tell. `results` default to those of results.json."""
+        settled.doubts.extend(self.doubts)
+        for table, note in self._edited:
+            results = results or json.loads((self.folder / "results.json").read_text("utf-8"))["hand_ins"]
+            settled.doubts.raise_doubt("edited", self._affected(table, settled, results), note)
+        if self.last and self.rules.options() == Kept(**self.last["rules"]).options():  # so nothing has been restored
+            for student in (student for student in self.last["students"] if "lost" in student.get("held", ())):
+                rows = settled.roster.find(student[part] for part in _KNOWN_BY)
+                settled.doubts.raise_doubt("lost", [row for row in rows
+                                                    if not settled.counted.get(row, {}).get("total_by_hand")])
+        # A total or a bonus may be older than a new hand-in, a repaired check or a struck-out one.
+        for row, then in self._grounds(settled).items():
+            for mark, now in grounds(settled.counted[row]).items():
+                if now != then[mark] and row not in settled.excused:
+                    settled.doubts.raise_doubt("regraded", [row], (
+                        f"{visible(settled.roster.display_name(row), 120)}: the {visible(mark, 200)} was decided when "
+                        f"the checks awarded {then[mark]}, but they now award {now}; delete it, or change its reason "
+                        "to confirm it."))
+
+    def _affected(self, table: dict[str, str], settled: Settled, results: Sequence[Data]) -> list[int]:
+        """The rows whose marks would differ with an edited table. If it is unusable, those that rely on its copy."""
+        def marks(*instead: Rows) -> dict[int, object]:
+            def swapped(tables: Sequence[tuple[str, Rows]]) -> list[tuple[str, Rows]]:
+                return [(name, new) for name, rows in tables
+                        for new in (instead if rows == self._read(table) else [rows])]
+
+            deadline = settled.rules.deadline
+            rules = replace(settled.rules, marks=swapped(settled.rules.marks),
+                            deadline=deadline and replace(deadline, extensions=swapped(deadline.extensions)))
+            other = settle(results, settled.roster, rules)
+            return {row: (other.mark(row), other.counted.get(row, {}).get("points")) for row in other.roster.students}
+
+        try:
+            edited = marks(read_rows(self.folder / table["source"]))
+        except GradebookError:
+            edited = marks()
+        return [row for row, mark in marks(self._read(table)).items() if mark != edited[row]]
+
+    def keep_holds(self, settled: Settled) -> None:
+        """Holds what a replay cannot know, because it reads neither the semester file nor the platform."""
+        now = dict(zip(settled.roster.students, _students(settled), strict=True))
+        is_narrowed = "semester" in self.last and self.last.get("max_points") != settled.most
+        for (row, student), last in zip(now.items(), self.last["students"], strict=False):
+            for kind in last.get("held", ()):
+                if kind not in _ENDED_BY_GRADING:
+                    settled.doubts.raise_doubt(kind if kind in KINDS else "replayed", [row])
+            lacks_decision = ({*last.get("remarks", ())} - {*student["remarks"]}
+                              or (last.get("excused") and not student["excused"]))
+            lacks_hand_in = "semester" in self.last and last.get("hand_in") and not student["hand_in"]
+            if lacks_decision or lacks_hand_in or (is_narrowed and student["hand_in"]):
+                settled.doubts.raise_doubt("replayed", [row])
 
     def is_outdated(self, settled: Settled) -> bool:
         """Whether the rows of the last export's gradebook would get other points now."""
@@ -358,19 +420,22 @@ def _copy_name(name: str, data: bytes) -> str:
 
 
 def _students(settled: Settled) -> list[Data]:
-    points, students = settled.points, []
+    students = []
     for row in settled.roster.students:
-        one = settled.counted.get(row, {})
+        one, mark = settled.counted.get(row, {}), settled.mark(row)
         students.append(dict(zip(("id", "login", "mail", "name"), settled.roster.person(row), strict=False)) | {
-            "points": points.get(row), "excused": row in settled.excused, "hand_in": one.get("name") or None,
+            "points": mark.points if isinstance(mark, Final) else None, "excused": isinstance(mark, Excused),
+            "held": list(mark.reasons) if isinstance(mark, Held) else [], "hand_in": one.get("name") or None,
             "days_late": one.get("late", {}).get("days", 0), "late_penalty": one.get("late", {}).get("penalty", 0),
             "unmarked": unmarked(one),
-            "remarks": [mark["remark"] for mark in one.get("added", ()) if mark["remark"]]})
+            "remarks": [entry["remark"] for entry in one.get("added", ()) if entry["remark"]]})
     return students
 
 
 def _shown(student: Data) -> str:
     points = student.get("points")
+    if student.get("held"):
+        return "held"
     return "excused" if student.get("excused") else "no points" if points is None else points_text(points)
 
 
@@ -395,49 +460,70 @@ def lost_points(folder: Path, hand_ins: Sequence[Entry]) -> dict[str, float]:
     return lost
 
 
-def unrecorded(out: Output, hand_ins: Sequence[Entry]) -> list[str]:
-    """Notes on an export that kept no rules, as those of earlier versions did; saves the grades.csv with its points.
+def unrecorded(folder: Path, hand_ins: Sequence[Entry]) -> dict[str, str]:
+    """By hand-in, a note on points from an export that kept no rules. The caller saves a copy of grades.csv.
 
     Args:
         hand_ins: as they will be written.
     """
-    notes = [f"{visible(name, 120)}: the new score differs from the {points_text(score)} in the earlier export."
-             for name, score in lost_points(out.path, hand_ins).items()]
-    if notes:
-        data = read_bytes(out.path / "grades.csv")
-        copy = out.write(_copy_name("grades.csv", data), data)
-        notes.append("The earlier export's rules were not saved, so marks or penalties from it are now missing from "
-                     "grades.csv, the students' pages and the feedback. Run gradebook again with all the original "
-                     f"options before you upload. The earlier points are in {copy}.")
-    return notes
+    if not (lost := {key(name): score for name, score in lost_points(folder, hand_ins).items()}):
+        return {}
+    copy = folder / _copy_name("grades.csv", read_bytes(folder / "grades.csv"))
+    return {name: f"{visible(called, 120)}: the new score differs from the {points_text(lost[key(called)])} in the "
+                  "earlier export, whose rules were not saved. Run gradebook again with all the original options. The "
+                  f"earlier points are in {copy}."
+            for name, called in student_ids(hand_ins).items() if key(called) in lost}
 
 
-def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry],
-                export_follows: bool = False) -> Settled | None:
-    """Applies the rules of the last export to newly graded hand-ins. Unless an export follows, says how that went."""
-    folder = out.path
+def hold_waiting(settled: Settled, waiting: Sequence[Data]) -> None:
+    """Holds the marks of those whose hand-in has no result, since an earlier attempt of theirs may have one."""
+    sources = origins([*settled.hand_ins.values(), *waiting])
+    for hand_in in waiting:
+        rows = settled.roster.match(hand_in, sources[hand_in["name"]]).rows
+        rows = [row for row in rows if not settled.counted.get(row, {}).get("total_by_hand")]
+        settled.doubts.raise_doubt("machine", rows, "" if rows else f"{visible(hand_in['name'], 120)}: not graded yet.")
+
+
+def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
+                export_follows: bool) -> tuple[Settled | None, dict[str, Entry]]:
+    """Applies the rules of the last export to newly graded hand-ins. Unless an export follows, says how that went.
+
+    Returns:
+        The class, if there are rules that can be applied; and by name, the hand-ins as the reports show them.
+    """
+    entries = {hand_in["name"]: hand_in for hand_in in hand_ins}
     try:
-        if (export := Export(folder)).last:
-            book, column = export.last["gradebook"], export.last["column"]
-            text, _ = text_in(read_bytes(folder / book["copy"]), book["name"])
-            _, settled = filled(text, [*map(dict, hand_ins)], column, export.to_apply(assignment, column), book["name"])
-            notes = write_after_marking(out, assignment, settled)
-            settled.notes[:0] = export.notes
-            if export_follows:
-                return settled
-            changes = export.changes(settled)
-            if changes and "semester" in export.last:
-                notes.append("Until then, they do not reflect the semester file's teams, exercises, excused work and "
-                             "adjustments.")
-            print("grades.csv, the students' pages and the feedback still follow the rules of the last export: "
-                  f"{export.rules.options() or 'it had none'}", *changes,
-                  *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
-                  *settled.on_zone, *notes, sep="\n", file=sys.stderr)
-            return settled
-        for note in unrecorded(out, hand_ins):
-            print(note, file=sys.stderr)
+        if (export := Export(out.path)).last:
+            settled = _replayed(out, export, assignment, hand_ins, waiting, export_follows)
+            return settled, settled.entries
+        if notes := unrecorded(out.path, hand_ins):
+            data = read_bytes(out.path / "grades.csv")
+            out.write(_copy_name("grades.csv", data), data)
+        held, lines = dict.fromkeys(notes, "lost"), list(notes.values())
     except GradebookError as error:
-        if not export_follows:
-            print("grades.csv, the students' pages and the feedback no longer include the marks and penalties from the "
-                  f"last export ({error}). Run gradebook again before you upload.", file=sys.stderr)
-    return None
+        held = dict.fromkeys(entries, "replayed")
+        lines = [] if export_follows else [
+            "grades.csv, the students' pages and the feedback no longer include the marks and penalties from the "
+            f"last export ({error}). Run gradebook again before you upload."]
+    for line in lines:
+        print(line, file=sys.stderr)
+    return None, entries | {name: cast("Entry", entries[name] | {"held": (kind,)}) for name, kind in held.items()}
+
+
+def _replayed(out: Output, export: Export, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
+              is_quiet: bool) -> Settled:
+    book, column, results = export.last["gradebook"], export.last["column"], [*map(dict, hand_ins)]
+    text, _ = text_in(read_bytes(out.path / book["copy"]), book["name"])
+    _, settled = filled(text, results, column, export.to_apply(assignment, column), book["name"])
+    hold_waiting(settled, waiting)
+    export.raise_doubts(settled, results)
+    export.keep_holds(settled)
+    settled.doubts.extend(write_after_marking(out, assignment, settled))
+    if not is_quiet:
+        changes = export.changes(settled)
+        print("grades.csv, the students' pages and the feedback still follow the rules of the last export: "
+              f"{export.rules.options() or 'it had none'}", *changes,
+              *["Run gradebook again, with a new export from the platform, before you upload."] * bool(changes),
+              *(doubt.detail for doubt in settled.doubts if doubt.kind in ("zone", "output") and doubt.detail),
+              sep="\n", file=sys.stderr)
+    return settled

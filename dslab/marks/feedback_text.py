@@ -1,9 +1,10 @@
 """Words a student's feedback: what became of each check, what to do first, and why points were adjusted."""
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, cast
 
 from dslab.marks.assignment import AUTOMATIC_ID
+from dslab.marks.holds import Final, Held, mark_in
 from dslab.marks.results import Check, Entry, by_hand, is_unmarked_row, partly, unmarked, waiting_for_python
 from dslab.marks.text import points_text, visible
 from dslab.sim.feedback import question_first
@@ -172,6 +173,26 @@ def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
     rest = ("" if all(check["status"] == "passed" for check in again)
             else " The remaining failures come from this exercise itself.")
     return f"{said} It earned more points that way, and the higher score counts.{rest}"
+
+
+def headline(result: Entry) -> str:
+    """Returns the total as a student reads it, or what stands in its place."""
+    mark = mark_in(result)
+    if "replaced_by" in result and (result.get("problem") or not isinstance(mark, Final)):
+        return "This hand-in does not count"
+    if isinstance(mark, Final):
+        return f"{points_text(mark.points)} of {points_text(result['max_points'])} points"
+    return "No mark yet" if isinstance(mark, Held) else "Excused"
+
+
+def below_headline(result: Entry) -> list[str]:
+    """Returns why a mark is held, and its adjustments. A new total or a penalty would give a held total away."""
+    if not isinstance(mark := mark_in(result), Held):
+        return adjustments(result)
+    rest = {name: value for name, value in result.items() if name != "late"}
+    rest["added"] = [entry for entry in result.get("added", ()) if "title" in entry]
+    reasons = [] if "replaced_by" in result else [mark.for_student]
+    return reasons + adjustments(cast("Entry", rest))
 
 
 def adjustments(result: Entry) -> list[str]:

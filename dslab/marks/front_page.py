@@ -7,23 +7,27 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
+from functools import cached_property
 from itertools import count
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
-from dslab.marks.export_record import COPIES, Export
+from dslab.marks.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances
+from dslab.marks.doubts import Doubt, Doubts
+from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds import Excused, Final, Held, Outcome, mark_in
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.marking.answers import answers_in
-from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS, can_return_in_canvas
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.report_pages import TEMPLATES, page_from
-from dslab.marks.results import MACHINE, by_hand, unmarked, waiting_for_python
+from dslab.marks.results import Entry, by_hand, unmarked
 from dslab.marks.text import some, visible
 from dslab.outputs import Output, record_of
 
@@ -32,6 +36,26 @@ Data = dict[str, Any]
 
 SMALLEST_CLASS = 4  # in a smaller one, it says little about a check that all fail it
 RARELY_PASSED = 0.1  # as a share of the class
+_ABOUT_FILES = (
+    (
+        "is_unknown",
+        "outsider",
+        "no unique matching gradebook row, so these points are missing from the upload; rename each file to its "
+        "student's exact id, list it under `owners`, or download the gradebook again",
+    ),
+    (
+        "absent",
+        "absent",
+        "not in this download, so the earlier results are kept; to withdraw one, delete its file in the `finished` "
+        "folder and run `week` again",
+    ),
+    (
+        "lacks_feedback",
+        "output",
+        "left out of the feedback zip, because Canvas can return our feedback only for an .ipynb or .zip file; write "
+        "to them yourself",
+    ),
+)
 
 
 def front_page_in(reports: Path) -> Path:
@@ -43,23 +67,18 @@ def front_page_in(reports: Path) -> Path:
 
 def count_unmarked(hand_in: Data) -> int:
     """Returns how many written answers lack a mark. An answer with several rows in its scheme counts once."""
-    if not (open_ids := set(unmarked(hand_in))):
+    if "no_paper" in hand_in or not (open_ids := set(unmarked(hand_in))):
         return 0
     return sum(any(check["id"] in open_ids for check in answer.checks) for answer in answers_in(hand_in))
 
 
-def _state(hand_in: Data) -> str:
-    if hand_in.get("excused"):
-        return "excused"
-    if "replaced_by" in hand_in:
-        return "does not count"
-    if "points" not in hand_in or waiting_for_python(hand_in):
-        return "waiting"
-    if has_points(hand_in):
-        return "graded"
-    if hand_in["problem"].startswith(MACHINE):
-        return "waiting"
-    return "no hand-in" if "on_paper" in hand_in else "not graded"
+def _shown(mark: Outcome | None) -> Data:
+    """Returns a row's state, and its total if the mark is final."""
+    if isinstance(mark, Final):
+        return {"state": "final", "total": mark.points}
+    if isinstance(mark, Held):
+        return {"state": "held", "reasons": mark.reasons}
+    return {"state": "excused" if isinstance(mark, Excused) else "no hand-in"}
 
 
 def _rows(
@@ -68,41 +87,42 @@ def _rows(
     """Yields what the page says of each hand-in, and then of each student who has none."""
     files = file_names([hand_in["name"] for hand_in in hand_ins], folder)
     sources, claimed = origins([*hand_ins, *waiting]), set[int]()
-    for hand_in in map(dict, [*hand_ins, *waiting]):
+    for hand_in in map(dict, [*hand_ins, *({"held": ("machine",), **hand_in} for hand_in in waiting)]):
         name, origin = hand_in["name"], sources[hand_in["name"]]
-        row = hand_in | {"state": _state(hand_in), "label": names.of_hand_in[name], "student": origin.student}
+        row = hand_in | {"label": names.of_hand_in[name], "student": origin.student} | _shown(mark_in(hand_in))
         if name in files and (folder / "students" / f"{files[name]}.html").is_file():
             row["page"] = f"students/{files[name]}.html"
-        if row["state"] not in ("excused", "does not count"):
-            row["to_mark"] = count_unmarked(hand_in)
-        if row["state"] == "not graded" and origin.platform == "canvas":
-            row["lacks_feedback"] = not can_return_in_canvas(hand_in)
+        if "replaced_by" in row and row["state"] != "excused":
+            row["state"] = "does not count"
         if settled:
             match = settled.matches.get(name) or settled.roster.match(hand_in, origin)
             claimed.update(match.rows)
-            is_left_out = row["state"] == "graded" and settled.counted.keys().isdisjoint(match.rows)
-            row["is_unknown"] = is_left_out or not (match.rows and match.clear)
+            row["is_unknown"] = not (match.rows and match.clear)
             if not row["is_unknown"]:
                 row["student"] = str(match.rows)
             elif ANONYMOUS.search(name):  # nobody can rename these after their students
                 row |= {"is_unknown": False, "is_anonymous": True}
             if any(is_test_student(settled.roster, place) for place in match.rows):
-                row |= {"state": "does not count", "to_mark": 0, "is_unknown": False}
+                row |= {"state": "does not count", "is_unknown": False}
+        if row["state"] == "final" and {"on_paper", "problem"} <= row.keys() and "added" not in row:
+            row["state"] = "no hand-in"
+        if row["state"] in ("final", "held"):
+            row["to_mark"] = count_unmarked(hand_in)
+            row["lacks_feedback"] = origin.platform == "canvas" and not can_return_in_canvas(hand_in)
         yield row
     if settled:
         for place in sorted(set(settled.roster.students) - claimed):
-            if is_test_student(settled.roster, place):
-                continue
-            state = "excused" if place in settled.excused else "graded" if place in settled.counted else "no hand-in"
-            label = settled.roster.display_name(place)
-            yield settled.counted.get(place, {}) | {"label": label, "state": state}
+            if not is_test_student(settled.roster, place):
+                label = settled.roster.display_name(place)
+                yield settled.counted.get(place, {}) | {"label": label} | _shown(settled.mark(place))
 
 
 def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
     """Yields the title of each check that nearly all fail, how many passed it, and of how many."""
     outcomes = defaultdict(list)
     for row in rows:
-        for check in row.get("checks", ()) if row["state"] == "graded" and "on_paper" not in row else ():
+        is_graded = row["state"] in ("final", "held") and not {"on_paper", "problem"} & row.keys()
+        for check in row.get("checks", ()) if is_graded else ():
             if check["max_points"] and not by_hand(check) and check["id"] not in row.get("struck_points", ()):
                 outcomes[check["id"], check.get("title", check["id"])].append(check["status"] == "passed")
     for (_, title), passed in outcomes.items():
@@ -110,19 +130,32 @@ def _hard_checks(rows: HandIns) -> Iterator[tuple[str, int, int]]:
             yield title, sum(passed), len(passed)
 
 
-def _unjudged(rows: HandIns) -> Iterator[Data]:
-    """Yields the hand-ins with checks that the grader could not judge, and on which no person has decided."""
-    for row in rows:
-        decided = {*row.get("struck_points", ()), *row.get("entered", ())}
-        checks = [check for check in row.get("checks", ()) if check.get("ungradable") and check["id"] not in decided]
-        if checks and row["state"] == "graded" and not row.get("total_by_hand"):
-            yield {**row, "checks": checks}
+def _reasons_without_class(rows: Sequence[Data], doubts: Doubts) -> list[Reason]:
+    """Returns the list before any export. Hand-ins stand for students then, under their names in grades.csv."""
+    ids = student_ids(cast("Sequence[Entry]", rows))
+    for place, row in enumerate(rows):
+        for kind in row["reasons"] if row["state"] == "held" else ():
+            is_explained = "problem" in row and kind not in ("unread", "paper")
+            said = f"{row['name']}: {visible(row['problem'], 400)}." if is_explained else ""
+            doubts.raise_doubt(kind, [place], said)
+    return reasons_of(doubts, lambda place: rows[place]["label"], lambda place: ids[rows[place]["name"]])
 
 
-def _other_notes(settled: Settled) -> list[str]:
-    """Returns the export's notes without those that the page has a heading for. A newer file of marks is routine."""
-    shown = {*settled.on_states, *settled.differences}
-    return [note for note in settled.notes if note not in shown and " takes the place of " not in note]
+def _reasons_of_class(settled: Settled) -> list[Reason]:
+    """Returns the list of an export. The semester file knows students as its class list does, not as the gradebook."""
+    course, places = settled.moved_from or (settled.roster, {})
+    rows = {place: row for row, place in places.items()}
+    return reasons_of(settled.doubts, settled.roster.display_name, lambda place: course.called(rows.get(place, place)))
+
+
+def _about_files(folder: Path, rows: Sequence[Data]) -> Iterator[Doubt]:
+    """Yields the information on hand-ins that miss the upload or the feedback, or that the download lacked."""
+    if any("is_anonymous" in row for row in rows):
+        yield Doubt("outsider", (), ANONYMOUS_ADVICE)
+    for field, kind, words in _ABOUT_FILES:
+        if names := dict.fromkeys(visible(row["label"], 120) for row in rows if row.get(field)):
+            yield Doubt(kind, (), f"{some(names, 40)}: {words}.")
+    yield from resemblances(folder)
 
 
 def _odd_rows(folder: Path, rows: list[Data], names: DisplayNames) -> list[Data]:
@@ -133,7 +166,7 @@ def _odd_rows(folder: Path, rows: list[Data], names: DisplayNames) -> list[Data]
             texts[name].append(names.in_text(text))
     by_name = {row.get("name"): row for row in rows}
     odd = [by_name.get(name, {"label": name}) | {"oddities": oddities} for name, oddities in texts.items()]
-    return [row for row in odd if row.get("state") != "not graded"]
+    return [row for row in odd if "problem" not in row]
 
 
 def _missing_isolation(folder: Path) -> str:
@@ -145,11 +178,11 @@ def _missing_isolation(folder: Path) -> str:
 
 
 class Overview:
-    """What the front page and `week` say about a class, with one name for each student.
+    """What the front page, `week` and `gradebook` say about a class, with one name for each student.
 
     Attributes:
         rows: one for each hand-in, and for each student without one.
-        differences: between the platform's marks and ours.
+        doubts: the open ones, to which a command may add information.
         changes: of points since the last export; None if there was none.
     """
 
@@ -164,16 +197,26 @@ class Overview:
         self.folder, self.names = folder, DisplayNames([*hand_ins, *waiting], settled)
         rows, named = _rows(folder, hand_ins, waiting, settled, self.names), self.names.in_message
         self.rows = sorted(rows, key=lambda row: row["label"].casefold())
-        self.notes = list(map(named, _other_notes(settled))) if settled else []
-        if any("is_anonymous" in row for row in self.rows):
-            self.notes.insert(0, ANONYMOUS_ADVICE)
-        if unreached := [visible(row["label"], 120) for row in self.rows if row.get("lacks_feedback")]:
-            self.notes.append(
-                f"{some(unreached, 40)}: left out of the feedback zip, because Canvas can return our feedback only "
-                "for an .ipynb or .zip file; write to them yourself."
-            )
-        self.differences = list(map(named, settled.differences)) if settled else []
+        self._settled, self.doubts = settled, settled.doubts if settled else Doubts()
+        self.doubts.extend(_about_files(folder, self.rows))
         self.changes = None if changes is None else list(map(named, changes))
+
+    @cached_property
+    def reasons(self) -> list[Reason]:
+        """The list of doubts."""
+        found = _reasons_of_class(self._settled) if self._settled else _reasons_without_class(self.rows, self.doubts)
+        return [replace(reason, details=list(map(self.names.in_message, reason.details))) for reason in found]
+
+    def new_file(self, assignment: str) -> str:
+        """Returns a semester file for the confirmations, if the folder has none."""
+        return minimal_file(Export(self.folder, afresh=True), assignment, self.reasons)
+
+    def without_held(self, lines: Sequence[str]) -> list[str]:
+        """Returns lines on how points came about, except those that add up a held mark."""
+        held = [row for row in self.rows if row["state"] == "held"]
+        names = {name for row in held for name in (row["label"], *row["label"].split("; "))}
+        names |= {self.names.in_message(f"{row['name']}: ").removesuffix(": ") for row in held if row.get("name")}
+        return [line for line in map(self.names.in_message, lines) if line.partition(": ")[0] not in names]
 
 
 def write_front_page(
@@ -201,19 +244,18 @@ def write_front_page(
     page = page_from(
         TEMPLATES,
         "index.html",
-        (TEMPLATES / "index.css").read_text("utf-8"),
+        STYLE + (TEMPLATES / "index.css").read_text("utf-8"),
         assignment=assignment,
         rows=rows,
         repeated=[row for row in rows if attempts[row.get("student")] > 1],
-        unjudged=list(_unjudged(rows)),
         hard_checks=list(_hard_checks(rows)),
         odd=_odd_rows(folder, rows, overview.names),
         missing_isolation=_missing_isolation(folder),
         has_class_list=settled is not None,
-        notes=overview.notes,
-        differences=overview.differences,
+        reasons=overview.reasons,
+        new_file=overview.new_file(assignment),
         changes=overview.changes,
-        details=list(map(overview.names.in_message, details)),
+        details=overview.without_held(details),
         by_flag=export.flags.options(),
         has_semester="semester" in export.last,
         work=json.dumps(work or assignment, ensure_ascii=False),

@@ -19,7 +19,7 @@ from markupsafe import Markup
 from dslab.joiner import join
 from dslab.limits import MB, PAGE_RUN_BYTES, PAGE_SKETCH_BYTES
 from dslab.marks.assignment import Assignment
-from dslab.marks.feedback_text import adjustments, exercise_title, first_thing, replay, second_run, shown
+from dslab.marks.feedback_text import below_headline, exercise_title, first_thing, headline, replay, second_run, shown
 from dslab.marks.marking.answers import Answer, answers_in, digest, is_oral
 from dslab.marks.platforms.origins import origins
 from dslab.marks.results import (
@@ -183,8 +183,7 @@ def _with_rows(page: str, check: Check) -> str:
 
 def with_points(page: str, data: Entry) -> str:
     """A page with a hand-in's points, marks and lateness in the place of POINTS_HERE."""
-    lines = "".join(f"<p>{html.escape(visible(line))}</p>" for line in adjustments(data))
-    points = f"{points_text(data['points'])} of {points_text(data['max_points'])} points"
+    lines = "".join(f"<p>{html.escape(visible(line))}</p>" for line in below_headline(data))
     for check in (one for one in data["checks"] if "written" in one):
         got, most = data.get("struck_points", {}).get(check["id"], check["points"]), points_text(check["max_points"])
         is_struck = check["id"] in data.get("struck_points", ())
@@ -193,7 +192,7 @@ def with_points(page: str, data: Entry) -> str:
         remark = html.escape(visible(check.get("remark", "")))
         page = _with_rows(page, check).replace(MARK_HERE % check["id"], mark).replace(
             REMARK_HERE % check["id"], remark and f"<p class=\"remark\"><b>Marker's remark:</b> {remark}</p>")
-    return page.replace(POINTS_HERE, f'<p class="big">{points}</p>{lines}', 1)
+    return page.replace(POINTS_HERE, f'<p class="big">{headline(data)}</p>{lines}', 1)
 
 
 def _called(data: Entry) -> str:
@@ -231,9 +230,8 @@ def student_page(assignment: str, result: Result) -> str:
         assignment=assignment,
         name=data["name"],
         called=_called(data),
-        points=data["points"],
-        max_points=data["max_points"],
-        adjustments=adjustments(data),
+        headline=headline(data),
+        adjustments=below_headline(data),
         first=first_thing(data),
         exercises=exercises(data, result["answers"]),
         sketches=result.get("sketches", {}),
@@ -366,7 +364,7 @@ def summary_page(
     seconds: Mapping[str, float],
     has_mistakes: bool = False,
 ) -> str:
-    """The class's page.
+    """The class's page about the checks. No export renews it, so it has nobody's total.
 
     Args:
         assignment, total: its name and its points.

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Rows
@@ -106,8 +107,8 @@ def is_moodles_gradebook(book: Roster) -> bool:
 
 
 def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], most: float | None,
-           theirs: float | None = None) -> list[str]:
-    """Sentences on why a column may not be the one that was meant.
+           theirs: float | None = None) -> list[Doubt]:
+    """Says why a column may not be the one that was meant.
 
     Args:
         rows: of the gradebook, from its headings on.
@@ -125,12 +126,14 @@ def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], mos
                      "can change them later; fill the assignment's grading worksheet instead.")
     if (stated := _stated_maximum(rows, place)) is not None:
         theirs = stated
-    if most and theirs not in (None, most):
-        notes.append(f"{named} is out of {theirs:g}, but the assignment is out of {most:g}; nothing was scaled, so "
-                     "change the maximum on the platform.")
     if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):
         notes.append(f"{named} previously had different points in {changed} of the cells that were filled.")
     if texts := sorted({rows[row][place] for row in points if _number(rows[row][place]) is None} - {"", "-"}):
         notes.append(f"{named} contained text that was overwritten with points: "
                      f"{some(visible(text, 40) for text in texts)}.")
-    return notes
+    found = [Doubt("column", (), note) for note in notes]
+    if most and theirs not in (None, most):
+        found.append(Doubt("other-maximum", (), f"{named} is out of {theirs:g}, but the assignment is out of {most:g}, "
+                           "so there is no file to upload; change the maximum on the platform, and download the table "
+                           "again."))
+    return found

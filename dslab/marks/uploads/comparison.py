@@ -8,8 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import Enum, auto
 
+from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.gradebook_column import Book
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds import Held
 from dslab.marks.platforms.headings import number_of
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.download import EXCUSED, Shown, is_same_mark
@@ -34,7 +36,7 @@ class Comparison:
     Attributes:
         accepted: the platform's points that count in place of ours, on our scale.
         unsettled: a sentence on each difference that somebody must decide.
-        outdated: a sentence on each accepted mark that hides a later change of ours, or is older than our upload.
+        outdated: a doubt about each accepted mark that hides a later change of ours, or is older than our upload.
         to_upload: the marks that the platform may lack; "" takes one back. All other cells must stay as they are.
     """
 
@@ -43,11 +45,12 @@ class Comparison:
         self._questions = Questions(uploads.roster, rulings)
         self.accepted: dict[int, float] = {}
         self.unsettled: dict[int, str] = {}
-        self.outdated: list[str] = []
+        self.outdated: list[Doubt] = []
         self.to_upload: dict[int, str] = {}
         self.own: dict[int, str] = {}  # our marks, capped as they are uploaded
         self._counted: dict[int, str] = {}  # the same, with the accepted ones in their place
         self._most: float | None = None
+        self._doubts = Doubts()  # of the class that was compared
 
     @property
     def _scale(self) -> float:
@@ -64,25 +67,42 @@ class Comparison:
         uploads = self.uploads
         if uploads.is_foreign:
             return
-        ours = self._as_uploaded(settled)
+        ours, self._doubts = self._as_uploaded(settled), settled.doubts
         claimed = {row for match in settled.matches.values() for row in match.rows}
         uploads.is_foreign = bool(settled.matches) and not (claimed or ours)
         placed = {name for name, match in settled.matches.items() if match.rows}
         for row, cell in uploads.cells.items():
             if row in settled.counted:
                 cell.hand_in = settled.counted[row]["name"]
+            if isinstance(settled.mark(row), Held) and not (cell.is_typed or row in self._rulings.accept):
+                continue
             # Points are taken back if the rule that gave them is gone, but not if their hand-in is lost or waits.
             is_lost = row not in ours and (row in claimed or bool(cell.hand_in and cell.hand_in not in placed))
             self.compare(row, ours.get(row, ""), settled.most, is_lost and cell.expected != EXCUSED)
         entry = {"remark": ACCEPTED, "accepted": True}
         settled.amend({row: [{"now": given, **entry}] for row, given in self.accepted.items()})
-        settled.differences += self.unsettled.values()
-        settled.notes += [*self.unsettled.values(), *self.outdated, *self._excused_after_export()]
+        self._raise_differences()
+        self._leave_alone([row for row in uploads.cells if isinstance(settled.mark(row), Held)])
+        self._doubts.extend(self._excused_after_export())
         if unknown := sorted(self.unknown):
-            settled.notes.append(self._questions.on_locks(unknown))
+            self._doubts.raise_doubt("upload", unknown, self._questions.on_locks(unknown))
+
+    def _raise_differences(self) -> None:
+        self._doubts.extend(Doubt("platform", (row,), sentence) for row, sentence in self.unsettled.items())
+        self._doubts.extend(self.outdated)
+
+    def _leave_alone(self, held: list[int]) -> None:
+        """Keep held marks out of the upload, and name the students who still see a number of ours."""
+        for row in held:
+            self.to_upload.pop(row, None)
+        cells = self.uploads.cells
+        if rows := [row for row in held if not cells[row].is_typed and number_of(cells[row].expected) is not None]:
+            said = "an earlier upload put a number on the platform, and it stays there while the mark is held"
+            self._doubts.raise_doubt("earlier-upload", rows, f"{some(map(self._questions.name, rows))}: {said}.")
 
     def _as_uploaded(self, settled: Settled) -> dict[int, str]:
-        points, most = settled.points, self.uploads.most
+        """Return our marks. Of a held one, the points so far are needed to ask about a typed mark."""
+        points, most = {row: hand_in["points"] for row, hand_in in settled.counted.items()}, self.uploads.most
         if self.uploads.platform == "worksheet" and most and most >= (settled.most or 0):
             points = {row: min(given, most) for row, given in points.items()}  # Moodle takes no more
         return {row: points_text(given) for row, given in points.items()} | dict.fromkeys(settled.excused, EXCUSED)
@@ -173,9 +193,10 @@ class Comparison:
         if not cell.ours:
             cell.ours, self.uploads.has_news = ours or "0", True
         if cell.ours != (ours or "0") and not self._agrees(accepted, ours):
-            self.outdated.append(self._questions.on_outdated(row, accepted, cell.ours, ours or "0"))
+            said = self._questions.on_outdated(row, accepted, cell.ours, ours or "0")
+            self.outdated.append(Doubt("regraded", (row,), said))
         elif cell.is_typed and cell.is_early and row not in self._rulings.accept:
-            self.outdated.append(self._questions.on_early(row, accepted, ours))
+            self.outdated.append(Doubt("rule", (row,), self._questions.on_early(row, accepted, ours)))
         return accepted
 
     def _in_platform_terms(self, cell: Cell, ours: str) -> str:
@@ -211,7 +232,8 @@ class Comparison:
             self.unsettled[row] = self._questions.on_locks([row])
         # The line may be older than the lock, and no worksheet can tell.
         if trusted := [row for row in sorted(locked - self.unsettled.keys()) if self.own.get(row) != EXCUSED]:
-            self.outdated.append(self._questions.on_accepted_locks(trusted))
+            self.outdated.append(Doubt("rule", tuple(trusted), self._questions.on_accepted_locks(trusted)))
+        self._raise_differences()
 
     def _is_settled(self, row: int, cell: Shown) -> bool:
         counted = self._counted[row]
@@ -225,28 +247,28 @@ class Comparison:
         """Whether the upload rests on a download from before the last export, and may meet marks typed since."""
         return bool(self.uploads.platform and self.to_upload) and self.uploads.downloaded < self.uploads.exported
 
-    def _excused_after_export(self) -> list[str]:
+    def _excused_after_export(self) -> list[Doubt]:
         """Name the exported points that Moodle keeps despite an excuse, if the download is too old to show them."""
         notes = []
         if self.uploads.platform == "worksheet" and self.is_unconfirmed:
             for row, ours in self.to_upload.items():
                 exported = dict.fromkeys(mark for mark in self.uploads.cells[row].pending if mark not in ("", EXCUSED))
                 if ours == EXCUSED and exported:
-                    name = self._questions.name(row)
-                    notes.append(f"{name}: excused, but Moodle may still show {' or '.join(exported)}.")
+                    said = f"{self._questions.name(row)}: excused, but Moodle may still show {' or '.join(exported)}."
+                    notes.append(Doubt("upload", (row,), said))
         return notes
 
-    def not_exported(self) -> list[str]:
+    def not_exported(self) -> list[Doubt]:
         """Name the marks that have changed since the last export."""
+        advice = "not uploaded yet, so run `week` or `gradebook` again and upload the result"
         return [
-            f"{self._questions.both(row, exported, 'in the last export', ours)}; not uploaded yet, so run `week` or "
-            "`gradebook` again and upload the result."
+            Doubt("upload", (row,), f"{self._questions.both(row, exported, 'in the last export', ours)}; {advice}.")
             for row, ours in self.to_upload.items()
             if not is_same_mark((exported := self.uploads.cells[row].expected) or "0", ours or "0")
             and row not in self.unsettled
         ]
 
-    def not_uploaded(self, also_empty: bool = False) -> list[str]:
+    def not_uploaded(self, also_empty: bool = False) -> list[Doubt]:
         """Name the exported marks that a later download lacks. Somebody may also have typed the earlier mark again."""
         notes = self._empty_cells() if also_empty else []
         for row, ours in self.to_upload.items() if self.uploads.downloaded > self.uploads.exported else ():
@@ -255,10 +277,10 @@ class Comparison:
             is_open = row not in self.unsettled and row not in self.uploads.newest.locked
             if is_sent and is_open and cell.shown and not is_same_mark(cell.shown, ours or "0"):
                 both = self._questions.both(row, cell.shown, "on the platform", ours)
-                notes.append(f"{both}; not uploaded yet, as of your last download.")
+                notes.append(Doubt("upload", (row,), f"{both}; not uploaded yet, as of your last download."))
         return notes
 
-    def _empty_cells(self) -> list[str]:
+    def _empty_cells(self) -> list[Doubt]:
         newest = self.uploads.newest
         empty = [row for row in newest.latest.keys() - self.unsettled.keys() if not newest.filled(row)]
         rows = [row for row in sorted(empty) if number_of(self._counted.get(row, ""))]
@@ -266,7 +288,8 @@ class Comparison:
             return []
         who = some(f"{self._questions.name(row)} (mark: {self._counted[row]})" for row in rows)
         file = visible(newest.latest[rows[0]].file, 200)
-        return [f"{who}: not uploaded yet, according to {file}. If you have uploaded since, download that file again."]
+        said = f"{who}: not uploaded yet, according to {file}. If you have uploaded since, download that file again."
+        return [Doubt("upload", tuple(rows), said)]
 
     def export(self, book: Book, rows: Mapping[int, int], place: int) -> set[int]:
         """Restore the typed marks in a filled book, note ours as exported, and return the book's rows to upload.

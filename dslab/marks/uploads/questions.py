@@ -103,9 +103,8 @@ class Questions:
     def on_outdated(self, row: int, accepted: str, then: str, ours: str) -> str:
         return (
             f"{self.name(row)}: the platform's {accepted} was accepted in place of {then}, but the mark here is now "
-            f"{ours}. The {accepted} still counts. To count the {ours}, write {self._line('overrule', row, accepted)} "
-            f"in place of any `accept` for this student. To keep the {accepted}, confirm it with an [[adjustment]] "
-            "that gives the same mark."
+            f"{ours}. To count the {ours}, write {self._line('overrule', row, accepted)} in place of any `accept` for "
+            "this student."
         )
 
     def on_locks(self, rows: Sequence[int]) -> str:

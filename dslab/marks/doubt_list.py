@@ -1,0 +1,160 @@
+"""The one list of doubts, which `week`, `gradebook`, `semester` and their pages all show.
+
+A lecturer decides per reason and not per student, so each reason is one entry however many marks it holds. Routine
+information is left out, because the pages show who is late or missing anyway.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from dslab.marks.doubt_kinds import KINDS, Effect
+from dslab.marks.doubts import Doubt, Doubts
+from dslab.marks.export_record import Export
+from dslab.marks.identity.display_names import DisplayNames
+from dslab.marks.platforms.tables import GradebookError, read_rows
+from dslab.marks.text import points_text, some, visible
+from dslab.marks.uploads.questions import in_toml
+
+STYLE = (Path(__file__).parent / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
+_MOST_LINES = 8  # of one entry's details on the terminal
+_MOST_NAMED = 5  # students in an entry's first line on the terminal
+_MOST_CONFIRMED = 12  # students in one line to paste; for more, it confirms everybody
+
+
+@dataclass(frozen=True)
+class Reason:
+    """One entry of the list.
+
+    Attributes:
+        work: its name, if the list is about several pieces of work.
+        students: the names of those whose marks are held.
+        confirmation: the line of the semester file that makes their marks count, if one can.
+    """
+
+    kind: str
+    work: str
+    students: Sequence[str]
+    details: Sequence[str]
+    confirmation: str
+
+    @property
+    def is_hold(self) -> bool:
+        """Whether it keeps marks from being final."""
+        return KINDS[self.kind].effect is Effect.HOLD and bool(self.students)
+
+    @property
+    def remedy(self) -> str:
+        """The cause of a hold, and after a semicolon what to do."""
+        return KINDS[self.kind].remedy
+
+
+def reasons_of(
+    doubts: Doubts, shown: Callable[[int], str], called: Callable[[int], str], work: str = ""
+) -> list[Reason]:
+    """Return one entry for each kind of doubt, the holds first.
+
+    Args:
+        shown, called: a row's student as people know them, and as the semester file names them.
+    """
+    by_kind: dict[str, list[Doubt]] = defaultdict(list)
+    for doubt in doubts:
+        if not KINDS[doubt.kind].is_routine:
+            by_kind[doubt.kind].append(doubt)
+    reasons = []
+    for kind, same in by_kind.items():
+        rows = sorted({row for doubt in same if doubt.effect is Effect.HOLD for row in doubt.rows})
+        details = list(dict.fromkeys(doubt.detail for doubt in same if doubt.detail))
+        # A key can stand only once, so the line repeats those who are confirmed already.
+        named = [called(row) for row in sorted({*rows, *doubts._confirmed[kind]})]
+        value = "true" if len(rows) > _MOST_CONFIRMED else f"[{', '.join(map(in_toml, named))}]"
+        confirmation = f"confirm.{kind} = {value}" if rows and KINDS[kind].can_confirm else ""
+        if rows or details:
+            reasons.append(Reason(kind, work, [visible(shown(row), 120) for row in rows], details, confirmation))
+    return holds_first(reasons)
+
+
+def holds_first(reasons: Sequence[Reason]) -> list[Reason]:
+    """Return the entries with the information at the end, and otherwise in their order."""
+    return sorted(reasons, key=lambda reason: not reason.is_hold)
+
+
+def resemblances(folder: Path) -> Iterator[Doubt]:
+    """Yield the information that code is similar. Only integrity.csv has it, since it names other students."""
+    with suppress(GradebookError, ValueError):
+        similar = [name for name, kind, _, _ in read_rows(folder / "integrity.csv")[1:] if kind == "similar-code"]
+        if names := DisplayNames([{"name": name} for name in similar], None).of_hand_in.values():
+            yield Doubt(
+                "similar",
+                detail=f"{some(visible(name, 120) for name in names)}: the code resembles the course's or another "
+                f"student's, which changes no mark; {folder / 'integrity.csv'} says how closely.",
+            )
+
+
+def shortened(lines: Sequence[str], page: str = "the front page") -> Sequence[str]:
+    """Return as many lines as the terminal should show, and where the others are."""
+    if len(lines) <= _MOST_LINES + 1:
+        return lines
+    return [*lines[:_MOST_LINES], f"and {len(lines) - _MOST_LINES} more, on {page}"]
+
+
+def as_lines(reasons: Sequence[Reason], new_file: str = "", page: str = "the front page") -> Iterator[str]:
+    """Yield the list for the terminal. A line to paste stands alone, so that it can be copied whole.
+
+    Args:
+        new_file: the result of `minimal_file`, if there is no semester file to paste into.
+    """
+    for reason in filter(lambda reason: reason.is_hold, reasons):
+        work = f" in {visible(reason.work, 120)}" if reason.work else ""
+        yield f"held{work}: {some(reason.students, _MOST_NAMED)}: {reason.remedy}."
+        yield from (f"  {detail}" for detail in shortened(reason.details, page))
+        if reason.confirmation and not new_file:
+            yield "  To count these marks as they stand, put this below the work's `reports` in the semester file:"
+            yield f"    {reason.confirmation}"
+    if new_file:
+        yield "To count held marks as they stand, put this into semester.toml here, with the `confirm` lines you mean:"
+        yield from (f"    {line}" for line in new_file.splitlines())
+    for reason in filter(lambda reason: not reason.is_hold, reasons):
+        work = f"{visible(reason.work, 120)}: " if reason.work else ""
+        yield from (work + detail for detail in shortened(reason.details, page))
+
+
+def minimal_file(export: Export, assignment: str, reasons: Sequence[Reason]) -> str:
+    """Return a semester file for the current folder, with the remembered rules and the list's confirmations.
+
+    It is empty if nothing can be confirmed, or if the last export has had such a file.
+    """
+    confirmations = [reason.confirmation for reason in reasons if reason.confirmation]
+    if not confirmations or "semester" in export.last:
+        return ""
+    rules, folder = export.rules, export.folder
+    table = export.last.get("gradebook", {"source": "grades.csv", "copy": "grades.csv"})
+    students = folder / table["source" if (folder / table["source"]).is_file() else "copy"]
+    lines = [f"class = {_path(students)}"]
+    if rules.time_zone:
+        lines.append(f"time_zone = {in_toml(rules.time_zone)}")
+    lines += ["[[work]]", f"name = {in_toml(assignment or folder.resolve().name)}", f"reports = {_path(folder)}"]
+    lines.append("weight = 1")
+    if rules.due:
+        lines += [f"due = {in_toml(rules.due)}", f"late_penalty = {points_text(rules.late_penalty or 0)}"]
+    if rules.due and rules.grace_minutes:
+        lines.append(f"grace = {points_text(rules.grace_minutes)}")
+    for name, usual in (("attempt", "last"), ("struck", "full"), ("rows_for", "")):
+        if getattr(rules, name) != usual:
+            lines.append(f"{name} = {in_toml(getattr(rules, name))}")
+    lists = {
+        "strike": list(map(in_toml, rules.strike)),
+        "marks": list(map(_path, export.unchanged(rules.marks))),
+        "extensions": list(map(_path, export.unchanged(rules.extensions))),
+    }
+    lines += [f"{name} = [{', '.join(values)}]" for name, values in lists.items() if values]
+    return "\n".join([*lines, *confirmations])
+
+
+def _path(path: Path) -> str:
+    path, here = path.resolve(), Path.cwd().resolve()
+    return in_toml((path.relative_to(here) if path.is_relative_to(here) else path).as_posix())
