@@ -29,7 +29,7 @@ from dslab.exams.question import POINTS
 from dslab.exams.scoring import read_answer, share
 from dslab.exams.typed import ABSENT, is_table, typed_rows
 from dslab.exams.written_sources import Problem
-from dslab.grading.cli import collect_class
+from dslab.grading.cli import collect_class, outcome_text
 from dslab.grading.download import Download
 from dslab.grading.reading.discovery import Found, find_hand_ins
 from dslab.grading.reading.hand_in_file import HandIn, HandInError, notebook_of
@@ -61,7 +61,7 @@ from dslab.marks.results import (
     has_no_full_sheet,
     result_for,
 )
-from dslab.marks.text import LONGEST_PAGE, points_text, some, visible
+from dslab.marks.text import LONGEST_PAGE, some, visible
 from dslab.outputs import Output, OutputError
 
 Data = dict[str, Any]
@@ -309,6 +309,8 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
             download.refuse_partial([*(dict(data) for data, _ in graded), *absent], reports)
             download.flag_older_files([data for data, _ in graded])
         graded = sorted([*graded, *marking.on_paper([data for data, _ in graded])], key=lambda one: one[0]["name"])
+        for data, answers in graded if download else ():
+            data["digest"] = fingerprint(data["name"] + answers)[:16]
         hand_ins = [data for data, _ in graded]
         _flag_shared(hand_ins)
         files = file_names([one["name"] for one in hand_ins], reports.path)
@@ -363,10 +365,10 @@ def main(argv: Sequence[str]) -> int:
     short = [hand_in["name"] for hand_in in hand_ins if has_no_full_sheet(hand_in)]
     hand_ins = [one for one in hand_ins if "on_paper" not in one]
     for one in hand_ins:
-        points = f"{points_text(one['points'])} of {one['max_points']}" + "  see integrity.csv" * bool(one["flags"])
+        points = outcome_text(one) + "  see integrity.csv" * bool(one["flags"])
         if accepted := [name for check in one["checks"] for name in check.get("accepted", ())]:
             points += f"  accepted: {', '.join(accepted)}"
-        print(f"{one['name']}: " + (f"not graded, because {one['problem']}" if "problem" in one else points))
+        print(f"{one['name']}: {points}")
     graded = {one.get("exam") for one in hand_ins}
     for entry in folder.entries:
         if entry["code"] not in graded:
@@ -376,7 +378,7 @@ def main(argv: Sequence[str]) -> int:
         print(f"feedback: {moodle}. {MOODLE_ORDER}")
     if short:
         print(f"Marks are provisional for anyone who did not get a full sheet: {some(short)}. Enter the points for "
-              f"their oral defence, or 0, in {options.out / 'by-hand.csv'}, and use that as your marks file.")
+              f"their oral defence, or 0, in {options.out / 'by-hand.csv'}, and run `week`.")
     if folder.written:
         print(f"written answers (not included in these points): {options.out / 'by-hand.html'}")
     print(f"reports: {front_page_in(options.out)}")

@@ -36,12 +36,14 @@ from dslab.grading.self_grade import CAN_FORK, standing
 from dslab.grading.trial import faults_in_text
 from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
+from dslab.marks.doubt_kinds import KINDS
 from dslab.marks.front_page import front_page_in
+from dslab.marks.holds import reasons_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import check_reports, write_reports
 from dslab.marks.reports_folder import reports_folder
-from dslab.marks.results import NOT_A_NOTEBOOK
+from dslab.marks.results import NOT_A_NOTEBOOK, Entry
 from dslab.marks.text import points_text
 from dslab.memory import free_bytes
 from dslab.outputs import OutputError
@@ -267,14 +269,19 @@ def progress_bar(total: int, done: str = "graded") -> tqdm[Any]:
     return tqdm(total=total, unit="hand-in", file=sys.stderr, **lines)
 
 
+def outcome_text(hand_in: Entry) -> str:
+    """Returns what a grader prints about a hand-in: the points of its checks, or why it has none yet."""
+    if "problem" in hand_in:
+        return f"not graded, because {' '.join(hand_in['problem'].split())}"
+    # Written answers are expected to wait, and the command says that its points do not include them.
+    if reasons := [reason for reason in reasons_in(hand_in) if reason != "unread"]:
+        return "held, because " + ", and ".join(KINDS[reason].remedy.partition(";")[0] for reason in reasons)
+    return f"{points_text(hand_in['points'])} of {points_text(hand_in['max_points'])}"
+
+
 def _print_points(graded: Graded) -> None:
-    results = sorted((result["json"] for result in graded.results), key=lambda one: one["name"])
-    for result in results:
-        points = f"{points_text(result['points'])} of {points_text(result['max_points'])}"
-        said = f"not graded, because {' '.join(result['problem'].split())}" if "problem" in result else points
-        if unchecked := [flag["cell"] for flag in result["flags"] if flag["kind"] == "not-checked"]:
-            said += f"; not checked here, so no points until marked by hand: {', '.join(unchecked)}"
-        print(f"{result['name']}: {said}")
+    for result in sorted((result["json"] for result in graded.results), key=lambda one: one["name"]):
+        print(f"{result['name']}: {outcome_text(result)}")
 
 
 def _print_changes(graded: Graded) -> None:

@@ -341,11 +341,16 @@ def run(options: argparse.Namespace) -> Exported:
         return _export(options, out, inputs)
 
 
-def main(argv: Sequence[str] | None = None, semester_of: Callable[[Path], Semester | None] | None = None) -> int:
-    """Fills a gradebook; returns 0, or 2 if one of the files cannot be used."""
+def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespace], None] | None = None) -> int:
+    """Fills a gradebook; returns 0, or 2 if one of the files cannot be used.
+
+    Args:
+        complete: adds to the options what the command line does not name, such as the folder's `Semester`.
+    """
     options = read_options(sys.argv[1:] if argv is None else argv)
     try:
-        options.semester = semester_of(options.reports) if semester_of else None
+        if complete:
+            complete(options)
         upload, archives, page, settled, _, lines, caution = run(options)
         assignment, _, waiting = read_results(options.reports)
     except (GradebookError, OutputError) as error:

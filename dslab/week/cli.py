@@ -30,7 +30,7 @@ from dslab.semester.people import Class
 from dslab.semester.plan import nearest, quoted
 from dslab.semester.weekly import Week, plain_name, read_week
 from dslab.week.absent import find_absent
-from dslab.week.export import FILLED, WeeklyExport
+from dslab.week.export import WeeklyExport
 from dslab.week.summary import print_summary
 from dslab.week.trust import lies_in, refuse_handed_in, refuse_unpacked
 
@@ -169,19 +169,19 @@ def _overview(reports: Path, exported: Exported | None) -> Overview:
     return Overview(reports, list(exported.settled.entries.values()), waiting, exported.settled, exported.changes)
 
 
-def _print_files(reports: Path, export: WeeklyExport, caution: str) -> None:
+def _print_files(reports: Path, export: WeeklyExport, exported: Exported | None) -> None:
     archives = sorted(reports.glob("*-feedback.zip"))
-    print(f"\n{caution}" if caution else "")
+    print(f"\n{exported.caution}" if exported and exported.caution else "")
     if reports / "moodle-feedback.zip" in archives:
         advice = (
             "Moodle imports points from its grading worksheet: name that file under `worksheet` in the semester file"
         )
         print(MOODLE_ORDER.replace("this zip", "the zip") if export.roster and export.roster.participants else advice)
     print(f"open: {front_page_in(reports)}")
-    if export.table:
-        print(f"upload: {reports / FILLED}")
-    else:
+    if not export.table:
         print(f"points: {reports / 'grades.csv'} (--gradebook fills your platform's table)")
+    elif exported and exported.upload:
+        print(f"upload: {exported.upload}")
     print(
         "\n".join(f"upload: {archive}" for archive in archives)
         or f"return to students: the pages in {reports / 'students'}"
@@ -225,7 +225,7 @@ def _run(options: argparse.Namespace) -> int:
         )
         return 2
     print_summary(name, _overview(week.reports, exported), week.notes)
-    _print_files(week.reports, export, exported.caution if exported else "")
+    _print_files(week.reports, export, exported)
     return 0
 
 

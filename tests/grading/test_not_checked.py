@@ -46,7 +46,7 @@ def test_a_students_own_sum_leaves_out_only_that_check(hand_in, can_fork, monkey
 def test_in_a_class_it_earns_nothing_and_the_instructor_is_told(hand_in, tmp_path, capsys):
     assignment, out = write_notebook(tmp_path / "sheet.ipynb", "2 * n"), tmp_path / "out"
     assert main([str(hand_in), "--assignment", str(assignment), "--out", str(out), "--workers", "1"]) == 0
-    assert "ann: 1 of 7; not checked here" in capsys.readouterr().out
+    assert "ann: held, because a check could not judge an answer" in capsys.readouterr().out
     (result,) = json.loads((out / "results.json").read_text("utf-8"))["hand_ins"]
     assert [check["status"] for check in result["checks"]] == ["passed", "not run", "wrong"]
     assert "not-checked" in (out / "integrity.csv").read_text("utf-8")

@@ -11,6 +11,8 @@ import pytest
 
 from dslab import new_project
 from dslab.commands.main import main
+from dslab.marks.results import unmarked
+from dslab.marks.text import points_text
 from dslab.project import bounds, cli, service_file
 from dslab.project.examiner import Examiner
 from dslab.project.files import ProjectError, find_teams, project_in
@@ -129,6 +131,25 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
     assert "b,7" in Path("f.csv").read_text()
     assert main([*command, "--seed", "another"]) == 0 and len(judged) == 6
     assert main([*command, "--out", "T/a"]) == 2 and list(find_teams(Path("T"))) == ["a", "b", "c"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_old_record", [False, True])
+def test_gradebook_finds_saved_marks_unless_an_old_export_did_not(judged, is_old_record):
+    write(Path("T/a"), FILES)
+    write(Path(), {"class.csv": b"name,P\na,\n"})
+    assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R"]) == 0
+    export = ["gradebook", "R", "class.csv", "--column", "P", "--out", "f.csv"]
+    assert main(export) == 0 and Path("f.csv").read_text().endswith("a,\n")
+    if is_old_record:
+        record = Path("R/export.json")
+        record.write_text(json.dumps(json.loads(record.read_text("utf-8")) | {"weekly": False}))
+    (team,) = json.loads(Path("R/results.json").read_text("utf-8"))["hand_ins"]
+    rows = [f"a,{check},1\n" for check in unmarked(team)]
+    Path("R/by-hand-2.csv").write_text("student,question,points\n" + "".join(rows))
+    assert main(export) == 0
+    points = "" if is_old_record else points_text(team["points"] + len(rows))
+    assert Path("f.csv").read_text().endswith(f"a,{points}\n")
 
 
 @pytest.mark.slow
