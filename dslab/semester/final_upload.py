@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
@@ -30,7 +31,7 @@ class FinalUpload:
         self.plan, self.course, self.folder = plan, course, folder
         self.comparisons: dict[int, Comparison] = {}
 
-    def compare(self, download: Download, for_grades: int | None, marks: dict[int, Mark]) -> list[str]:
+    def compare(self, download: Download, for_grades: int | None, marks: dict[int, Mark]) -> list[Doubt]:
         """Change `marks` where a typed total is accepted or waits for a decision, and return the differences."""
         plan = self.plan
         rulings = read_rulings(plan.section, self.course, self.course.people, "At the top of the semester file")
@@ -40,7 +41,10 @@ class FinalUpload:
         if for_grades is not None:
             on_grades = Rulings(overrule=overruled, where=rulings.where, is_for_grades=True)
             grades = self._open(download._replace(place=for_grades), on_grades)
-        notes, is_capped = [], is_moodles_gradebook(download.book)  # one total above 100 ends its whole import
+        doubts = Doubts()
+        for policy in plan.policies:
+            doubts.confirm(policy.kind, self.course.confirmed(policy, self.course.people))
+        is_capped = is_moodles_gradebook(download.book)  # one total above 100 ends its whole import
         for row, mark in marks.items():
             if not mark.is_final or mark.total is None:
                 continue
@@ -56,10 +60,14 @@ class FinalUpload:
                 grades.compare(row, mark_in(mark.grade), None)
                 difference = grades.unsettled.get(row)
             if difference:
-                notes.append(difference)
-                totals.to_upload.pop(row, None)
-                marks[row] = replace(mark, is_final=False, passed=None, grade="")
-        return notes + totals.outdated + totals.not_uploaded()
+                doubts.raise_doubt("platform", [row], difference)
+        doubts.extend(totals.outdated)
+        for row in filter(doubts.holding, marks):
+            totals.to_upload.pop(row, None)
+            if grades:
+                grades.to_upload.pop(row, None)
+            marks[row] = replace(marks[row], is_final=False, passed=None, grade="")
+        return [*doubts, *totals.not_uploaded()]
 
     def _open(self, download: Download, rulings: Rulings) -> Comparison:
         count = len(self.comparisons)

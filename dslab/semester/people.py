@@ -6,10 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from datetime import datetime
+from difflib import get_close_matches
 from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.class_list import Student, read_class
@@ -21,7 +23,7 @@ from dslab.marks.platforms.roster import WAYS, Match, Roster, fit_of_headings, h
 from dslab.marks.platforms.tables import GradebookError, Rows, read_rows
 from dslab.marks.platforms.worksheet import Worksheet
 from dslab.marks.text import some
-from dslab.semester.plan import Section, Source, Work, quoted
+from dslab.semester.plan import Confirmation, Section, Source, Work, quoted
 
 _HEADINGS = ["Student ID", "Login", "Email", "Name", "Team"]
 
@@ -41,7 +43,7 @@ def in_our_words(text: str) -> str:
     """A message of `gradebook`, with keys in place of its options."""
     for name in ("strike", "due", "rows-for", "drop", "extensions", "time-zone"):
         text = text.replace(f"--{name}", f"`{name.replace('-', '_')}`")
-    return text
+    return text.replace("pass the table again", "name the table in the file")
 
 
 def roster_in(rows: Rows) -> Roster | None:
@@ -158,8 +160,10 @@ class People(Roster):
             raise section.error(f"{len(rows)} students are called {quoted(name)}; use one of "
                                 + some(quoted(self.called(row)) for row in rows))
         if not rows:
+            known = [text for row in range(1, self.size + 1) for text in self.person(row) if text]
+            guess = "".join(f" (did you mean {quoted(close)}?)" for close in get_close_matches(name, known, 1))
             raise section.error(f"the class has no student {quoted(name)}; use a login, an e-mail address, an id or a "
-                                "name as it appears in the class list")
+                                f"name as it appears in the class list{guess}")
         return rows[0]
 
 
@@ -172,13 +176,13 @@ class Class:
         book: the list with all its columns, if it has headings.
         lines: how the list was read.
         paths: of the list and of the course's gradebook, resolved.
-        notes: on the names of those who have left. The exports in `folders` tell these from misspelt ones.
+        doubts: on the names of those who have left. The exports in `folders` tell these from misspelt ones.
     """
 
     def __init__(self, top: Section, folders: Mapping[Path, Sequence[tuple[Work, Source]]] | None = None) -> None:
         self._folders = folders or {}
         self.has_late_penalty = bool(top.number("late_penalty"))
-        self.notes: dict[str, str] = {}
+        self.doubts: dict[str, Doubt] = {}
         self.left_teams: set[str] = set()  # the keys of teams whose members have all left
         path = top.path("class")
         assert path is not None
@@ -229,8 +233,8 @@ class Class:
         rows = {row for student in earlier for row in self.same({0: student}).values()} or self._by_platform_id(name)
         if len(rows) == 1:
             return list(rows)
-        self.notes[name] = (f"{quoted(name)} is no longer in the class, so entries and rows with this name are "
-                            "skipped; delete them, or use the student's new address.")
+        self.doubts[name] = Doubt("outsider", (), f"{quoted(name)} is no longer in the class, so entries and rows with "
+                                  "this name are skipped; delete them, or use the student's new address.")
         return []
 
     def table(self, path: Path) -> Roster | None:
@@ -248,6 +252,16 @@ class Class:
         for name in names:
             earlier = self._by_earlier_name(name)
             rows += [self.people.one(name, section)] if earlier is None else earlier
+        return rows
+
+    def confirmed(self, confirmation: Confirmation, people: People) -> list[int]:
+        """The students whom a `confirm` line names. It may name somebody who is only in the assignment's table."""
+        if confirmation.students is None:
+            return list(people.students)
+        rows = []
+        for name in confirmation.students:
+            found = people.find([name])
+            rows += found if len(found) == 1 else self.named([name], confirmation.section)
         return rows
 
     def scope(self, people: People, *names: str) -> Scope:

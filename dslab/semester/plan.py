@@ -13,9 +13,10 @@ from fractions import Fraction
 from pathlib import Path
 from typing import Any
 
+from dslab.marks.doubt_kinds import KINDS, Effect
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.platforms.times import ZONE_HINT, read_time, time_of, weekday_conflict, zone_named
+from dslab.marks.platforms.times import ZONE_HINT, read_deadline, read_time, zone_named
 from dslab.marks.text import some, visible
 from dslab.pasted import parse_toml, pasted_hint
 
@@ -25,11 +26,12 @@ _OF_COLUMN = (*_RULINGS, "column")  # of a folder of reports, they are about its
 _OF_REPORTS = ("exercises", "worksheet", "owners", "marks", "extensions", "strike", "struck", "attempt", "rows_for",
                "drop", "assignment", *_RULINGS, *_LATE)
 _OF_TABLE = ("max_points",)
-_SOURCE = ("reports", "table", *_OF_REPORTS, "column", *_OF_TABLE)
+_SOURCE = ("reports", "table", *_OF_REPORTS, "column", "confirm", *_OF_TABLE)
 _OF_RESIT = ("resit_of", "cap", "counts", "students")
 KEYS = {
     "": ("title", "class", "gradebook", "column", "grade_column", "late_penalty", "grace", "decimals", "pass", "close",
-         "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone"),
+         "scale", "group", "work", "extension", "excused", "adjustment", "accept", "overrule", "time_zone",
+         "confirm"),
     "group": ("name", "weight", "best", "minimum"),
     "work": ("name", "weight", "group", "minimum", "teams", "part", *_OF_RESIT, *_SOURCE),
     "part": ("name", *_SOURCE),
@@ -66,7 +68,7 @@ class Section:
             if name not in KEYS[kind]:
                 todo = ("move it above the first header in square brackets" if kind and name in KEYS[""]
                         else nearest(name, KEYS[kind]))
-                if (name not in KEYS[""] or name in _RULINGS) and (
+                if (name not in KEYS[""] or name in (*_RULINGS, "confirm")) and (
                         homes := [f"[[{home}]]" for home in KEYS if home and name in KEYS[home]]):
                     todo = f"it belongs below {' or '.join(homes).replace('[part', '[work.part')}"
                 raise self.error(f"{quoted(name)} is not a valid key here; {todo}")
@@ -143,6 +145,12 @@ class Section:
         except ValueError as error:
             raise self.error(f"`{name}` is not a recognised date and time: {error}") from None
 
+    def time_doubts(self, name: str) -> list[tuple[str, datetime]]:
+        """Why a time may be misread, with the earliest that it may mean. It is no error: old files must open."""
+        if not self.time(name) or not (written := read_deadline(str(self.values[name]))).doubt:
+            return []
+        return [(f"{self.where}: `{name}` {written.doubt}.", written.earliest)]
+
     def zone(self, name: str) -> str:
         """The full name of a time zone."""
         if name not in self:
@@ -162,6 +170,15 @@ class Section:
         return self.paths(name)[0] if self.text(name) or name in self else None
 
 
+@dataclass(frozen=True)
+class Confirmation:
+    """A line such as confirm.unchecked = ["s3"]. Without `students` it is a policy, which covers everybody."""
+
+    kind: str
+    students: list[str] | None
+    section: Section
+
+
 @dataclass(eq=False)
 class Source:
     """A folder of reports or a table of points. Its rules stay in `section`, where `sources` reads them."""
@@ -172,7 +189,9 @@ class Source:
     due: datetime | None
     late_penalty: Fraction | None
     grace: Fraction | None
-    time_zone: str = ""
+    time_zone: str
+    due_doubts: list[tuple[str, datetime]]
+    confirmations: list[Confirmation]
 
 
 @dataclass(eq=False)
@@ -239,6 +258,11 @@ class Plan:
     close: Fraction
 
     @property
+    def policies(self) -> list[Confirmation]:
+        """The `confirm` lines at the top of the file, which also apply to the totals."""
+        return list(_confirmations(self.section))
+
+    @property
     def works(self) -> list[Work]:
         """Group by group."""
         return [work for group in self.groups for work in group.works]
@@ -271,6 +295,9 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     try:
         values = parse_toml(text, parse_float=Decimal)
     except (ValueError, ArithmeticError, RecursionError) as error:
+        if repeated := _repeated_confirmation(text, str(error)):
+            raise GradebookError(f"{path}: `{repeated}` appears twice under one header; put all its students into "
+                                 "one list") from None
         reason = re.sub(r" \((at [^()]*)\)$", r" \1", visible(str(error), 200))
         raise GradebookError(f"{path}: this is not valid TOML ({reason}){pasted_hint(text, error)}. Put strings in "
                              'straight quotes, and write paths with "/" and numbers with a decimal point') from None
@@ -296,15 +323,11 @@ def read_plan(path: Path, *, check_paths: bool = True) -> Plan:
     return plan
 
 
-def weekday_warnings(plan: Plan) -> Iterator[str]:
-    """Warns of each weekday that contradicts its date. It is no error, because files of earlier editions must open."""
-    works = plan.section.sections("work")
-    parts = [part for work in works for part in work.sections("part")]
-    for section in (*works, *parts, *plan.section.sections("extension")):
-        for name in ("due", "until"):
-            text = str(section.values.get(name, ""))
-            if (time := time_of(text)) and (conflict := weekday_conflict(text, time)):
-                yield f"{section.where}: `{name}` {conflict}. Until then, the date counts."
+def _repeated_confirmation(text: str, error: str) -> str:
+    """The key of a `confirm` line that was pasted below an earlier one for the same reason, or else ""."""
+    place = re.match(r"Cannot overwrite a value \(at (?:line (\d+)|end)", error)
+    line = text.rstrip().split("\n")[int(place[1] or 0) - 1] if place else ""
+    return found[1] if (found := re.match(r"\s*(confirm\.[\w-]+)", line)) else ""
 
 
 def _weight(section: Section) -> Fraction:
@@ -390,7 +413,7 @@ def _check_group(section: Section, group: Group) -> None:
 def _sources(work: Section, top: Section) -> list[Source]:
     if work.one_of("reports", "table", "part") != "part":
         return [_source(work, [work], top)]
-    if misplaced := [name for name in _SOURCE if name in work and name not in _LATE]:
+    if misplaced := [name for name in _SOURCE if name in work and name not in (*_LATE, "confirm")]:
         raise work.error(f"it has parts, so move `{misplaced[0]}` into the [[work.part]] that it applies to")
     work.need("part", '[{ reports = "reports/build-raft" }]')
     return [_source(part, [part, work], top) for part in work.sections("part")]
@@ -409,7 +432,27 @@ def _source(section: Section, above: list[Section], top: Section) -> Source:
         raise section.error(f"`{kind}` is empty; specify a path")
     if kind == "table":
         section.need("max_points", "20")
-    return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"))
+    due_doubts = next((one.time_doubts("due") for one in above if "due" in one), [])
+    confirmations = [confirmation for one in (*above, top) for confirmation in _confirmations(one)]
+    return Source(section.text("name") or path.stem, section, path, due, penalty, grace, top.zone("time_zone"),
+                  due_doubts, confirmations)
+
+
+def _confirmations(section: Section) -> Iterator[Confirmation]:
+    """Each names its reason, so that it cannot swallow a different doubt that comes later."""
+    example = 'confirm.unchecked = ["anna.ek"], or confirm.unchecked = true for everybody'
+    if not isinstance(given := section.values.get("confirm", {}), dict):
+        raise section.error(f"`confirm` needs the reason for the hold; write a line such as {example}")
+    for kind, students in given.items():
+        if kind not in KINDS or KINDS[kind].effect is not Effect.HOLD:
+            known = [name for name in KINDS if KINDS[name].can_confirm]
+            raise section.error(f"{quoted(kind)} is not a reason that you can `confirm`; {nearest(kind, known)}")
+        if not KINDS[kind].can_confirm:
+            raise section.error(f"`confirm.{kind}` cannot settle a mark, because {KINDS[kind].remedy}")
+        if isinstance(students, dict) or students is False:
+            raise section.error(f"`confirm.{kind}` needs a list of students or true; delete it, or write it like "
+                                f"{example}")
+        yield Confirmation(kind, None if students is True else section.as_texts(f"confirm.{kind}", students), section)
 
 
 def _check_paths(works: list[Work]) -> None:
@@ -439,7 +482,7 @@ def _check_sources(works: list[Work]) -> None:
 
 
 def _share_rulings(plan: Plan) -> None:
-    """Pieces of work that share a folder have one column on the platform, and the first has the rulings on it."""
+    """Pieces of work that share a folder have one column, with all their confirmations and the first's rulings."""
     for (_, first), *others in plan.folders.values():
         rulings = {name: first.section.values[name] for name in _OF_COLUMN if name in first.section}
         for _, source in others:
@@ -447,6 +490,8 @@ def _share_rulings(plan: Plan) -> None:
                 raise source.section.error(f"it shares its column with {quoted(first.name)}; move `{misplaced[0]}` to "
                                            "that work")
             source.section.values = {**source.section.values, **rulings}
+            first.confirmations += source.confirmations
+            source.confirmations = first.confirmations
 
 
 def _grades(values: Mapping[str, Any], before: str = "") -> Iterator[tuple[str, Any]]:
@@ -465,7 +510,7 @@ def _scale(top: Section) -> list[tuple[str, Fraction]]:
     keys = {name for names in KEYS.values() for name in names}
     if "pass" in top or len(grades) == 2 or any("fail" in key(name) for name in grades):
         keys.remove("pass")  # in such a scale it is the name of a grade
-    if misplaced := [name for name in grades if name in keys]:
+    if misplaced := [name for name in grades if name in keys or name.startswith("confirm.")]:
         place = ("above the first header in square brackets" if misplaced[0] in KEYS[""]
                  else "to the work that it applies to")
         raise section.error(f"`{misplaced[0]}` is not a grade; move it {place}")

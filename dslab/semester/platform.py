@@ -7,6 +7,7 @@ from contextlib import suppress
 from difflib import SequenceMatcher
 from pathlib import Path
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.platforms.columns import column_of, is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import key
@@ -76,7 +77,11 @@ def downloads(
                 yield Download(path, book, rows, place)
 
 
-def not_compared(source: Source, course: Class, comparison: Comparison) -> list[str]:
+def _on_upload(detail: str) -> list[Doubt]:
+    return [Doubt("upload", (), detail)]
+
+
+def not_compared(source: Source, course: Class, comparison: Comparison) -> list[Doubt]:
     """Name a work whose marks no download of the platform shows, or which the newest gradebook lacks."""
     newest, section = comparison.uploads.newest, source.section
     if "column" in section and not section.text("column"):
@@ -86,23 +91,25 @@ def not_compared(source: Source, course: Class, comparison: Comparison) -> list[
             if not (book := course.table(path)) or path.stat().st_mtime <= newest.saved:
                 continue
             if not platform_of(book) and comparison.uploads.platform == "worksheet" and is_moodles_gradebook(book):
-                return [
+                return _on_upload(
                     f"not compared with {path.name}; export that file from Moodle in English, with the grade display "
                     'type "Real".'
-                ]
+                )
             if platform_of(book) not in ("", "worksheet"):
                 title = _likeliest_column(Download(path, book, course.rows_of(book), None), source.name, comparison)
-                return [
+                return _on_upload(
                     f"not compared with {path.name}, which has no column named after this work, so marks entered there "
                     "are not detected. Name the column below the work's `reports` line, for example `column = "
                     f"{title}`, or use an empty name if the platform has no such column."
-                ]
+                )
     if comparison.uploads.platform and not (newest.latest or newest.locked):
-        return ["not compared with the platform, since no download contains its column; download the table again."]
+        return _on_upload(
+            "not compared with the platform, since no download contains its column; download the table again."
+        )
     return []
 
 
-def table_beside_platform(name: str, course: Class, points: Mapping[int, str]) -> list[str]:
+def table_beside_platform(name: str, course: Class, points: Mapping[int, str]) -> list[Doubt]:
     """Name the cells that differ from a work with a `table`. Nothing uploads it, so they block nothing."""
     newest = Newest()
     for path in sorted(filter(Path.is_file, course.paths), key=lambda path: path.stat().st_mtime):
@@ -116,7 +123,9 @@ def table_beside_platform(name: str, course: Class, points: Mapping[int, str]) -
         for cell in newest.filled(row)
         if not is_same_mark(cell.mark, ours)
     ]
-    return [f"{some(others)}: the platform shows different points; the ones in your `table` count."] if others else []
+    if not others:
+        return []
+    return _on_upload(f"{some(others)}: the platform shows different points; the ones in your `table` count.")
 
 
 def _likeliest_column(download: Download, name: str, comparison: Comparison) -> str:
@@ -133,13 +142,12 @@ def _likeliest_column(download: Download, name: str, comparison: Comparison) -> 
     return in_toml(book.written[max(places, key=likeness)] if places else "TITLE")
 
 
-def close_comparison(comparison: Comparison, export: Export) -> list[str]:
-    """Return `semester`'s notes on a folder, and remember its new downloads, so that no older one hides them."""
-    notes = [*comparison.unsettled.values(), *comparison.outdated]
-    if export.last:
-        notes += comparison.not_exported()
-    notes += comparison.not_uploaded(also_empty=True) if comparison.uploads.newest.latest else []
+def close_comparison(comparison: Comparison, export: Export) -> list[Doubt]:
+    """Name the marks that the platform lacks, and remember its new downloads, so that no older one hides them."""
+    doubts = comparison.not_exported() if export.last else []
+    if comparison.uploads.newest.latest:
+        doubts += comparison.not_uploaded(also_empty=True)
     if export.last and comparison.uploads.has_news:
         with suppress(OutputError), reports_folder(export.folder, None) as out:  # it may be read-only, or in use
             comparison.uploads.save(out)
-    return notes
+    return doubts

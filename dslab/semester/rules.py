@@ -8,6 +8,7 @@ from __future__ import annotations
 from copy import deepcopy
 from pathlib import Path
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export, Kept
 from dslab.marks.manual_marks import is_begun
 from dslab.marks.platforms.headings import key
@@ -41,9 +42,9 @@ def _shown(value: object) -> str:
     return value if isinstance(value, str) else points_text(value)
 
 
-def join_rules(source: Source, export: Export) -> list[str]:
-    """Set `export.rules`, and return notes. The file's values win; tables and struck-out questions add up."""
-    section, notes = source.section, []
+def join_rules(source: Source, export: Export) -> list[Doubt]:
+    """Set `export.rules`, and return information. The file's values win; tables and struck-out questions add up."""
+    section, doubts = source.section, []
     export.rules = rules = deepcopy(export.flags)
     if export.is_weekly:
         for path in saved_marks(export.folder):
@@ -56,24 +57,25 @@ def join_rules(source: Source, export: Export) -> list[str]:
         )
     for name, value in _values(source).items():
         if (given := getattr(rules, name)) not in (value, getattr(Kept, name)):
-            notes.append(
+            detail = (
                 f"`{name.removesuffix('_minutes')}` is {_shown(value)} in the file, but was {_shown(given)} in a flag "
                 "or an earlier export; the file takes precedence."
             )
+            doubts.append(Doubt("rule", (), detail))
         setattr(rules, name, value)
     if not rules.due and (source.late_penalty or source.grace or "extensions" in section):
         raise section.error("`late_penalty`, `grace` and `extensions` require a `due` date; add one")
     if export.may_hide_deleted_rules:
-        notes += _perhaps_deleted(source, export)
+        doubts += _perhaps_deleted(source, export)
     rules.strike = list({key(question): question for question in (*rules.strike, *section.texts("strike"))}.values())
     for tables, name in ((rules.marks, "marks"), (rules.extensions, "extensions")):
         for path in section.paths(name):
             export.give(tables, path)
-    return notes
+    return doubts
 
 
-def _perhaps_deleted(source: Source, export: Export) -> list[str]:
-    """Return a note on the rules of an old record that may have come from a flag, or from a line that is gone."""
+def _perhaps_deleted(source: Source, export: Export) -> list[Doubt]:
+    """Name the rules of an old record that may have come from a flag, or from a line that is gone."""
     stored = export.last["rules"]
     rest, saved = not_in_file(export.rules, source, export), {path.name for path in saved_marks(export.folder)}
     rest.marks = [table for table in rest.marks if table in stored["marks"] and table["name"] not in saved]
@@ -81,10 +83,11 @@ def _perhaps_deleted(source: Source, export: Export) -> list[str]:
     rest.strike = [question for question in rest.strike if question in stored["strike"]]
     if not rest.options():
         return []
-    return [
+    detail = (
         f"an earlier version saved rules that are not in the file, and they still apply: {rest.options()}; if you have "
         "deleted one from the file, name it under `drop`."
-    ]
+    )
+    return [Doubt("rule", (), detail)]
 
 
 def not_in_file(rules: Kept, source: Source, export: Export) -> Kept:

@@ -1,32 +1,33 @@
-"""Finds what is allowed in a semester, but is more likely a slip. Each sentence goes under "To look at"."""
+"""Finds what is allowed in a semester, but is more likely a slip. These are policies, so they hold no marks."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from fractions import Fraction
+from typing import TYPE_CHECKING
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.text import some
 from dslab.semester.people import Class
 from dslab.semester.plan import Group, Plan
-from dslab.semester.scores import Scores, text_of
-from dslab.semester.sources import ABSENT, EXCUSED, GRADED
+from dslab.semester.sittings import ENOUGH
+from dslab.semester.sources import ABSENT, EXCUSED, GRADED, text_of
 
-_ENOUGH = 5  # students, for their results to say something about the file
+if TYPE_CHECKING:
+    from dslab.semester.scores import Scores
 
 
-def find_slips(plan: Plan, course: Class, scores: Scores) -> Iterator[str]:
-    """Yield a sentence for each likely slip in the file's numbers, or in the results of the class as a whole."""
-    yield from _in_numbers(plan)
+def find_slips(plan: Plan, course: Class, scores: Scores) -> Iterator[Doubt]:
+    """Yield each likely slip in the file's numbers, or in the results of the class as a whole."""
+    yield from (Doubt("weights", (), detail) for detail in _in_numbers(plan))
     for group in plan.groups:
         if group.best == 1:
-            yield from _in_sittings(group, course, scores)
+            yield from (Doubt("resit", (), detail) for detail in _in_sittings(group, course, scores))
     for work, by_student in scores.of.items():
         graded = [score.low for score in by_student.values() if score.state == GRADED]
-        absent = sum(score.state == ABSENT for score in by_student.values())
-        if len(graded) >= _ENOUGH and max(graded) <= 50:
-            yield f"{work.name}: nobody has more than half of the points; check the maximum and the marks."
-        if absent >= _ENOUGH and 2 * absent > len(by_student):
-            yield f"{work.name}: {absent} of {len(by_student)} students have no hand-in and get 0; check `reports`."
+        if len(graded) >= ENOUGH and max(graded) <= 50:
+            detail = f"{work.name}: nobody has more than half of the points; check the maximum and the marks."
+            yield Doubt("low-marks", (), detail)
 
 
 def _in_numbers(plan: Plan) -> Iterator[str]:

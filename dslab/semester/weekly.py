@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import OWN_DEADLINES, Export, fingerprint
 from dslab.marks.gradebook_rows import Settled
 from dslab.marks.platforms.roster import fit_of_headings
@@ -19,9 +20,9 @@ from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.outputs import is_same, record_of
 from dslab.semester.people import Class, People, in_our_words, told_at
-from dslab.semester.plan import Plan, Source, Work, read_plan, weekday_warnings
+from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file
-from dslab.semester.scores import Scores, settle_folder
+from dslab.semester.scores import settle_folder
 from dslab.semester.sources import Filling
 
 
@@ -36,7 +37,7 @@ class Week:
     worksheet: Path | None = None
     assignment: Path | None = None
     files: list[Path] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
+    notes: list[Doubt] = field(default_factory=list)
 
     @property
     def named_column(self) -> str:
@@ -53,16 +54,16 @@ def read_week(file: Path, name: str, out: Path | None) -> Week:
     """Find a notebook in the file, without opening any table. Raises GradebookError."""
     plan = read_plan(file, check_paths=False)
     week = Week(out or file.parent / "reports" / name, name, plan)
-    week.notes += weekday_warnings(plan)
     week.files = [*plan.section.paths("class"), *plan.section.paths("gradebook")]
     sources = [piece for pieces in plan.folders.values() for piece in pieces]
     found = [(work, source) for work, source in sources if out and is_same(source.path, out)]
     found = found or [(work, source) for work, source in sources if _is_for(source, name)]
     if not found:
-        week.notes.append(
+        detail = (
             f"{file} has no work or folder called {name}, so no deadline applies; use --out to select the folder of a "
             "piece of work"
         )
+        week.notes.append(Doubt("rule", (), detail))
         return week
     if len(folders := {str(source.path) for _, source in found}) > 1:
         raise plan.section.error(f"{name} has several folders ({some(sorted(folders))}); choose one with --out")
@@ -110,7 +111,7 @@ class SemesterColumn:
         """Return the points that count, in the rows of a gradebook; their comparison; and its row for each."""
         book = download.book
         export.history.add_class(self.course.ever_listed())
-        found = settle_folder(self.plan, self.course, self.pieces, Scores(), Filling(export, column, download))
+        found = settle_folder(self.plan, self.course, self.pieces, {}, Filling(export, column, download))
         assert found is not None
         settled, read = found
         assert isinstance(settled.roster, People) and read.comparison
@@ -122,8 +123,8 @@ class SemesterColumn:
                     places[row] = min(free)
         for waiting in read_results(export.folder)[2]:
             del settled.hand_ins[waiting["name"]]
-        settled.notes = [in_our_words(note) if note in settled.on_rules else note for note in settled.notes]
-        settled.notes += self.course.notes.values()
+        settled.doubts.reword(in_our_words)
+        settled.doubts.extend(self.course.doubts.values())
         settled.move_to(book, places)
         self._record(export, settled)
         return settled, read.comparison, rows
