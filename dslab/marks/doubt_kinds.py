@@ -306,6 +306,7 @@ KINDS: dict[str, Kind] = {
     # Information. The doubt's detail is the whole sentence.
     "no-hand-in": Kind(INFORMATION, is_routine=True),
     "late": Kind(INFORMATION, is_routine=True),
+    "not-filled": Kind(INFORMATION, is_routine=True),  # why a hand-in fills no cell of the gradebook
     "several-files": Kind(INFORMATION, is_routine=True),
     "newer-table": Kind(INFORMATION, is_routine=True),
     "absent": Kind(INFORMATION),  # the newest download lacks a hand-in

@@ -9,14 +9,16 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any
 
-from dslab.marks.gradebook_rows import Rules, Settled
+from dslab.marks.doubts import Doubt
+from dslab.marks.gradebook_rows import Rules, Settled, settle
 from dslab.marks.platforms.columns import column_of, doubts, is_calculated, new_column, platform_of
 from dslab.marks.platforms.headings import cell_of, column_name, is_excused, key, kind_of, number_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, no_formula, table_of
 from dslab.marks.platforms.upload_file import upload_text
+from dslab.marks.results import Entry
+from dslab.marks.row_doubts import row_doubts
 from dslab.marks.text import points_text, some, visible
 
 
@@ -67,34 +69,35 @@ class Book:
         """The rows that say so in a column."""
         return [row for row in self.roster.students if place is not None and is_excused(cell_of(self.rows[row], place))]
 
-    def add_column(self, column: str) -> tuple[int, str]:
+    def add_column(self, column: str) -> tuple[int, Doubt]:
         """Returns its place, and a sentence that says that it was added."""
         rows, heading = self.rows, self.heading
         place, written, said = new_column(rows[heading], max(map(len, rows[heading:])), column)
         for row in range(heading, len(rows)):
             if any(rows[row]):
                 self.table.put(row, place, no_formula(visible(written, 200)) if row == heading else "", new=True)
-        return place, said
+        return place, _on_column(said)
 
     def doubts(self, place: int, column: str, points: Mapping[int, float], most: float | None,
-               is_compared: bool = False) -> list[str]:
+               is_compared: bool = False) -> list[Doubt]:
         """Sentences on why a column may not be the one for these points, which are given by row."""
         below = {} if is_compared else {row - self.heading: one for row, one in points.items()}
         notes = doubts(self.rows[self.heading:], place, column, below, most, self.roster.worksheet.most)
         return notes + (self.ignored(place) or self._skipped(place, points))
 
-    def ignored(self, place: int) -> list[str]:
+    def ignored(self, place: int) -> list[Doubt]:
         """A sentence if the platform's import takes nothing from a column."""
         headings, grade = self.rows[self.heading], self.roster.worksheet.grade
         if grade is not None and place != grade:
-            return [f"Moodle does not import grades from the column {column_name(headings, place)} of a worksheet; "
-                    f"fill {column_name(headings, grade)}, or an export of the course gradebook."]
+            return [_on_column(f"Moodle does not import grades from the column {column_name(headings, place)} of a "
+                               f"worksheet; fill {column_name(headings, grade)}, or an export of the course "
+                               "gradebook.")]
         if is_calculated(self.rows[self.heading:], place):
-            return [f"the platform ignores the column {column_name(headings, place)} on import, because it calculates "
-                    "that column itself; use a different column."]
+            return [_on_column(f"the platform ignores the column {column_name(headings, place)} on import, because it "
+                               "calculates that column itself; use a different column.")]
         return []
 
-    def _skipped(self, place: int, points: Mapping[int, float]) -> list[str]:
+    def _skipped(self, place: int, points: Mapping[int, float]) -> list[Doubt]:
         """Names every row whose points the platform will not take as they are."""
         limit = re.search(r"maxpoints:(\d+(\.\d+)?)", key(self.rows[self.heading][place]))
         students = defaultdict(list)
@@ -107,21 +110,23 @@ class Book:
                 reason = f'Brightspace will cap these points at {limit[1]}, unless you set the item to "Can Exceed"'
             if reason:
                 students[reason].append(f"{visible(self.roster.called(row), 120)} (mark: {points_text(given)})")
-        return [f"{', '.join(names)}: {reason}." for reason, names in students.items()]
+        return [Doubt("upload", (), f"{', '.join(names)}: {reason}.") for reason, names in students.items()]
 
-    def spreadsheet_damage(self) -> list[str]:
+    def spreadsheet_damage(self) -> list[Doubt]:
         """A sentence if a worksheet has lost Moodle's commas, or letters of its names."""
         has_lost_letters = any("?" in self.roster.label(row) for row in self.roster.participants)
         if self.roster.worksheet.grade is not None and (self.table.delimiter != "," or has_lost_letters):
-            return [f"{self.name}: a spreadsheet program seems to have changed its delimiter or encoding, so names may "
-                    "not match, and Moodle may reject it; download the worksheet again and use it unchanged."]
+            return [_on_column(f"{self.name}: a spreadsheet program seems to have changed its delimiter or encoding, "
+                               "so names may not match, and Moodle may reject it; download the worksheet again and use "
+                               "it unchanged.")]
         return []
 
-    def unread_decisions(self) -> list[str]:
+    def unread_decisions(self) -> list[Doubt]:
         """Sentences on columns of extensions or excuses that somebody has added to the gradebook."""
         headings, options = self.rows[self.heading], {"until": "extensions", "days": "extensions", "excused": "marks"}
-        return [f"the gradebook's column {column_name(headings, at)} does not affect any mark; if it should, put it in "
-                f"a table passed with --{options[kind]}." for at, kind in enumerate(map(kind_of, headings))
+        return [_on_column(f"the gradebook's column {column_name(headings, at)} does not affect any mark; if it "
+                           f"should, put it in a table passed with --{options[kind]}.")
+                for at, kind in enumerate(map(kind_of, headings))
                 if kind in options and any(cell_of(self.rows[row], at) for row in self.roster.students)]
 
     def put_points(self, place: int, points: Mapping[int, float]) -> None:
@@ -153,7 +158,7 @@ class Book:
         return upload_text(self.table, self.roster, rows, places) if platform_of(self.roster) else self.table.text
 
 
-def filled(csv_text: str, results: Sequence[dict[str, Any]], column: str, rules: Rules,
+def filled(csv_text: str, results: Sequence[Entry], column: str, rules: Rules,
            name: str = "the gradebook") -> tuple[str, Settled]:
     """The gradebook with the points in it, and how they came about.
 
@@ -161,7 +166,7 @@ def filled(csv_text: str, results: Sequence[dict[str, Any]], column: str, rules:
         GradebookError: the gradebook or one of the rules can't be used.
     """
     book = Book(csv_text, name)
-    settled = Settled(results, book.roster, rules, book.excused(book.place_to_fill(column)))
+    settled = settle(results, book.roster, rules, book.excused(book.place_to_fill(column)))
     fill(book, column.strip(), settled)
     return book.table.text, settled
 
@@ -171,17 +176,17 @@ def fill(book: Book, column: str, settled: Settled, uploaded: Collection[int] | 
     place, roster, name = book.place_to_fill(column), book.roster, book.name
     worksheet, excused = roster.worksheet, book.excused(place)
     read = {worksheet.status: "status", worksheet.limit: "most", worksheet.changeable: "lock", place: "filled"}
-    if settled.has_deadline:
+    if settled.rules.deadline:
         read |= {roster.time_column(): "time", worksheet.due: "due"}
     settled.lines[:0] = roster.how_read(name, {at: kind for at, kind in read.items() if at is not None})
-    settled.notes += book.spreadsheet_damage() + book.unread_decisions()
+    settled.doubts.extend([*row_doubts(settled), *book.spreadsheet_damage(), *book.unread_decisions()])
     points = _capped(settled, worksheet.most) if place == worksheet.grade else settled.points
     if place is None:
         place, said = book.add_column(column)
-        settled.notes += [said, *Book(book.table.text, name).ignored(place)]
+        settled.doubts.extend([said, *Book(book.table.text, name).ignored(place)])
     else:
         sent = {row: given for row, given in points.items() if uploaded is None or row in uploaded}
-        settled.notes += book.doubts(place, column, sent, settled.most, is_compared=uploaded is not None)
+        settled.doubts.extend(book.doubts(place, column, sent, settled.most, is_compared=uploaded is not None))
     entered = sorted(settled.excused - set(excused))
     book.put_points(place, dict.fromkeys(entered, 0) | points)
     for row in entered:
@@ -190,10 +195,12 @@ def fill(book: Book, column: str, settled: Settled, uploaded: Collection[int] | 
         how = ("Moodle's worksheet cannot express this, so the cell is empty; exclude the grade in Moodle's gradebook"
                if roster.participants else "the cell says EX, which Canvas accepts; on other platforms, enter it by "
                                            "hand (Moodle rejects the whole file until you delete that row)")
-        settled.notes.append(f"{some(visible(roster.called(row), 120) for row in entered)}: excused; {how}.")
-        settled.notes += [f"{visible(roster.display_name(row), 120)}: excused, but Moodle still shows {shown:g}."
-                          for row in entered if roster.participants
-                          and (shown := number_of(cell_of(book.rows[row], place))) is not None]
+        students = some(map(settled.matching.student, entered))
+        settled.doubts.raise_doubt("excused", entered, f"{students}: excused; {how}.")
+    for row in entered if roster.participants else ():
+        if (shown := number_of(cell_of(book.rows[row], place))) is not None:
+            student = visible(roster.display_name(row), 120)
+            settled.doubts.raise_doubt("excused", [row], f"{student}: excused, but Moodle still shows {shown:g}.")
     return place
 
 
@@ -202,11 +209,15 @@ def _capped(settled: Settled, most: float | None) -> dict[int, int | float]:
     points = settled.points
     if most and settled.most and most >= settled.most:
         for row in sorted(row for row in points if points[row] > most):
-            settled.notes.append(f"{visible(settled.roster.called(row), 120)}: Moodle skips a grade above its maximum, "
-                                 f"so the cell contains {most:g}; the feedback and the final marks keep "
-                                 f"{points[row]:g}.")
+            settled.doubts.raise_doubt("above-maximum", [row], f"{settled.matching.student(row)}: Moodle skips a grade "
+                                       f"above its maximum, so the cell contains {most:g}; the feedback and the final "
+                                       f"marks keep {points[row]:g}.")
             points[row] = most
     return points
+
+
+def _on_column(detail: str) -> Doubt:
+    return Doubt("column", (), detail)
 
 
 def _decimal_comma(rows: Rows) -> bool:

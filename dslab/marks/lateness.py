@@ -4,21 +4,20 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Any
 
 from dslab.marks.assignment import number, total
 from dslab.marks.platforms.headings import cell_of, kind_of, number_of, row_text
 from dslab.marks.platforms.lists import Listing, Scope, TableDoubt
 from dslab.marks.platforms.tables import GradebookError, Rows
-from dslab.marks.platforms.times import abbreviation, read_deadline, time_of, time_text
+from dslab.marks.platforms.times import read_deadline, time_of, time_text
 from dslab.marks.platforms.unread import check_unread
+from dslab.marks.results import Entry
 from dslab.marks.text import some
 from dslab.marks.time_zones import CourseZone
 
-Data = dict[str, Any]
 _UNITS = ("days", "hours", "minutes")
 _SHORT = {"d": "days", "h": "hours", "hour": "hours", "m": "minutes", "min": "minutes", "minute": "minutes"}
 _CLOCK = re.compile(r"(?i)(\d\d?(:\d\d){1,2}|\d\d?([.:]\d\d){0,2} ?([ap]\.?m\.?|uhr))"
@@ -178,35 +177,6 @@ def extended(deadline: Deadline, scope: Scope) -> tuple[dict[str, datetime], lis
     return found, lines, doubts
 
 
-def zone_dependent(deadline: Deadline, scope: Scope, times: Mapping[str, datetime],
-                   granted: Mapping[str, datetime | None]) -> set[str]:
-    """Returns the hand-ins whose late penalty would differ if a guessed time zone were wrong."""
-    def penalties(zone: CourseZone) -> set[tuple[str, float]]:
-        trial = replace(deadline, zone=zone)
-        own = extended(trial, scope)[0]
-        return {(name, min(100, trial.penalty * trial.days_late(time, own.get(name), granted.get(name))))
-                for name, time in times.items()}
-
-    assumed = penalties(deadline.zone)
-    return {name for zone in deadline.zone.alternatives() for name, _ in penalties(zone) - assumed}
-
-
-def zone_notes(deadline: Deadline, times: Sequence[datetime], students: Sequence[str]) -> list[str]:
-    """Says how times without a clear zone were read, and which students' penalties depend on that."""
-    zone, short = deadline.zone, {abbreviation(time): time for time in times if abbreviation(time)}
-    if not students and not (zone.is_guess and (short or not all(time.tzinfo for time in times))):
-        return []
-    guesses = [f"{name} was read as UTC{time:%z}" for name, time in short.items()
-               if zone.timestamp(time) == time.timestamp()]
-    todo = f"Replace any abbreviation that is not used in {zone.zone} with its zone's full name"
-    if zone.is_guess:
-        assumed = zone.zone or f"this machine's (UTC{deadline.due.astimezone():%z})"
-        guesses.insert(0, f"the course's time zone was assumed to be {assumed}")
-        todo = 'Set --time-zone to a name such as "America/New_York"'
-    effect = f"The late penalty is provisional for {some(students)}" if students else "No mark depends on that"
-    return [f"{', and '.join(guesses)}. {effect}. {todo}."]
-
-
 def days_late(time: datetime, due: datetime, grace: timedelta = timedelta()) -> int:
     """How many days have begun since the end of the minute that `due` names, by the clock in its zone."""
     time = time.replace(second=0, microsecond=0)
@@ -225,21 +195,7 @@ def is_late_by(words: str, time: datetime, due: datetime) -> bool:
     return any(abs(first * large + second * small - span) <= slack for large, small, slack in _READINGS)
 
 
-def deadline_slips(deadline: Deadline, days: Sequence[int], times: Sequence[datetime]) -> list[str]:
-    """Notes on a deadline that looks mistyped, by how many days late each hand-in is and by when they came."""
-    late, notes = [count for count in days if count], []
-    check = f"check whether --due ({deadline.due:%Y-%m-%d %H:%M}) is correct."
-    if 2 * len(late) > len(days) or max(late, default=0) > 60:
-        notes.append(f"{len(late)} of {len(days)} hand-ins are late, by up to {max(late)} day{'s' * (max(late) > 1)}; "
-                     f"{check}")
-    if times and all(days_late(deadline.due, time) > 60 for time in times):
-        notes.append(f"all hand-ins arrived more than 60 days early; {check}")
-    if 0 < deadline.penalty < 1:
-        notes.append(f"each day late costs only {deadline.penalty:g}% of the points; for 10%, write 10.")
-    return notes
-
-
-def with_penalty(hand_in: Data, days: int, percent: float) -> Data:
+def with_penalty(hand_in: Entry, days: int, percent: float) -> Entry:
     """A hand-in of results.json that is so many days late. A total that a person has set stays."""
     if not days or hand_in.get("problem") or hand_in.get("total_by_hand"):
         return hand_in

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from string import ascii_lowercase
 from typing import Any
 
@@ -14,7 +14,7 @@ from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.lists import TableDoubt, Target, information
 from dslab.marks.platforms.tables import GradebookError
-from dslab.marks.results import by_hand, unmarked, waiting_for_python
+from dslab.marks.results import Check, Entry, by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
@@ -23,26 +23,26 @@ _NUMBERED = re.compile(r"(?:question|q)?[ -]?(\d+)")
 _PART = re.compile(r"(.*\d|.+(?=:))[:. ]?([a-z])")  # "3b", "quorums.smallest:b"
 
 
-def checks_named(hand_in: Data, question: str) -> list[Data]:
+def checks_named(hand_in: Entry, question: str) -> list[Check]:
     """The checks that a name means: by id, exercise, title or template; or an exam's question by its number."""
     numbered = _NUMBERED.fullmatch(name := key(question))
     for field, wanted in (("id", name), ("exercise", name), ("title", name), ("template", name),
                           ("id", f"question-{numbered[1]}" if numbered else None)):
-        if found := [check for check in hand_in.get("checks", ()) if key(check.get(field, "")) == wanted]:
+        if found := [check for check in hand_in.get("checks", ()) if key(str(check.get(field, ""))) == wanted]:
             return found
     return []
 
 
-def is_for_written(hand_in: Data, mark: Mark) -> bool:
+def is_for_written(hand_in: Entry, mark: Mark) -> bool:
     """Whether a mark is for a written question of an exam. Such marks come before anything is struck out."""
     return bool(mark.question) and any("written" in check for check in checks_named(hand_in, mark.question))
 
 
-def _can_be_struck(check: Data) -> bool:
+def _can_be_struck(check: Check) -> bool:
     return not by_hand(check) or "written" in check
 
 
-def _title(checks: Sequence[Data], part: str = "") -> str:
+def _title(checks: Sequence[Check], part: str = "") -> str:
     if re.fullmatch(r"question-\d+", checks[0]["id"]):
         return f"Question {checks[0]['id'].removeprefix('question-')}{part}"
     return f'"{checks[0]["title" if len(checks) == 1 else "exercise"]}"'
@@ -55,7 +55,7 @@ def sum_text(before: float, change: float, after: float) -> str:
     return f"{points_text(before)} {sign} {points_text(abs(change))} = {points_text(after)}{floor}"
 
 
-def _struck_in(hand_in: Data, name: str) -> list[tuple[Data, str]]:
+def _struck_in(hand_in: Entry, name: str) -> list[tuple[Check, str]]:
     """The checks that a name strikes out, each with its part's letter on this student's paper or ""."""
     if found := checks_named(hand_in, name):
         return [(check, "") for check in found if _can_be_struck(check)]
@@ -68,12 +68,12 @@ def _struck_in(hand_in: Data, name: str) -> list[tuple[Data, str]]:
             if part and part[2] == (check["tasks"][place]["letter"] if check.get("tasks") else printed)]
 
 
-def _is_unidentified(check: Data) -> bool:
+def _is_unidentified(check: Check) -> bool:
     """Returns whether a question's tasks are unknown. Only drawn questions are "predicted"; a quiz shares no tasks."""
     return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
 
 
-def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> Iterator[TableDoubt]:
+def _task_notes(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -> Iterator[TableDoubt]:
     """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
     if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
         way_out = ("strike out the whole template instead, or give marks for the question" if "tasks" in unknown[0] else
@@ -90,7 +90,7 @@ def _task_notes(name: str, struck: Sequence[tuple[Data, str]], is_new: bool) -> 
                           "parts.csv shows where each student had it, and whether other tasks share its wording.")
 
 
-def _ambiguous_part(name: str, hand_ins: Sequence[Data], templates: Sequence[str], is_new: bool) -> TableDoubt:
+def _ambiguous_part(name: str, hand_ins: Sequence[Entry], templates: Sequence[str], is_new: bool) -> TableDoubt:
     """Refuses a new strike of a part that is a different task in each template. A stored one holds whoever gains."""
     choices = ", ".join(f"{template}:{key(name)[-1]}" for template in templates)
     problem = f"--strike {name}: this part is a different task in each template; name one or more of {choices} instead"
@@ -100,7 +100,7 @@ def _ambiguous_part(name: str, hand_ins: Sequence[Data], templates: Sequence[str
     return TableDoubt("ambiguous-strike", tuple(Target((hand_in["name"],)) for hand_in in gainers), f"{problem}.")
 
 
-def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collection[str] = ()) -> list[TableDoubt]:
+def strike_notes(hand_ins: Sequence[Entry], names: Sequence[str], earlier: Collection[str] = ()) -> list[TableDoubt]:
     """Doubts about struck-out questions that differ between students. The last export had the `earlier` names.
 
     Raises:
@@ -127,7 +127,7 @@ def strike_notes(hand_ins: Sequence[Data], names: Sequence[str], earlier: Collec
     return notes
 
 
-def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Data, list[str]]:
+def with_strikes(hand_in: Entry, names: Sequence[str], average: bool) -> tuple[Entry, list[str]]:
     """A hand-in with all points for what is struck out, or with the share that it has in the rest; and the sums.
 
     Nobody gets less than they had.
@@ -156,12 +156,12 @@ def with_strikes(hand_in: Data, names: Sequence[str], average: bool) -> tuple[Da
     return hand_in | {"points": points, "struck": struck, "struck_points": now}, said
 
 
-def was_run(hand_in: Data) -> bool:
+def was_run(hand_in: Mapping[str, Any]) -> bool:
     """Whether its checks have results, apart from those that need a newer Python."""
     return not hand_in.get("problem") or any("needs_python" in check for check in hand_in.get("checks", ()))
 
 
-def has_points(hand_in: Data) -> bool:
+def has_points(hand_in: Mapping[str, Any]) -> bool:
     """Whether it was graded, or a person has decided on it."""
     if waiting_for_python(hand_in):
         return "excused" in hand_in
@@ -171,7 +171,7 @@ def has_points(hand_in: Data) -> bool:
     return not hand_in.get("problem") or is_marked or "added" in hand_in or "excused" in hand_in
 
 
-def lacks_short_answers(hand_in: Data) -> bool:
+def lacks_short_answers(hand_in: Mapping[str, Any]) -> bool:
     """Whether an exam on paper has a short question for which nothing was typed, marked or struck out."""
     if "on_paper" not in hand_in or hand_in.get("total_by_hand"):
         return False
@@ -179,21 +179,21 @@ def lacks_short_answers(hand_in: Data) -> bool:
     return any(not by_hand(check) and check["id"] not in decided for check in hand_in["checks"])
 
 
-def check_maximum(hand_in: Data, mark: Mark) -> None:
+def check_maximum(hand_in: Entry, mark: Mark) -> None:
     """Raises a GradebookError if the table says that a mark is out of other points than it would count for."""
     if mark.question:
         checks = checks_named(hand_in, mark.question)
-        checks = list(filter(by_hand, checks)) or checks
+        most = total(check.get("max_points") or 0 for check in list(filter(by_hand, checks)) or checks)
+    elif (written := list(filter(by_hand, hand_in.get("checks", ())))) and mark.kind != "total":
+        most = total(check.get("max_points") or 0 for check in written)
     else:
-        written = list(filter(by_hand, hand_in.get("checks", ())))
-        checks = written if written and mark.kind != "total" else [hand_in]
-    most = total(check.get("max_points") or 0 for check in checks)
+        most = hand_in.get("max_points") or 0
     if most and mark.most is not None and abs(mark.most - most) > 0.01:
         raise GradebookError(f"{mark.where}: the table's points are out of {mark.most:g}, but would count out of "
                              f"{most:g}; correct the points and the maximum, or {SAY_WHICH}")
 
 
-def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
+def with_mark(hand_in: Entry, mark: Mark) -> tuple[Entry, str]:
     """A hand-in with a mark, and its sum. Points without a question are for the only one to mark, if they fit.
 
     Raises:
@@ -219,7 +219,8 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
             raise GradebookError(f'{mark.where}: there is no question "{visible(mark.question, 80)}"; the hand-in has '
                                  f"{known}")
         if "on_paper" in hand_in:  # so the student has sat the exam
-            hand_in = {name: value for name, value in hand_in.items() if name != "problem"}
+            hand_in = hand_in.copy()
+            hand_in.pop("problem", None)
         elif hand_in.get("problem") and "written" in checks[0]:
             return hand_in, "the mark was not used, because the hand-in could not be graded"
         return _for_question(hand_in, mark, checks)
@@ -239,12 +240,12 @@ def with_mark(hand_in: Data, mark: Mark) -> tuple[Data, str]:
     return hand_in, sum_text(before, mark.points, hand_in["points"])
 
 
-def _with_entry(hand_in: Data, entry: Data) -> Data:
+def _with_entry(hand_in: Entry, entry: Data) -> Entry:
     added = [*hand_in.get("added", ()), entry]
     return hand_in | {"points": total([hand_in["points"], entry["points"]]), "added": added}
 
 
-def with_entries(hand_in: Data, entries: Sequence[Data]) -> Data:
+def with_entries(hand_in: Entry, entries: Sequence[Data]) -> Entry:
     """A hand-in with more entries in its "added". One that has a "now" sets the total."""
     for entry in entries:
         if "now" in entry:
@@ -255,7 +256,7 @@ def with_entries(hand_in: Data, entries: Sequence[Data]) -> Data:
     return hand_in
 
 
-def grounds(hand_in: Data) -> dict[str, str]:
+def grounds(hand_in: Entry) -> dict[str, str]:
     """Returns each total and bonus of a hand-in in words, with what the checks that it is about give now."""
     found, struck = {}, hand_in.get("struck_points", {})
     for mark in hand_in.get("added", ()):
@@ -269,7 +270,7 @@ def grounds(hand_in: Data) -> dict[str, str]:
     return found
 
 
-def _for_question(hand_in: Data, mark: Mark, checks: list[Data]) -> tuple[Data, str]:
+def _for_question(hand_in: Entry, mark: Mark, checks: list[Check]) -> tuple[Entry, str]:
     """The points of a mark take the place of those that the question has; a bonus or a deduction changes them."""
     ids, most = [check["id"] for check in checks], total(check["max_points"] for check in checks)
     struck = hand_in.get("struck_points", {})
@@ -306,7 +307,7 @@ class Ledger:
         self._in_order = set(in_order)
         self._marks: dict[tuple[object, tuple[str, ...]], list[tuple[int, Mark]]] = {}
 
-    def enter(self, whose: object, hand_in: Data, table: int, mark: Mark) -> str:
+    def enter(self, whose: object, hand_in: Entry, table: int, mark: Mark) -> str:
         """Returns a note if the student has another mark for the same thing in another table, or else "".
 
         Raises:

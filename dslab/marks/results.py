@@ -11,6 +11,8 @@ NOT_A_NOTEBOOK = "this is not a notebook"  # how the "problem" of an upload such
 MISNAMED = "the name of this notebook does not end in .ipynb: add that ending to it"
 ANOTHERS_EXAM = "this exam was written for another student: hand in your own"
 NO_FULL_SHEET = "no-full-sheet"  # the flag for a question that a quiz could not generate
+UNCHANGED = "not answered yet: the answer cell is unchanged"  # the "message" of a check
+NO_TEXT = "ve3b0c442"  # the "version" of an empty answer
 DESIGN = "design.md"  # among the "answers" of a project
 POINTS_HERE = "<!-- the points -->"  # a placeholder in the "page" of a `Result`
 MARK_HERE, REMARK_HERE = "<!-- the mark of %s -->", "<!-- the remark on %s -->"  # a written question of an exam
@@ -124,12 +126,17 @@ class Entry(_Entry, Submission, total=False):
     struck_points: dict[str, float]
     struck_by_position: bool
     total_by_hand: bool
+    entered: list[str]          # the ids of the checks whose points a person has set
+    appeals: list[float]        # the changes to marks for written answers
+    outdated_marks: bool        # a mark was for an earlier version of an answer
+    no_paper: bool              # a marker has found that the student was absent
     added: list[dict[str, Any]]
     late: dict[str, float]
     marked_late: bool           # by Canvas, which gives no time, so the day in "late" was not measured
     excused: bool
     members_differ: bool
     replaced_by: str
+    held: tuple[str, ...]       # the kinds of doubt that hold its mark
 
 
 class Sketch(TypedDict):
@@ -184,6 +191,11 @@ class MachineFailure(TypedDict):
 def result_for(entry: Entry) -> Result:
     """A result without answers and runs."""
     return {"json": entry, "answers": {}, "runs": {}, "junit": ""}
+
+
+def without_hand_in(most: float) -> Entry:
+    """An entry for marks that a student gets without a hand-in. It has no name."""
+    return {"name": "", "points": 0, "max_points": most, "checks": [], "flags": []}
 
 
 def flag(kind: str, text: str, cell: str = "") -> Flag:

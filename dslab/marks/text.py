@@ -1,7 +1,7 @@
 """Formats untrusted text, points and lists for reports and messages."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 # Characters that nobody sees: controls, halves of characters, and those that turn or join the text around them.
@@ -36,3 +36,8 @@ def some(things: Iterable[str], most: int = _LISTED) -> str:
     """A list for a message."""
     things = list(things)
     return ", ".join(things[:most]) + (f" and {len(things) - most} more" if len(things) > most else "")
+
+
+def some_names(names: Sequence[str]) -> str:
+    """The first of several untrusted names, and how many more there are."""
+    return some((visible(name, 120) for name in names), 1)

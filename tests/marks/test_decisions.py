@@ -7,7 +7,7 @@ import zipfile
 
 import pytest
 
-from dslab.marks.gradebook_rows import Rules, Settled
+from dslab.marks.gradebook_rows import Rules, settle
 from dslab.marks.mark_tables import read_points
 from dslab.marks.platforms.lists import Scope, Target
 from dslab.marks.platforms.roster import Roster
@@ -34,7 +34,7 @@ def settled(*tables, **more):
              "points": 0, "max_points": 10, "version": "v1"}
     hand_in = {"name": "anna", "points": 5, "max_points": 20, "checks": [essay], **more}
     rules = Rules([(f"{at}.csv", rows_in(text.encode(), "t")) for at, text in enumerate(tables)])
-    return Settled([hand_in], Roster([["login"], ["anna"], ["ben"]], 0), rules)
+    return settle([hand_in], Roster([["login"], ["anna"], ["ben"]], 0), rules)
 
 
 @pytest.mark.parametrize(("heading", "cell"), [
@@ -108,10 +108,10 @@ def test_the_order_of_files_does_not_matter(tables, expected):
 
 
 def test_a_bonus_waits_for_its_mark():
-    assert unmarked(settled(APPEAL).counted[1]) == ["essay"] and "does not count yet" in settled(APPEAL).on_rules[0]
+    assert unmarked(settled(APPEAL).counted[1]) == ["essay"] and "does not count yet" in settled(APPEAL).notes[0]
     assert not settled("student,bonus\nanna,1", problem="not typed yet", typed="A").points
     both = settled(APPEAL, MARK)
-    assert both.counted[1]["checks"][0]["remark"] == "Why.\nGranted" and not both.on_rules
+    assert both.counted[1]["checks"][0]["remark"] == "Why.\nGranted" and not both.notes
 
 
 @pytest.mark.parametrize(("row", "says"), [
@@ -124,7 +124,7 @@ def test_slips_in_the_marking_sheet(row, says):
 
 def test_private_notes_reach_no_student():
     result = settled("student,bonus,Notes\nanna,1,may have copied")
-    assert "copied" not in str(result.hand_ins) and '"Notes"' in result.on_rules[0]
+    assert "copied" not in str(result.hand_ins) and '"Notes"' in result.notes[0]
 
 
 @pytest.mark.parametrize("year", [2025, 2027])

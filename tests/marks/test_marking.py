@@ -8,7 +8,7 @@ from fractions import Fraction
 
 import pytest
 
-from dslab.marks.gradebook_rows import Rules, Settled
+from dslab.marks.gradebook_rows import Rules, settle
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, rows_in
@@ -48,7 +48,7 @@ def settle(texts, works=None):
     works = works or [hand_in()]
     files = [(f"file{at}", rows_in(text.encode(), "file")) for at, text in enumerate(texts)]
     roster = Roster([["login"], *([work["name"]] for work in works)], 0)
-    return Settled(works, roster, Rules(files, names=("midterm",)))
+    return settle(works, roster, Rules(files, names=("midterm",)))
 
 
 def points(settled, name="anna"):
@@ -89,7 +89,7 @@ SHEET = "student,question,points\nanna,essay,%d\n"
 def test_files_count_in_any_order(texts, expected, note):
     for settled in (settle(texts), settle(texts[::-1])):
         assert points(settled) == expected
-        assert note is None or (note in " ".join(settled.on_rules) and bool(note) == bool(settled.on_rules))
+        assert note is None or (note in " ".join(settled.notes) and bool(note) == bool(settled.notes))
 
 
 @pytest.mark.parametrize(("texts", "said"), [
@@ -130,7 +130,7 @@ def test_random_markers_against_exact_sums(seed):
     settled = settle(rng.sample(texts, len(texts)), works)
     for name, sums in given.items():
         assert points(settled, name) == (min(sums) if len(sums) == 1 else None)
-        assert any(note.startswith(f"{name}, Essay") for note in settled.on_rules) == (len(sums) > 1)
+        assert any(note.startswith(f"{name}, Essay") for note in settled.notes) == (len(sums) > 1)
 
 
 @pytest.mark.slow

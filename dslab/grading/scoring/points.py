@@ -36,7 +36,7 @@ from dslab.grading.scoring.newer_python import hold_for_newer_python
 from dslab.grading.scoring.partial_credit import credit
 from dslab.grading.scoring.shipped_solutions import BUILDS
 from dslab.marks.assignment import Assignment, Cell, Points, total
-from dslab.marks.results import Check, Entry, Flag, Result, flag, result_for
+from dslab.marks.results import UNCHANGED, Check, Entry, Flag, Result, flag, result_for
 from dslab.marks.similarity import copied_server_flags
 from dslab.sim.identity import AS_IN_PYTHON, doubtful_comparisons
 
@@ -55,7 +55,6 @@ _WHY = {
                  "something it uses)",
     "EOFError": " (there is no keyboard input during grading, so remove `input()`)",
 }
-_UNANSWERED = "not answered yet: the answer cell is unchanged"
 CANNOT_BE_GRADED = "cannot be graded, because"
 _SHOWN: Final = ("call", "got", "wanted", "line", "code", "file", "property", "sentence", "seed", "schedule")
 _GONE = {
@@ -137,7 +136,7 @@ def _judge(check: Cell, ran: Ran, answer: Cell | None, untouched: bool) -> Verdi
     if outcome.what == "passed" and note.get("checked") and "error" not in note:
         return _credited(check, outcome, note) if check.by_value else Verdict("passed", "", note, check.points)
     if untouched:
-        return Verdict("missing", _UNANSWERED, open=True)
+        return Verdict("missing", UNCHANGED, open=True)
     if reason := before.get("ungradable") or note.get("ungradable"):
         return Verdict("not run", plain(f"this answer {CANNOT_BE_GRADED} {reason}."), {"ungradable": True})
     return _failure(ran, answer, outcome, note, before)

@@ -12,7 +12,7 @@ from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.headings import key, plain
 from dslab.marks.platforms.roster import Roster
 
-Data = dict[str, Any]
+Data = Mapping[str, Any]
 
 
 class _Student(NamedTuple):
@@ -111,11 +111,16 @@ class History:
         stamp = self._stamp(hand_in, None)
         return bool(stamp) and "digest" in hand_in and hand_in["digest"] not in stamp
 
+    def time_of_unchanged_file(self, hand_in: Data) -> datetime | None:
+        """The time that the platform first gave for this very file, if it was exported before."""
+        stamp = self._stamp(hand_in, None)
+        return datetime.fromisoformat(stamp[1]) if stamp and hand_in.get("digest") == stamp[0] else None
+
     def has_old_time(self, hand_in: Data, time: datetime) -> bool:
         """Whether a hand-in's file has changed, and `time` is still that of the earlier file."""
         return "digest" in hand_in and hand_in["digest"] not in self._stamp(hand_in, time)
 
-    def to_store(self, hand_ins: Mapping[str, Data], times: Mapping[str, datetime]) -> Data:
+    def to_store(self, hand_ins: Mapping[str, Data], times: Mapping[str, datetime]) -> dict[str, Any]:
         """Returns the "history" of the next export.json."""
         files = dict(self.files)
         for name, hand_in in hand_ins.items():

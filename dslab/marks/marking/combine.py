@@ -8,12 +8,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from dslab.marks.assignment import number, total
+from dslab.marks.doubts import Doubts
 from dslab.marks.manual_marks import Mark
 from dslab.marks.marking.answers import Answer, answers_in, digest
 from dslab.marks.marking.files import Decision, Decisions
 from dslab.marks.overrides import checks_named
 from dslab.marks.platforms.lists import Target
 from dslab.marks.platforms.tables import GradebookError, Rows, saved_marks
+from dslab.marks.results import Entry
 from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
@@ -50,19 +52,19 @@ class Combined:
 
     Attributes:
         hand_ins: their checks now say who marked them, and which rows were earned. The points are in `marks`.
-        lines, routine, notes: as `Settled` has them.
+        lines, routine, doubts: as in `Log`. An answer without a mark holds its student, so no doubt here has rows.
 
     Raises:
         GradebookError: a marker's file can't be used, or two markers have set different weights.
     """
 
-    def __init__(self, hand_ins: Mapping[str, Data], files: Sequence[tuple[str, Rows]], from_tables: Numbered,
+    def __init__(self, hand_ins: Mapping[str, Entry], files: Sequence[tuple[str, Rows]], from_tables: Numbered,
                  assignment: str, former: Iterable[str] = ()) -> None:
         self.hand_ins, self._saved = dict(hand_ins), Decisions()
-        self.notes: list[str] = []
+        self.doubts = Doubts()
         self.routine: set[str] = set()
         self.marks: Numbered = []
-        self._doubts: dict[str, set[str]] = defaultdict(set)  # by warning, whom it concerns
+        self._warned: dict[str, set[str]] = defaultdict(set)  # by warning, whom it concerns
         self._sheets: dict[tuple[str, str], dict[int, dict[str, Mark]]] = defaultdict(dict)
         self._tables = {name: table for table, (name, _) in enumerate(files)}
         answers = [answer for hand_in in hand_ins.values() for answer in answers_in(hand_in)]
@@ -75,22 +77,29 @@ class Combined:
         rest = [(table, left) for table, mark in from_tables if (left := self._take(table, mark))]
         self._note_unused(answers, {answer.id for answer in answers if not self._decide(answer)})
         self.marks += rest
-        self.notes += [f"{some(visible(name, 120) for name in sorted(names))}: {visible(warning)}."
-                       for warning, names in sorted(self._doubts.items())]
+        for warning, names in sorted(self._warned.items()):
+            whom = some(visible(name, 120) for name in sorted(names))
+            self.doubts.raise_doubt("rule", (), f"{whom}: {visible(warning)}.")
+        marked = {name for _, mark in self.marks if mark.question for name in mark.target.hand_ins}
+        for name, hand_in in self.hand_ins.items():
+            if "on_paper" in hand_in and name not in marked and self._saved.is_absent(hand_in["exam"]):
+                self.hand_ins[name] = hand_in | {"no_paper": True}
 
     def _weights_for(self, answer: Answer) -> list[float]:
         changes = {}
         for change in sorted(self._saved.weights[answer.question].values()):
             if change.scheme != answer.scheme or len(change.rows) != len(answer.weights):
-                self._doubts[f"the weights for {answer.title} are not used, as its scheme has changed"].add(change.file)
+                warning = f"the weights for {answer.title} are not used, as its scheme has changed"
+                self._warned[warning].add(change.file)
             elif change.rows != answer.weights:
                 changes[tuple(change.rows)] = f"{' + '.join(map(points_text, change.rows))} in {change.file}"
         said = visible(f"{answer.title}: its rows are weighted {', but '.join(changes.values())}")
         if len(changes) > 1:
             raise GradebookError(f"{said}; ask these markers to set the same weights in by-hand.html and save again")
         if changes:
-            self.notes.append(f"{said}, for all answers, instead of {' + '.join(map(points_text, answer.weights))}; "
-                              f"the question is still out of {answer.max_points:g}.")
+            first = " + ".join(map(points_text, answer.weights))
+            self.doubts.raise_doubt("weights", (), f"{said}, for all answers, instead of {first}; the question is "
+                                                   f"still out of {answer.max_points:g}.")
         return list(next(iter(changes), answer.weights))
 
     def _take(self, table: int, mark: Mark) -> Mark | None:
@@ -105,7 +114,7 @@ class Combined:
             return mark
         answer, check = self._by_check[found[0]], found[0][1]
         if scheme not in ("", answer.scheme) or self._weights[answer.question] != answer.weights:
-            self._doubts[f"the scheme or the weights of {answer.title} have changed, but this sheet's points still "
+            self._warned[f"the scheme or the weights of {answer.title} have changed, but this sheet's points still "
                          "count as entered; check them"].add(mark.table)
         first = self._sheets[answer.hand_in, answer.question].setdefault(table, {}).setdefault(check, mark)
         if first is not mark:
@@ -148,14 +157,14 @@ class Combined:
         done = {marker: saved for marker, saved in sorted(self._saved.marks[answer.id].items()) if saved.done}
         for marker, saved in list(done.items()):
             if saved.sketched not in ("", answer.checks[0].get("sketches")):
-                self._doubts[f"the mark in {done.pop(marker).file} for {answer.title} is not used, because a sketch "
+                self._warned[f"the mark in {done.pop(marker).file} for {answer.title} is not used, because a sketch "
                              "has changed; mark it again in the new by-hand.html"].add(answer.hand_in)
         valid = {marker: saved for marker, saved in done.items()
                  if saved.scheme == answer.scheme and len(saved.rows) == len(answer.weights)}
         if any(is_on for _, is_on in self._saved.flags[answer.id].values()):
-            self._doubts[f"a marker has flagged {answer.title}; review it in by-hand.html"].add(answer.hand_in)
+            self._warned[f"a marker has flagged {answer.title}; review it in by-hand.html"].add(answer.hand_in)
         for marker in done.keys() - valid.keys():
-            self._doubts[f"the mark in {done[marker].file} for {answer.title} is not used, because the scheme has "
+            self._warned[f"the mark in {done[marker].file} for {answer.title} is not used, because the scheme has "
                          "changed; confirm it in the new by-hand.html, or restore the old scheme"].add(answer.hand_in)
         overruled = {marker for settler, saved in valid.items() for marker, seen in saved.settles
                      if marker != settler and marker in valid and valid[marker].at <= seen}
@@ -182,12 +191,13 @@ class Combined:
                     remarks = dict.fromkeys(mark.remark for _, mark in marks if mark.remark)
                     self.marks.append((marks[0][0], marks[0][1]._replace(remark="\n".join(remarks))))
         else:
-            self.notes.append(f"{said}. These marks disagree, so none counts yet; open the markers' files in "
-                              f"by-hand.html and settle answer {answer.owner}, or correct or drop a sheet.")
+            self.doubts.raise_doubt("unread", (), f"{said}. These marks disagree, so none counts yet; open the "
+                                    f"markers' files in by-hand.html and settle answer {answer.owner}, or correct or "
+                                    "drop a sheet.")
         opinions += [self._from_page(answer, first, True) for saved in self._saved.marks[answer.id].values()
                      for first in saved.first if any(opinion.marker == saved.marker for opinion in opinions)]
         hand_in = self.hand_ins[answer.hand_in]
-        checks = [dict(check) for check in hand_in["checks"]]
+        checks: list[Any] = [dict(check) for check in hand_in["checks"]]
         for check in checks:
             name = check["id"]
             if markers := {opinion.marker: opinion.marks[name].points for opinion in opinions if name in opinion.marks}:
@@ -205,10 +215,10 @@ class Combined:
             answer, code = current.get(name.rpartition(":")[0]), name.partition(":")[0]
             for saved in (saved for saved in self._saved.marks[name].values() if saved.done):
                 if answer and answer.id in unmarked:
-                    self._doubts[f"the mark in {saved.file} for {answer.title} is not used, because the answer has "
+                    self._warned[f"the mark in {saved.file} for {answer.title} is not used, because the answer has "
                                  "changed; mark it again in the new by-hand.html"].add(answer.hand_in)
                 elif not answer and "exam" not in self.hand_ins[answers[0].hand_in]:
-                    self._doubts["some of its marks were skipped, because the answers are not in the reports; this is "
+                    self._warned["some of its marks were skipped, because the answers are not in the reports; this is "
                                  "expected if a student has left the class"].add(saved.file)
                 elif not answer and (any(saved.rows) or saved.other > 0):
                     raise GradebookError(f"{saved.file}: it gives points to exam {visible(code, 40)}, which was "

@@ -1,0 +1,158 @@
+"""Chooses the hand-in that counts for each student.
+
+The last attempt counts, or the best if the lecturer says so, and of the files of one attempt, the best. An attempt in
+which nothing is answered never replaces one with answers, because it can only be the wrong copy.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from dslab.marks.overrides import has_points
+from dslab.marks.results import (
+    MACHINE,
+    NO_TEXT,
+    NOT_A_NOTEBOOK,
+    UNCHANGED,
+    Check,
+    Entry,
+    by_hand,
+    unmarked,
+    waiting_for_python,
+)
+from dslab.marks.steps.log import Log
+from dslab.marks.steps.matching import Matching
+from dslab.marks.text import points_text, visible
+
+
+def is_blank(hand_in: Entry) -> bool:
+    """Tell whether it is certain that nothing is answered. A cell that was given out may pass a check unchanged."""
+    checks = hand_in.get("checks", [])
+    untouched = {check["exercise"] for check in checks if check.get("message") == UNCHANGED}
+
+    def is_unanswered(check: Check) -> bool:
+        return check.get("status") == "missing" or check.get("version") == NO_TEXT or check.get("exercise") in untouched
+
+    worth_points = [check for check in checks if check["max_points"]]
+    return bool(worth_points) and all(map(is_unanswered, worth_points))
+
+
+def choose_attempts(
+    hand_ins: Mapping[str, Entry], matching: Matching, best: bool, log: Log
+) -> tuple[dict[str, Entry], dict[int, Entry]]:
+    """Return the hand-ins, of which those that do not count say which one does; and that one for each row."""
+    waiting = {
+        row
+        for name, hand_in in hand_ins.items()
+        if waiting_for_python(hand_in) and "excused" not in hand_in
+        for row in matching.matches[name].rows
+    }
+    counted, replaced = {}, {}
+    for row, names in matching.claims.items():
+        graded = [hand_ins[name] for name in names if has_points(hand_ins[name])]
+        if graded and row not in waiting and _is_one_student(row, graded, matching, log):
+            counted[row] = chosen = _choose(row, graded, matching, best, log)
+            replaced |= {other["name"]: chosen["name"] for other in graded if other is not chosen}
+    replaced |= _set_aside_ungraded(hand_ins, counted, matching, log)
+    return {**hand_ins, **{name: hand_ins[name] | {"replaced_by": other} for name, other in replaced.items()}}, counted
+
+
+def _is_one_student(row: int, graded: Sequence[Entry], matching: Matching, log: Log) -> bool:
+    if len({matching.matches[hand_in["name"]].student for hand_in in graded}) == 1:
+        return True
+    both = " and ".join(visible(hand_in["name"], 120) for hand_in in graded)
+    log.doubts.raise_doubt("whose", [row], f"{both}: these hand-ins match the same student, so none counts yet.")
+    return False
+
+
+def _when(hand_in: Entry, matching: Matching) -> float:
+    time = matching.origins[hand_in["name"]].time
+    return time.timestamp() if time else 0
+
+
+def _choose(row: int, graded: Sequence[Entry], matching: Matching, best: bool, log: Log) -> Entry:
+    if len(graded) == 1:
+        return graded[0]
+
+    def rank(hand_in: Entry) -> tuple[float, float]:
+        when, points = _when(hand_in, matching), hand_in["points"]
+        return (points, when) if best else (when, points)
+
+    answered = [hand_in for hand_in in graded if not is_blank(hand_in)] or graded
+    chosen = max(answered, key=rank)
+    is_last = not best and len({_when(hand_in, matching) for hand_in in graded}) > 1
+    why = f"it is the {'last' if is_last else 'best'} of {len(graded)} hand-ins"
+    if chosen is not max(graded, key=rank):
+        why += " in which anything is answered"
+    log.doubts.raise_doubt("several-files", [row], f"{visible(chosen['name'], 120)}: this one counts, because {why}.")
+    others = [hand_in for hand_in in answered if hand_in is not chosen]
+    together = [hand_in for hand_in in others if _when(hand_in, matching) == _when(chosen, matching)]
+    for reason in _reasons_against(chosen, others, together, others if best else together):
+        log.doubts.raise_doubt("attempt", [row], f"{matching.student(row)}: {reason}.")
+    return chosen
+
+
+def _reasons_against(
+    chosen: Entry, others: Sequence[Entry], together: Sequence[Entry], rivals: Sequence[Entry]
+) -> Iterator[str]:
+    """Yield why another hand-in may be the right one.
+
+    Args:
+        together: those of the `others` that came in the same attempt.
+        rivals: those that would count if they had more points.
+    """
+    better = [other for other in others if other["points"] > chosen["points"] and _earns_nothing(chosen, other)]
+    if better:
+        points = points_text(max(other["points"] for other in better))
+        yield f"the last attempt counts, but it earns nothing, whereas an earlier one has {points} points"
+    if "exam" in chosen and any(other["points"] != chosen["points"] for other in together):
+        yield "one attempt has several exams with different answers, so the best of them may be a guess"
+    for rival in rivals:
+        waiting = unmarked(rival)
+        open_points = sum(check["max_points"] for check in rival.get("checks", ()) if check["id"] in waiting)
+        if rival["points"] + open_points > chosen["points"] and not unmarked(chosen):
+            yield f"{visible(rival['name'], 120)} may be the best hand-in once its written answers are marked"
+
+
+def _earns_nothing(last: Entry, earlier: Entry) -> bool:
+    """A written answer's mark can go to every attempt, so it does not hide that all checks have stopped passing."""
+
+    def earns_by_checks(hand_in: Entry) -> bool:
+        return any(check["points"] for check in hand_in.get("checks", ()) if not by_hand(check))
+
+    earns_anything = any(check["points"] for check in last["checks"]) if "checks" in last else last["points"]
+    return not earns_anything or (earns_by_checks(earlier) and not earns_by_checks(last))
+
+
+def _set_aside_ungraded(
+    hand_ins: Mapping[str, Entry], counted: Mapping[int, Entry], matching: Matching, log: Log
+) -> dict[str, str]:
+    """Return, for each file that could not be graded, the other hand-in that counts for its students."""
+    replaced = {}
+    for name, failed in hand_ins.items():
+        match = matching.matches[name]
+        is_open = "on_paper" in failed or "typed" in failed or failed.get("problem", "").startswith(MACHINE)
+        if has_points(failed) or is_open or not (match.rows and match.clear and set(match.rows) <= counted.keys()):
+            continue
+        chosen = counted[match.rows[0]]
+        replaced[name] = chosen["name"]
+        if is_blank(chosen) or not _is_corrected(failed, chosen, matching):
+            detail = (
+                f"{visible(name, 120)}: this could not be graded ({visible(failed['problem'], 200)}), so another "
+                "hand-in counts, which may be an older version."
+            )
+            log.doubts.raise_doubt("attempt" if _could_gain(failed, chosen, matching) else "rule", match.rows, detail)
+    return replaced
+
+
+def _is_corrected(failed: Entry, chosen: Entry, matching: Matching) -> bool:
+    """Tell whether the file that counts came later, or came by hand in place of the platform's."""
+    if matching.origins[failed["name"]].platform != matching.origins[chosen["name"]].platform:
+        return True
+    return 0 < _when(failed, matching) < _when(chosen, matching)
+
+
+def _could_gain(failed: Entry, chosen: Entry, matching: Matching) -> bool:
+    """Full points can't be bettered, and a PDF beside a notebook with answers is no other version of it."""
+    is_attachment = failed["problem"].startswith(NOT_A_NOTEBOOK) and _when(failed, matching) == _when(chosen, matching)
+    return is_blank(chosen) or not (is_attachment or chosen["points"] == chosen.get("max_points"))

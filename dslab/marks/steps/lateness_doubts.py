@@ -1,0 +1,195 @@
+"""Finds the marks that could change if a deadline or a hand-in's time were different.
+
+This runs once the attempts are chosen, because a doubt about lateness holds only the students whose mark rests on it.
+Every function here yields doubts about hand-ins, and `raise_lateness_doubts` finds those students.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+
+from dslab.marks.lateness import Deadline, days_late, is_late_by
+from dslab.marks.platforms.lists import TableDoubt, Target, information
+from dslab.marks.results import Entry
+from dslab.marks.steps.deadline_doubts import deadline_doubts, zone_doubt
+from dslab.marks.steps.log import Log
+from dslab.marks.steps.matching import Matching
+from dslab.marks.steps.measuring import Lateness
+from dslab.marks.steps.rules import Rules
+from dslab.marks.text import some, some_names, visible
+
+
+def raise_lateness_doubts(
+    hand_ins: Mapping[str, Entry],
+    counted: Mapping[int, Entry],
+    lateness: Lateness,
+    matching: Matching,
+    rules: Rules,
+    log: Log,
+) -> None:
+    """Raise the doubts about lateness. `counted` has the hand-in of each student who is not excused."""
+    at_stake = _at_stake(hand_ins, counted, matching, rules)
+    if deadline := rules.deadline:
+        doubts = [
+            *_extension_doubts(lateness, deadline, matching),
+            *_stale_times(hand_ins, lateness, deadline, matching, rules),
+            *_missing_times(hand_ins, lateness, matching),
+            *_marked_late(lateness, at_stake, matching),
+            *deadline_doubts(deadline, lateness),
+            *_unread_extensions(hand_ins, deadline, matching),
+        ]
+        log.doubts.extend(zone_doubt(deadline, lateness, at_stake, matching, rules))
+    else:
+        doubts = []
+    if deadline or rules.expects_deadline:
+        doubts += _disputes(hand_ins, lateness, deadline, matching)
+    for kind, whom, detail in doubts:
+        rows = [row for target in whom for name in target.hand_ins for row in at_stake.get(name, ())]
+        log.doubts.raise_doubt(kind, rows, detail)
+
+
+def _at_stake(
+    hand_ins: Mapping[str, Entry], counted: Mapping[int, Entry], matching: Matching, rules: Rules
+) -> dict[str, list[int]]:
+    """Return, by hand-in, the students whose mark would change with its lateness."""
+    rows = defaultdict(list)
+    has_penalty = rules.deadline.penalty if rules.deadline else rules.expects_deadline
+    for row, chosen in counted.items():
+        if has_penalty and chosen["name"] and not chosen.get("total_by_hand"):
+            others = [hand_ins[name] for name in matching.claims[row] if rules.best and name != chosen["name"]]
+            for hand_in in filter(_has_points_to_lose, [chosen, *others]):
+                rows[hand_in["name"]].append(row)
+    return rows
+
+
+def _has_points_to_lose(hand_in: Entry) -> bool:
+    return not hand_in.get("problem") and bool(hand_in["points"] or hand_in.get("late", {}).get("penalty"))
+
+
+def _about(kind: str, names: Iterable[str], detail: str) -> TableDoubt:
+    return TableDoubt(kind, (Target(tuple(names)),), detail)
+
+
+def _extension_doubts(lateness: Lateness, deadline: Deadline, matching: Matching) -> Iterator[TableDoubt]:
+    """No extension matters to a hand-in that came before the usual deadline."""
+
+    def needs_extension(name: str) -> bool:
+        time = lateness.times.get(name)
+        return bool(deadline.days_late(time)) if time else matching.origins[name].late
+
+    for kind, whom, detail in lateness.table_doubts:
+        yield _about(kind, (name for target in whom for name in target.hand_ins if needs_extension(name)), detail)
+    for name in lateness.unclear:
+        detail = (
+            f"{matching.called(name)}: Moodle has an extension or an override without a clear date, so no late penalty "
+            "was applied; put the date in a table passed with --extensions."
+        )
+        yield _about("lateness", [name], detail)
+
+
+def _stale_times(
+    hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline, matching: Matching, rules: Rules
+) -> Iterator[TableDoubt]:
+    """Moodle's files and their times are downloaded separately, so one of the two may be out of date."""
+    for name in (name for name in hand_ins if name in lateness.times):
+        hand_in, time, called = hand_ins[name], lateness.times[name], matching.called(name)
+        if not matching.origins[name].time and rules.history.has_old_time(hand_in, time):
+            detail = (
+                f"{called}: the file has changed, but its submission time is still {time:%Y-%m-%d %H:%M}, so its "
+                "lateness may be wrong; unless you changed it yourself, download the worksheet and the hand-ins again."
+            )
+            yield _about("lateness", [name], detail)
+        time_of_file = rules.history.time_of_unchanged_file(hand_in)
+        if not ((before := time_of_file or rules.times.get(name)) and days_late(time, before)):
+            continue
+        said = f"{called}: the submission time was {before:%Y-%m-%d %H:%M}, and is {time:%Y-%m-%d %H:%M} now"
+        until = lateness.extended.get(name)
+        if time_of_file:
+            yield _about("lateness", [name], f"{said}, but the file is the same; download the hand-ins again.")
+        elif not rules.history.has_new_file(hand_in):
+            yield information(f"{said}; make sure that the newer file was graded.")
+        elif deadline.days_late(time, until) and not deadline.days_late(before, until):
+            yield information(f"{said}, which is late; if you allowed a second attempt, grant an extension.")
+
+
+def _missing_times(hand_ins: Mapping[str, Entry], lateness: Lateness, matching: Matching) -> Iterator[TableDoubt]:
+    """Canvas gives no times either, but it says which hand-ins are late."""
+    unknown = [
+        name
+        for name, hand_in in hand_ins.items()
+        if name not in lateness.times and matching.origins[name].platform != "canvas"
+        if not hand_in.get("problem") and matching.matches[name].rows
+    ]
+    if not unknown:
+        return
+    todo = "if you use Moodle, pass the grading worksheet as the gradebook"
+    if matching.roster.participants:
+        todo = (
+            "the worksheet has no readable time for it, so download the worksheet again and do not save it from a "
+            "spreadsheet program"
+        )
+    yield _about("time", unknown, f"{some_names(unknown)}: the submission time is unknown; {todo}.")
+
+
+def _marked_late(lateness: Lateness, at_stake: Mapping[str, list[int]], matching: Matching) -> Iterator[TableDoubt]:
+    if late := [name for name in at_stake if lateness.days[name] and name not in lateness.times]:
+        students = some(map(matching.student, sorted({row for name in late for row in at_stake[name]})), 40)
+        detail = (
+            f"{students}: Canvas's download says that the work was late, but not by how much, so it counts as one day "
+            "and no grace applies. Look up the times in Canvas; an adjustment can deduct more, and an extension of any "
+            "length waives the penalty."
+        )
+        yield _about("canvas-late", late, detail)
+
+
+def _unread_extensions(hand_ins: Mapping[str, Entry], deadline: Deadline, matching: Matching) -> Iterator[TableDoubt]:
+    platforms = {matching.origins[name].platform for name, hand_in in hand_ins.items() if "late" in hand_in}
+    if platforms - {"moodle", "canvas"} and deadline.penalty and not deadline.extensions:
+        yield information(
+            "extensions granted on the platform are not read from its download; if there are any, put them in a table "
+            "passed with --extensions."
+        )
+
+
+def _disputes(
+    hand_ins: Mapping[str, Entry], lateness: Lateness, deadline: Deadline | None, matching: Matching
+) -> Iterator[TableDoubt]:
+    """A deadline is typed both here and on the platform, so the two may disagree about who is late."""
+    disputed = {
+        name: words
+        for name, hand_in in hand_ins.items()
+        if not hand_in.get("problem") and not hand_in.get("total_by_hand")
+        if (words := _disputed_lateness(name, lateness, deadline, matching))
+    }
+    if not disputed:
+        return
+    todo = "Nothing was deducted, because this work has no deadline; set one with --due"
+    if deadline:
+        todo = f"The deadline set here, {deadline.due:%Y-%m-%d %H:%M}, applies; correct --due or grant an extension"
+    listed = some(f"{matching.called(name)} ({words})" for name, words in disputed.items())
+    yield _about("lateness", disputed, f"the platform disagrees about lateness: {listed}. {todo}.")
+
+
+def _disputed_lateness(name: str, lateness: Lateness, deadline: Deadline | None, matching: Matching) -> str:
+    """Say how late a hand-in is on the platform and here, unless grace or an extension explains both."""
+    worksheet, rows = matching.roster.in_worksheet(name, matching.matches[name])
+    theirs = [words for words in map(worksheet.lateness, rows) if words is not None]
+    if not deadline:  # with one, Canvas's LATE counts
+        theirs = ["LATE"] if matching.origins[name].late else theirs
+        return f'"{visible(theirs[0], 60)}" there' if theirs and all(theirs) else ""
+    if not theirs or name not in lateness.times:
+        return ""
+    days = lateness.days[name]
+    ours = {0: "on time here", 1: "1 day late here"}.get(days, f"{days} days late here")
+    if not all(theirs):  # one member's extension counts for a team
+        return f"on time there, {ours}" if days else ""
+    return "" if _is_explained(name, theirs, lateness, deadline) else f'"{visible(theirs[0], 60)}" there, {ours}'
+
+
+def _is_explained(name: str, theirs: Iterable[str], lateness: Lateness, deadline: Deadline) -> bool:
+    time, localize = lateness.times[name], deadline.zone.localize
+    if not lateness.days[name] and deadline.days_late(time):
+        return name in lateness.extended
+    dues = [deadline.due, lateness.granted.get(name)] if name in lateness.extended else [deadline.due]
+    return any(due and is_late_by(words, localize(time), localize(due)) for words in theirs for due in dues)

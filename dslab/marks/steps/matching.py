@@ -1,0 +1,165 @@
+"""Finds whose each hand-in is, and whom the names in the lecturer's tables mean."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from dslab.marks.identity.history import History
+from dslab.marks.platforms.canvas import with_canvas_users
+from dslab.marks.platforms.headings import key, plain
+from dslab.marks.platforms.lists import Scope, Target
+from dslab.marks.platforms.origins import Origin, origins
+from dslab.marks.platforms.roster import Match, Roster
+from dslab.marks.results import ANOTHERS_EXAM, Entry
+from dslab.marks.steps.rules import Rules
+from dslab.marks.text import visible
+
+
+@dataclass(frozen=True)
+class Matching:
+    """The hand-ins of a class, each by its name, and the students' rows.
+
+    Attributes:
+        names_by_key: the hand-ins' names, by the key of each name that they have or once had.
+    """
+
+    roster: Roster
+    origins: Mapping[str, Origin]
+    matches: Mapping[str, Match]
+    names_by_key: Mapping[str, str]
+    history: History
+
+    @cached_property
+    def claims(self) -> dict[int, list[str]]:
+        """The hand-ins that are clearly a student's, by row."""
+        claims = defaultdict(list)
+        for name, match in self.matches.items():
+            for row in match.rows if match.clear else ():
+                claims[row].append(name)
+        return dict(claims)
+
+    def student(self, row: int) -> str:
+        """Return a student's short name for a message."""
+        return visible(self.roster.called(row), 120)
+
+    def called(self, name: str) -> str:
+        """Return a hand-in's name for a message, which is its student's if they have no team and no other hand-in."""
+        rows = self.matches[name].rows
+        is_alone = len(rows) == 1 and self.claims.get(rows[0]) == [name]
+        return self.student(rows[0]) if is_alone else visible(name, 120)
+
+    def rows_of(self, target: Target) -> list[int]:
+        """Return the rows of everybody whom a row of a table means."""
+        if target.row is not None:
+            return [target.row]
+        return [row for name in target.hand_ins for row in self.matches[name].rows]
+
+    def hand_in_called(self, text: str) -> str:
+        """Return the hand-in that has or had this name, or "" if there is none."""
+        return text if text in self.matches else self.names_by_key.get(key(text), "")
+
+    def find(self, text: str) -> Target | None:
+        """Return whom a name in one of the lecturer's tables stands for: a hand-in, a student or a team."""
+        listed, hand_in = self.roster.find([text]), self.hand_in_called(text)
+        if hand_in and not self._is_one_member(listed, hand_in):
+            return Target((hand_in,))
+        rows = listed or self.history.rows(text, self.roster)
+        if len(rows) == 1:
+            names = tuple(self.claims.get(rows[0], ()))
+            is_alone = names and all(len(self.matches[name].rows) == 1 for name in names)
+            return Target(names, None if is_alone else rows[0])
+        members = [] if listed else self.roster.find([text], ["group"])
+        names = tuple(dict.fromkeys(name for row in members for name in self.claims.get(row, ())))
+        return Target(names) if names else None
+
+    def _is_one_member(self, rows: Sequence[int], hand_in: str) -> bool:
+        """A team's hand-in may be named after its uploader, whose name still means only that member."""
+        match = self.matches[hand_in]
+        return len(rows) == 1 and match.clear and set(rows) < set(match.rows)
+
+    def scope(self, rules: Rules) -> Scope:
+        """Return what the readers of the lecturer's tables need to know about the class."""
+        extensions = rules.deadline.extensions if rules.deadline else ()
+        shared = [name for name, rows in rules.marks if (name, rows) in extensions]
+
+        def has_left(name: str) -> bool:
+            return self.history.has_left(name, self.roster)
+
+        return Scope(self.find, rules.names, rules.rows_for, shared, rules.accepted, has_left, rules.new_tables)
+
+    def is_canvas_group(self, name: str) -> bool:
+        """Tell whether Canvas named a hand-in after something other than one of its students."""
+        origin = self.origins[name]
+        if origin.platform != "canvas" or not (written := plain(origin.names[0])):
+            return False
+        words = [word for row in self.matches[name].rows for word in plain(self.roster.person(row)[3]).split()]
+        return bool(words) and not any(word in written for word in words)
+
+    def moved(self, roster: Roster, rows: Mapping[int, int]) -> Matching:
+        """Return the same matching for another roster. `rows` gives its row for each of ours that it has."""
+        matches = {
+            name: match._replace(rows=[rows[row] for row in match.rows if row in rows])
+            for name, match in self.matches.items()
+        }
+        return replace(self, roster=roster, matches=matches)
+
+
+def match_students(results: Sequence[Entry], roster: Roster, history: History) -> tuple[Matching, dict[str, Entry]]:
+    """Return the matching, and the hand-ins by name. An exam that was written for somebody else loses its points."""
+    results = with_canvas_users(results, roster)
+    sources = origins(results)
+    hand_ins = {hand_in["name"]: hand_in for hand_in in sorted(results, key=lambda hand_in: hand_in["name"])}
+    matches = {name: _match(hand_in, sources[name], roster, history) for name, hand_in in hand_ins.items()}
+    for name, hand_in in hand_ins.items():
+        if "written_for" in hand_in:
+            hand_ins[name], matches[name] = _for_its_owner(hand_in, matches[name], roster.find(hand_in["written_for"]))
+    matching = Matching(roster, sources, matches, _names_by_key(hand_ins, sources, roster, history), history)
+    misread = {  # a group's name may end as "never_late" does, whereas Canvas writes capitals
+        name: replace(origin, late=False)
+        for name, origin in sources.items()
+        if matching.is_canvas_group(name) and "_LATE_" not in origin.prefix
+    }
+    return replace(matching, origins=sources | misread), hand_ins
+
+
+def _match(hand_in: Entry, origin: Origin, roster: Roster, history: History) -> Match:
+    """Find a hand-in's rows, also if only one of the download and the gradebook has its student's new name."""
+    match = roster.match(hand_in, origin)
+    if match.rows or match.clear or not origin.platform or roster.find(origin.names, ["words"]):
+        return match
+    uploads = origins([{"name": name} for name in (hand_in["name"], *hand_in.get("earlier_names", ()))])
+    rows: set[int] = set()
+    for name, upload in uploads.items():
+        for student in upload.names:
+            rows |= set(history.rows(name, roster)) & set(history.rows(student, roster))
+    if len(rows) != 1:
+        return match
+    (row,) = rows
+    renamed = roster.match(hand_in, replace(origin, names=(roster.person(row)[3],)))  # this finds the team too
+    return renamed if renamed.clear and row in renamed.rows else Match([row], origin.student, True)
+
+
+def _for_its_owner(exam: Entry, match: Match, owners: list[int]) -> tuple[Entry, Match]:
+    """An exam counts only for the student for whom it was written, and tells two students of one name apart."""
+    is_on_paper = "on_paper" in exam or "typed" in exam
+    if len(owners) == 1 and not match.clear and (owners[0] in match.rows or is_on_paper):
+        return exam, match._replace(rows=owners, clear=True)
+    if owners and match.rows and set(owners).isdisjoint(match.rows):
+        return exam | {"points": 0, "problem": ANOTHERS_EXAM}, match
+    return exam, match
+
+
+def _names_by_key(
+    hand_ins: Mapping[str, Entry], sources: Mapping[str, Origin], roster: Roster, history: History
+) -> dict[str, str]:
+    """A file that was named by hand never takes over a student's name as its earlier one."""
+    earlier = {
+        key(old): name
+        for name, hand_in in hand_ins.items()
+        for old in hand_in.get("earlier_names", ())
+        if sources[name].platform or not (roster.find([old]) or history.knows(old))
+    }
+    return earlier | {key(name): name for name in hand_ins}

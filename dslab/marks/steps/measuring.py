@@ -1,0 +1,86 @@
+"""Measures how late each hand-in is. What that costs is decided afterwards, in `penalties`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from dslab.marks.lateness import Deadline, extended
+from dslab.marks.platforms.lists import TableDoubt
+from dslab.marks.results import Entry
+from dslab.marks.steps.log import Log
+from dslab.marks.steps.matching import Matching
+from dslab.marks.steps.rules import Rules
+
+
+@dataclass(frozen=True)
+class Lateness:
+    """When the hand-ins came and were due, each by its name.
+
+    Attributes:
+        times: when it came, if that is known.
+        granted: its own deadline in Moodle's worksheet; None if that could not be read.
+        extended: its own deadline, from Moodle or from the lecturer.
+        days: how many days late it is. One that is only marked as late, without a time, has one day.
+        unclear: those that are late unless Moodle's unreadable extension covers them. They have no days.
+        table_doubts: about the tables of extensions.
+    """
+
+    times: dict[str, datetime]
+    granted: dict[str, datetime | None]
+    extended: dict[str, datetime] = field(default_factory=dict)
+    days: dict[str, int] = field(default_factory=dict)
+    unclear: list[str] = field(default_factory=list)
+    table_doubts: list[TableDoubt] = field(default_factory=list)
+
+
+def measure_lateness(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log) -> Lateness:
+    """Return the times and the days. Without a deadline, only what earlier exports knew is passed on.
+
+    Raises:
+        GradebookError: a table of extensions can't be meant as it is.
+    """
+    if not (deadline := rules.deadline):
+        return Lateness(dict(rules.times), dict(rules.granted))
+    own, lines, table_doubts = extended(deadline, matching.scope(rules))
+    log.lines.extend(lines)
+    granted = _granted_in_moodle(matching, rules.granted)
+    for name in hand_ins:
+        if (until := granted.get(name)) and deadline.days_after(until, own.get(name, deadline.due)):
+            own[name] = until
+            log.lines.append(f"{matching.called(name)}: due {until:%Y-%m-%d %H:%M}, as granted in Moodle")
+    times = _times(hand_ins, matching, rules.times)
+    days = {name: _days(deadline, times.get(name), own.get(name), matching.origins[name].late) for name in hand_ins}
+    unclear = [name for name in hand_ins if days[name] and name in granted and not granted[name] and name not in own]
+    return Lateness(times, granted, own, days | dict.fromkeys(unclear, 0), unclear, table_doubts)
+
+
+def _granted_in_moodle(matching: Matching, earlier: Mapping[str, datetime | None]) -> dict[str, datetime | None]:
+    """Read the extensions and overrides of Moodle's worksheet. Of a team's, the latest counts."""
+    granted = dict(earlier)
+    for name, match in matching.matches.items():
+        worksheet, rows = matching.roster.in_worksheet(name, match)
+        if times := [time for row in rows for time in worksheet.deadlines(row)]:
+            granted[name] = max(filter(None, times), key=datetime.timestamp) if all(times) else None
+        elif rows and worksheet.status is not None:
+            granted.pop(name, None)
+    return granted
+
+
+def _times(hand_ins: Mapping[str, Entry], matching: Matching, earlier: Mapping[str, datetime]) -> dict[str, datetime]:
+    """Take each time from the download, or else from the worksheet, or else from an earlier export."""
+    times, listed = dict(earlier), matching.roster.times()
+    for name, hand_in in hand_ins.items():
+        match = matching.matches[name]
+        known = [matching.origins[name].time, *(listed.get(row) for row in match.rows if match.clear)]
+        known += map(times.get, [name, *reversed(hand_in.get("earlier_names", []))])
+        if time := next(filter(None, known), None):
+            times[name] = time
+    return times
+
+
+def _days(deadline: Deadline, time: datetime | None, until: datetime | None, is_marked_late: bool) -> int:
+    if time:
+        return deadline.days_late(time, until)
+    return int(is_marked_late and not until)  # Canvas tells only that a hand-in is late, so this is the least

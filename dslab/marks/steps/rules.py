@@ -1,0 +1,46 @@
+"""The lecturer's rules for one piece of work, whether they come from flags or from a semester file."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from dslab.marks.identity.history import History
+from dslab.marks.lateness import Deadline
+from dslab.marks.platforms.tables import Rows
+
+
+@dataclass(frozen=True)
+class Rules:
+    """What the instructor adds to the points of the checks.
+
+    Attributes:
+        marks: tables of points given by hand, each with its name.
+        best: the best attempt counts, not the last.
+        strike: questions that are struck out.
+        average: these get the share that a student has in the rest, not all their points.
+        names, rows_for, accepted: as `Scope` takes them.
+        times: by hand-in, when it came, as far as an earlier gradebook has told.
+        granted: by hand-in, its own deadline in an earlier worksheet; None if that could not be read.
+        proven: the tables that the last export could apply. A row of theirs that no longer fits stops nothing.
+        expects_deadline: the course has a late penalty, so a missing deadline may be a slip.
+        earlier_strikes: those of `strike` that the last export had.
+        new_tables: those that no export has used. One that may mean something else is refused, not held.
+    """
+
+    marks: Sequence[tuple[str, Rows]] = ()
+    deadline: Deadline | None = None
+    best: bool = False
+    strike: Sequence[str] = ()
+    average: bool = False
+    names: tuple[str, ...] = ()
+    rows_for: str = ""
+    times: Mapping[str, datetime] = field(default_factory=dict)
+    accepted: Sequence[str] = ()
+    granted: Mapping[str, datetime | None] = field(default_factory=dict)
+    proven: Collection[str] = ()
+    history: History = field(default_factory=History)
+    expects_deadline: bool = False
+    earlier_strikes: Collection[str] = ()
+    new_tables: Collection[str] = ()
