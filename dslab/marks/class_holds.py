@@ -10,11 +10,12 @@ from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
 from dslab.marks.doubt_kinds import KINDS
-from dslab.marks.holds import HandIn, reasons_in
+from dslab.marks.holds import HandIn, holding_flags, reasons_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS
 from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked
+from dslab.marks.text import visible
 
 if TYPE_CHECKING:
     from dslab.marks.gradebook_rows import Settled
@@ -31,6 +32,11 @@ def raise_holds(settled: Settled) -> None:
         rows_by_kind[kind].append(row)
     for kind, rows in rows_by_kind.items():
         settled.doubts.raise_doubt(kind, rows)
+    for row, counted in settled.counted.items():
+        for kind, words in holding_flags(counted):
+            settled.doubts.raise_doubt(
+                kind, [row], f"{visible(settled.roster.called(row), 120)}: {visible(words, 300)}"
+            )
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
     settled.doubts.lift(settled.excused)

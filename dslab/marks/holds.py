@@ -11,9 +11,10 @@ from typing import Any
 
 from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
 from dslab.marks.overrides import has_points, lacks_short_answers, was_run
-from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked, waiting_for_python
+from dslab.marks.results import MACHINE, by_hand, has_no_full_sheet, unmarked, waiting_for_python
 
 HandIn = dict[str, Any]
+_ONLY_GAINS = ("unchecked", "unreadable", "version")  # after these flags, a second look can only add points
 
 
 @dataclass(frozen=True)
@@ -66,7 +67,8 @@ def reasons_in(hand_in: HandIn) -> tuple[str, ...]:
         return ()
     if waiting_for_python(hand_in):
         return ("python",)
-    return tuple(dict.fromkeys([*_ungraded(hand_in), *_unfinished(hand_in), *_flagged(hand_in)]))
+    flagged = [kind for kind, _ in holding_flags(hand_in)]
+    return tuple(dict.fromkeys([*_ungraded(hand_in), *_unfinished(hand_in), *flagged]))
 
 
 def _ungraded(hand_in: HandIn) -> Iterator[str]:
@@ -103,16 +105,17 @@ def _unfinished(hand_in: HandIn) -> Iterator[str]:
         yield "strike"
 
 
-def _flagged(hand_in: HandIn) -> Iterator[str]:
+def holding_flags(hand_in: HandIn) -> Iterator[tuple[str, str]]:
+    """Yield the kind of hold and the grader's words for each flag that could change a hand-in's points."""
     for flag in hand_in.get("flags", ()) if was_run(hand_in) else ():
         kind = FLAGS.get(flag["kind"], "flag")
-        if KINDS[kind].effect is Effect.HOLD and (kind in ("flag", "copy") or _could_gain(hand_in, flag["cell"])):
-            yield kind
+        if KINDS[kind].effect is Effect.HOLD and (kind not in _ONLY_GAINS or _could_gain(hand_in, flag["cell"])):
+            yield kind, flag["text"]
 
 
 def _could_gain(hand_in: HandIn, check_id: str) -> bool:
     """Tell whether a check lacks points on which no person has decided. An unknown id stands for all checks."""
-    checks = hand_in.get("checks", ())
+    checks = [check for check in hand_in.get("checks", ()) if not by_hand(check)]
     decided = {*hand_in.get("entered", ()), *hand_in.get("struck_points", ())}
     meant = [check for check in checks if check["id"] == check_id] or checks
     return any(check["points"] < check["max_points"] and check["id"] not in decided for check in meant)

@@ -82,8 +82,11 @@ def _kind_of_work(kind: str, weight: float, pieces: list[dict[str, Any]], minimu
 def _reports(work: dict[str, Any]) -> list[str]:
     if work["kind"] == "exercises":
         return [f'reports = "reports/{work["name"]}"']
+    if work["kind"] == "project":
+        return ['reports = "reports/project"']
     if work["kind"] != "builds":
-        return [f'reports = "reports/{work["kind"]}"', f'# marks = "reports/{work["kind"]}/by-hand.csv"']
+        exams = _commented(f'# assignment = "exams/{work["kind"]}"', "the folder from `exam --out`")
+        return [f'reports = "reports/{work["kind"]}"', exams]
     lines = []
     for name in work["notebooks"]:
         lines += ["", "[[work.part]]", f'reports = "reports/{name}"']
