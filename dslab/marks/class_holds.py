@@ -10,9 +10,10 @@ from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
 from dslab.marks.doubt_kinds import KINDS
+from dslab.marks.doubts import Doubt
 from dslab.marks.holds import HandIn, holding_flags, reasons_in
 from dslab.marks.overrides import has_points
-from dslab.marks.platforms.canvas_names import ANONYMOUS
+from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
 from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked
 from dslab.marks.text import visible
@@ -32,11 +33,7 @@ def raise_holds(settled: Settled) -> None:
         rows_by_kind[kind].append(row)
     for kind, rows in rows_by_kind.items():
         settled.doubts.raise_doubt(kind, rows)
-    for row, counted in settled.counted.items():
-        for kind, words in holding_flags(counted):
-            settled.doubts.raise_doubt(
-                kind, [row], f"{visible(settled.roster.called(row), 120)}: {visible(words, 300)}"
-            )
+    settled.doubts.extend(_causes(settled))
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
     settled.doubts.lift(settled.excused)
@@ -91,6 +88,22 @@ def to_identify(settled: Settled) -> list[str]:
         for name, match in settled.matches.items()
         if name not in roster.owners and not is_placeholder(settled.hand_ins[name]) and match.rows not in testers
     ]
+
+
+def _causes(settled: Settled) -> Iterator[Doubt]:
+    """Yield what the lecturer needs to know beyond a hold's kind: the grader's words, and which file has no owner."""
+    for row, counted in settled.counted.items():
+        for kind, words in holding_flags(counted):
+            yield Doubt(kind, (row,), f"{visible(settled.roster.called(row), 120)}: {visible(words, 300)}")
+    for name in to_identify(settled):
+        hand_in, shown = settled.hand_ins[name], f'the hand-in "{visible(name, 120)}"'
+        if _is_stray(settled, name):
+            advice = 'name the student under `owners`, or use "" if they are not in the class'
+            detail = f"{shown} is from somebody who could not be identified; {advice}."
+            yield Doubt("whose", (), ANONYMOUS_ADVICE if ANONYMOUS.search(name) else detail)
+        for kind in ("problem", "unjudged") if "problem" in hand_in else ():
+            if rows := tuple(row for row in settled.matches[name].rows if kind in settled.doubts.holding(row)):
+                yield Doubt(kind, rows, f"{shown} could not be graded ({visible(hand_in['problem'], 200)}).")
 
 
 def _in_own_hand_ins(settled: Settled) -> Found:

@@ -82,7 +82,8 @@ def _ungraded(hand_in: HandIn) -> Iterator[str]:
         if not has_points(hand_in) and not hand_in.get("no_paper"):
             yield "sheet" if has_no_full_sheet(hand_in) else "paper"
     elif not _is_marked_instead(hand_in):
-        yield "unjudged" if "marking" in hand_in and has_points(hand_in) else "problem"
+        has_text = "marking" in hand_in and any(map(by_hand, hand_in["checks"]))
+        yield "unjudged" if has_text else "problem"
 
 
 def _is_marked_instead(hand_in: HandIn) -> bool:

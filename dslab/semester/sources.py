@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from fractions import Fraction
@@ -36,7 +36,7 @@ from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.platforms.times import time_text
 from dslab.marks.reports import read_results
 from dslab.marks.results import MACHINE, Entry, by_hand, unmarked
-from dslab.marks.text import points_text
+from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
@@ -386,6 +386,8 @@ class _Reports:
         if not (most := self._most(next(iter(self.raw.values())))):
             raise self.section.error("these `exercises` are not worth any points; choose others")
         self._hold_outsiders()
+        if not self.is_exported:  # an export says this in the terms of its gradebook's rows
+            settled.doubts.extend(self._on_names())
         raise_unassigned(settled, self.comparison.uploads.newest.unassigned)
         if not self.export.last and "all" not in self.section.texts("drop"):
             self._hold_lost()
@@ -432,6 +434,18 @@ class _Reports:
         unlisted = [row for row in lacking_work(settled) if people.is_unlisted(row)]
         if unlisted and not all(map(self._has_left_canvas, outsiders)):
             settled.doubts.raise_doubt("whose", unlisted)
+
+    def _on_names(self) -> Iterator[Doubt]:
+        """Names the hand-ins that fit several students, or a student's name only in a different order."""
+        settled, people = self.settled, self.people
+        for name in to_identify(settled):
+            rows, _, is_clear = settled.matches[name]
+            students = some(map(people.called, rows))
+            if rows and not is_clear:
+                yield Doubt("whose", (), f"the hand-in {quoted(name)} may belong to {students}.")
+            elif rows and people.is_turned(settled.origins[name].names or name.split("/")):
+                yield Doubt("turned-name", tuple(rows), f"the hand-in {quoted(name)} counts for {students}, whose name "
+                            "has the same parts in a different order; make sure that it is the same person.")
 
     def _has_left_canvas(self, hand_in: str) -> bool:
         """Canvas's numbers never change, so one that its class list lacks belongs to no new student."""
