@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, Protocol
 
 from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
+from dslab.marks.class_holds import raise_unassigned
 from dslab.marks.doubt_list import as_lines
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
@@ -285,6 +286,7 @@ def _upload(options: argparse.Namespace, export: Export, book: Book,
         hold_waiting(settled, waiting)
         for name, note in ({} if export.last else unrecorded(out.path, list(settled.entries.values()))).items():
             settled.doubts.raise_doubt("lost", settled.matches[name].rows, note)
+        raise_unassigned(settled, comparison.uploads.newest.unassigned)
         export.raise_doubts(settled, results)
         comparison.settle(settled)
     uploaded = {at for at, row in rows.items() if row in comparison.to_upload}

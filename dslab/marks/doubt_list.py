@@ -70,7 +70,7 @@ def reasons_of(
         rows = sorted({row for doubt in same if doubt.effect is Effect.HOLD for row in doubt.rows})
         details = list(dict.fromkeys(doubt.detail for doubt in same if doubt.detail))
         # A key can stand only once, so the line repeats those who are confirmed already.
-        named = [called(row) for row in sorted({*rows, *doubts._confirmed[kind]})]
+        named = [called(row) for row in sorted({*rows, *doubts.confirmed(kind)})]
         value = "true" if len(rows) > _MOST_CONFIRMED else f"[{', '.join(map(in_toml, named))}]"
         confirmation = f"confirm.{kind} = {value}" if rows and KINDS[kind].can_confirm else ""
         if rows or details:

@@ -135,9 +135,7 @@ def _reasons_without_class(rows: Sequence[Data], doubts: Doubts) -> list[Reason]
     ids = student_ids(cast("Sequence[Entry]", rows))
     for place, row in enumerate(rows):
         for kind in row["reasons"] if row["state"] == "held" else ():
-            is_explained = "problem" in row and kind not in ("unread", "paper")
-            said = f"{row['name']}: {visible(row['problem'], 400)}." if is_explained else ""
-            doubts.raise_doubt(kind, [place], said)
+            doubts.raise_doubt(kind, [place])
     return reasons_of(doubts, lambda place: rows[place]["label"], lambda place: ids[rows[place]["name"]])
 
 
@@ -205,7 +203,17 @@ class Overview:
     def reasons(self) -> list[Reason]:
         """The list of doubts."""
         found = _reasons_of_class(self._settled) if self._settled else _reasons_without_class(self.rows, self.doubts)
-        return [replace(reason, details=list(map(self.names.in_message, reason.details))) for reason in found]
+        return [replace(reason, details=self._details(reason)) for reason in found]
+
+    def _details(self, reason: Reason) -> list[str]:
+        """Returns an entry's sentences. If it has none, the grader's own words say what is wrong with each hand-in."""
+        if reason.details:
+            return list(map(self.names.in_message, reason.details))
+        return [
+            f"{visible(row['label'], 120)}: not graded, because {visible(' '.join(row['problem'].split()), 400)}"
+            for row in self.rows
+            if "problem" in row and "on_paper" not in row and row.get("reasons", ())[:1] == (reason.kind,)
+        ]
 
     def new_file(self, assignment: str) -> str:
         """Returns a semester file for the confirmations, if the folder has none."""

@@ -11,18 +11,18 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
+from dslab.marks.doubt_list import as_lines
 from dslab.marks.file_names import file_names
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
-from dslab.marks.text import some, visible
+from dslab.marks.text import visible
 from dslab.outputs import Output, OutputError, make_folder, write_file
 from dslab.pasted import name_hint
 from dslab.semester import pages, tables
 from dslab.semester.final_upload import LAST_RUN, RECORDS, FinalUpload
 from dslab.semester.new_file import MODULE, new_file
 from dslab.semester.people import Class
-from dslab.semester.plan import Plan, read_plan, weekday_warnings
+from dslab.semester.plan import Plan, read_plan
 from dslab.semester.scores import read_scores
-from dslab.semester.slips import find_slips
 from dslab.semester.totals import mark_of
 
 __all__ = ["MODULE", "main"]
@@ -79,7 +79,7 @@ def _run(file: Path, folder: Path) -> None:
              for row in course.students}
     upload = FinalUpload(plan, course, folder)
     book, on_book = tables.gradebook(plan, course, marks, upload)
-    notes = [*weekday_warnings(plan), *find_slips(plan, course, scores), *scores.notes, *on_book]
+    reasons = pages.reasons(course, scores, marks, on_book)
     record = tables.record(plan, course, marks)
     names = file_names([one.called for one in course.students.values()])
     files = {row: f"students/{names[one.called]}.html" for row, one in course.students.items()}
@@ -96,21 +96,22 @@ def _run(file: Path, folder: Path) -> None:
             for comparison in upload.comparisons.values():
                 comparison.uploads.save(out)
             out.write(BOOK, book)
-        out.write(SUMMARY, pages.instructor_page(plan, course, scores, marks, files, notes, changes))
+        out.write(SUMMARY, pages.instructor_page(plan, course, scores, marks, files, reasons, changes))
         out.write(RECORD, json.dumps(record) + "\n")
     if changes is not None:
         print(*["changed since the last run:", *map(visible, changes)] if changes
               else ["nobody's mark has changed since the last run"], sep="\n  ", flush=True)
-    for work, todo, rows in pages.waiting(marks):
-        who = f"all {len(rows)} students" if len(rows) == len(marks) > 2 else some(map(course.shown, rows))
-        print(visible(f"provisional: {work}, for {who}: {todo}."), file=sys.stderr)
-    for note in notes:
-        print(visible(note), file=sys.stderr)
+    for line in as_lines(reasons, page=SUMMARY):
+        print(visible(line), file=sys.stderr)
     final = sum(mark.is_final for mark in marks.values())
     print(f"marks: {folder / MARKS} ({final} final, {len(marks) - final} provisional)")
-    print("no gradebook was filled; name your platform's export under `gradebook`" if book is None
-          else f"gradebook (final marks only): {folder / BOOK}")
-    print(f"read first: {folder / SUMMARY}" + f" ({len(notes)} to review)" * bool(notes))
+    if book is not None:
+        print(f"gradebook (final marks only): {folder / BOOK}")
+    elif upload.comparisons:
+        print("no gradebook was filled, because the column has another maximum")
+    else:
+        print("no gradebook was filled; name your platform's export under `gradebook`")
+    print(f"read first: {folder / SUMMARY}" + f" ({len(reasons)} to review)" * bool(reasons))
 
 
 def _with_pasted_hint(message: str, file: Path) -> str:

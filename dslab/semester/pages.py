@@ -10,12 +10,14 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from dslab.marks.doubt_list import STYLE, Reason, holds_first, reasons_of, resemblances
+from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.report_pages import page_from
 from dslab.semester.people import Class
 from dslab.semester.plan import Group, Plan, Work
 from dslab.semester.scores import DIFFERS, Scores, text_of
-from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN, WHY
+from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN
 from dslab.semester.totals import Mark, written
 
 Data = dict[str, Any]
@@ -25,7 +27,7 @@ TEMPLATES = Path(__file__).parent / "templates"
 
 @cache
 def _style() -> str:
-    return (TEMPLATES / "semester.css").read_text("utf-8")
+    return (TEMPLATES / "semester.css").read_text("utf-8") + STYLE
 
 
 def _page(template: str, plan: Plan, **values: Any) -> str:
@@ -57,17 +59,15 @@ def student_page(plan: Plan, student: Student, mark: Mark) -> str:
                  is_excused=any(score.state == EXCUSED for score in mark.scores.values()))
 
 
-def waiting(marks: Marks) -> list[tuple[str, str, list[int]]]:
-    """Why marks are provisional: the work, what to do, and the students."""
-    found: dict[tuple[str, str], list[int]] = defaultdict(list)
-    for work in next(iter(marks.values())).scores:
-        for row, mark in marks.items():
-            for source, why in mark.scores[work].waits:
-                found[work.name if source == work.name else f"{work.name}, {source}", WHY[why][1]].append(row)
-    for row, mark in marks.items():
-        if mark.high is None:
-            found["All work", "they are excused from all weighted work, so there is no total"].append(row)
-    return [(work, todo, rows) for (work, todo), rows in found.items()]
+def reasons(course: Class, scores: Scores, marks: Marks, on_book: Sequence[Doubt]) -> list[Reason]:
+    """The list of doubts for all the work, and for the totals and their gradebook."""
+    by_work = defaultdict(Doubts, scores.doubts)
+    for work, source, _, _ in scores.sources:
+        by_work[work.name].extend(resemblances(source.path))
+    by_work[""].extend(on_book)
+    by_work[""].raise_doubt("no-total", [row for row, mark in marks.items() if mark.high is None])
+    return holds_first([reason for work, doubts in by_work.items()
+                        for reason in reasons_of(doubts, course.shown, course.people.called, work)])
 
 
 def _close(plan: Plan, marks: Marks) -> list[Data]:
@@ -120,7 +120,7 @@ def _having(state: str, plan: Plan, marks: Marks) -> list[tuple[str, list[int]]]
 
 
 def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, files: Mapping[int, str],
-                    notes: Sequence[str], changes: Sequence[str] | None) -> str:
+                    reasons: Sequence[Reason], changes: Sequence[str] | None) -> str:
     """The class as a whole. While no mark is final, the distribution is that of the provisional totals."""
     final = [mark for mark in marks.values() if mark.is_final]
     totals = [mark.total for mark in final or marks.values() if mark.total is not None]
@@ -129,8 +129,8 @@ def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, fil
              for ten in range(9, -1, -1)]
     lists = {state: _having(state, plan, marks) for state in (ABSENT, EXCUSED)}
     return _page(
-        "semester-class.html", plan, course=course, marks=marks, files=files, notes=notes, changes=changes, lists=lists,
-        final=len(final), failed=sum(mark.passed is False for mark in final), waiting=waiting(marks),
+        "semester-class.html", plan, course=course, marks=marks, files=files, reasons=reasons, changes=changes,
+        lists=lists, final=len(final), failed=sum(mark.passed is False for mark in final),
         mean=statistics.mean(totals) if totals else None, median=statistics.median(totals) if totals else None,
         totals=_bars(steps), grades=_bars([(name, grades[name]) for name, _ in plan.scale if final]),
         close=_close(plan, marks), works=_works(plan, marks), sources=scores.sources,

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_column import Book
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.columns import is_moodles_gradebook, platform_of
@@ -64,8 +66,9 @@ def marks_csv(plan: Plan, course: Class, marks: Marks, pages: Mapping[int, str])
     return "\ufeff" + csv_text([no_formula(visible(cell)) for cell in row] for row in rows)
 
 
-def gradebook(plan: Plan, course: Class, marks: dict[int, Mark], upload: FinalUpload) -> tuple[bytes | None, list[str]]:
-    """The platform's gradebook with the final marks, and notes. None if there is only a plain class list.
+def gradebook(plan: Plan, course: Class, marks: dict[int, Mark],
+              upload: FinalUpload) -> tuple[bytes | None, list[Doubt]]:
+    """The platform's gradebook with the final marks, and doubts. None for a plain class list or another maximum.
 
     Totals that were typed on the platform change `marks`.
 
@@ -78,18 +81,20 @@ def gradebook(plan: Plan, course: Class, marks: dict[int, Mark], upload: FinalUp
     try:
         with told_at(top):
             text, encoding = text_in(read_bytes(path), str(path))
-            text, notes = _filled(plan, course, marks, text, path, upload)
+            filled, doubts = _filled(plan, course, marks, text, path, upload)
     except GradebookError as error:
         is_wanted = any(name in top for name in ("gradebook", "column", "grade_column", "accept", "overrule"))
         if is_wanted or isinstance(error.__context__, DamagedRecordError):
             raise
         return None, []
-    return text.encode(encoding, "replace"), [f"{path.name}: {note}" for note in notes]
+    named = [replace(doubt, detail=f"{path.name}: {doubt.detail}") for doubt in doubts]
+    return None if filled is None else filled.encode(encoding, "replace"), named
 
 
 def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: Path,
-            upload: FinalUpload) -> tuple[str, list[str]]:
-    column, grades, notes = plan.section.text("column") or COLUMN, plan.section.text("grade_column"), []
+            upload: FinalUpload) -> tuple[str | None, list[Doubt]]:
+    column, grades = plan.section.text("column") or COLUMN, plan.section.text("grade_column")
+    notes: list[Doubt] = []
     book = Book(text, path.name)
     platform = platform_of(book.roster)
     periods = [heading for heading in book.roster.written if heading.startswith(f"{_OVERRIDE} (")]  # grading periods
@@ -102,7 +107,7 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
             notes += [said] * (one != COLUMN)
             book = Book(book.table.text, path.name)
             if (platform == "canvas" and not book.ignored(added)) or (platform == "blackboard" and one == COLUMN):
-                notes.append(_ON_NEW_COLUMN[platform].format(visible(one, 80)))
+                notes.append(Doubt("column", (), _ON_NEW_COLUMN[platform].format(visible(one, 80))))
     place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
     if place is None or place == for_grades:
         raise GradebookError("`column` and `grade_column` must be separate columns; specify their full headings")
@@ -112,12 +117,15 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
     totals = {at: float(mark.total or 0) for at, mark in final.items()}
     uploads = upload.comparisons[place].uploads
     if book.roster.worksheet.grade not in (None, place):
-        notes.append("Moodle does not import grades from a new column of an assignment's worksheet, so do not upload "
-                     "gradebook.csv; export the course gradebook and name that file under `gradebook`.")
+        notes.append(Doubt("column", (), "Moodle does not import grades from a new column of an assignment's "
+                           "worksheet, so do not upload gradebook.csv; export the course gradebook and name that file "
+                           "under `gradebook`."))
     else:
         notes += book.doubts(place, column, totals, 100, is_compared=bool(uploads.platform) or not uploads.is_new)
         if for_grades is not None:
             notes += book.ignored(for_grades)
+    if any(doubt.kind == "other-maximum" for doubt in notes):
+        return None, notes
     above = [at for at, total in totals.items() if total > 100 and is_moodles_gradebook(book.roster)]
     book.put_points(place, totals | dict.fromkeys(above, 100))
     for at, mark in final.items():
@@ -139,12 +147,14 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
             found[at] for at, mark in final.items() if mark.missed and for_grades is None
             and (mark.total or 0) >= (plan.pass_mark or 0)],
     }
-    notes += [f"{some(map(course.shown, rows))}: {words}." for words, rows in concerns.items() if rows]
+    notes += [Doubt("upload", tuple(rows), f"{some(map(course.shown, rows))}: {words}.")
+              for words, rows in concerns.items() if rows]
     others = [book.roster.called(at) for at in book.roster.students if at not in found]
     if others and "gradebook" in plan.section:
-        notes.append(f"{some(others)}: not in the class list, so they have no mark.")
+        notes.append(Doubt("outsider", (), f"{some(others)}: not in the class list, so they have no mark."))
     text = upload.text(book, found)
-    return text, notes + refused_by_moodle(text, book.roster, upload.comparisons)
+    refusals = refused_by_moodle(text, book.roster, upload.comparisons)
+    return text, notes + [Doubt("upload", (), said) for said in refusals]
 
 
 def record(plan: Plan, course: Class, marks: Marks) -> list[dict[str, Any]]:
