@@ -127,7 +127,7 @@ def grade():
 
 def fill(*more):
     status = main(["gradebook", "R", "class.csv", "--column", "M", "--out", "filled.csv", *more])
-    return status or [float(row["M"]) for row in rows("filled.csv")]
+    return status or [float(row["M"]) if row["M"] else None for row in rows("filled.csv")]
 
 
 def sit(answer, *options):
@@ -192,7 +192,7 @@ def test_old_reports_refuse_a_new_strike_and_keep_an_existing_one_provisionally(
         object_hook=lambda data: {name: value for name, value in data.items() if name != "tasks"},
     )
     Path("R/results.json").write_text(json.dumps(old))
-    assert fill() == [4 if any(map(skip_dropping, question["parts"][::2])) else 6 for question in questions]
+    assert fill() == [None if question["template"] == CONFIRMATIONS else 6 for question in questions]
     assert fill("--strike", "1a") == 2 and "grade the exams again" in capsys.readouterr().err
     affected = ["provisional" if question["template"] == CONFIRMATIONS else "final" for question in questions]
     assert statuses() == statuses(f'strike = "{CONFIRMATIONS}:c"') == affected
@@ -235,9 +235,9 @@ def test_written_marks_are_typed_beside_the_answers(capsys):
     for wrong in ("11", "-1", "good"):
         save("wrong.csv", [{"student": "s01", "Q2": wrong}])
         assert fill("--marks", "wrong.csv") == 2 and 'row 2, column "Q2"' in capsys.readouterr().err
-    assert fill("--marks", "typed.csv") == fill() == [6.5, *[15.5] * 11]
+    assert fill("--marks", "typed.csv") == fill() == [None, *[15.5] * 11]
     said = capsys.readouterr().err
-    assert re.search('(?s)"pen" contains "blue".*s00: an answer still needs to be marked by hand', said)
+    assert '"pen" contains "blue"' in said and "held: s00: a written answer has no mark" in said
 
 
 def test_columns_that_may_not_be_the_points_earned_never_count_silently(capsys):

@@ -220,12 +220,11 @@ def test_a_weekday_that_contradicts_the_date_is_refused_as_an_argument(capsys):
     assert 'says "Thu", but 2026-10-30 is a Friday' in capsys.readouterr().err
 
 
-def test_a_wrong_weekday_in_a_table_of_extensions_gets_a_warning(tmp_path, monkeypatch, capsys):
+def test_a_wrong_weekday_in_a_table_of_extensions_is_refused(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     report(Path("R"), {"ekanna_LATE_1_7_hw": 5}, 9)
     Path("class.csv").write_text("Student,ID,SIS Login ID,Section,W (5)\nAnna Ek,1,s1,A,\n")
     Path("later.csv").write_text("login,until\ns1,Di 02.11.2026\n")
     line = "gradebook R class.csv --column W --out F.csv --late-penalty 10 --extensions later.csv"
-    main([*line.split(), "--due", "Fri 30 Oct 2026"])
-    said = "".join(capsys.readouterr())
-    assert "s1: due 2026-11-02 23:59" in said and 'says "Di", but 2026-11-02 is a Monday' in said
+    assert main([*line.split(), "--due", "Fri 30 Oct 2026"]) == 2
+    assert 'says "Di", but 2026-11-02 is a Monday' in capsys.readouterr().err and not Path("F.csv").exists()
