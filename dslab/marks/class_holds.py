@@ -36,7 +36,7 @@ def raise_holds(settled: Settled) -> None:
     settled.doubts.extend(_causes(settled))
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
-    settled.doubts.lift(settled.excused)
+    settled.doubts.lift(settled.excused, [name for name, kind in KINDS.items() if not kind.doubts_excuses])
 
 
 def raise_unassigned(settled: Settled, shown_as_na: Collection[int]) -> None:

@@ -32,6 +32,7 @@ class Kind:
         remedy: for the lecturer, the cause and then, after a semicolon, how to remove it.
         can_confirm: `confirm.KIND` makes the mark count as it stands.
         ends_with_zero: so does an adjustment of 0 points, on which stored semester files rely. No new kind has this.
+        doubts_excuses: it holds even an excused student's mark, since the excuse itself may be wrong.
         is_routine: it only says who is late, missing or the like, which the front page shows anyway.
     """
 
@@ -40,6 +41,7 @@ class Kind:
     remedy: str = ""
     can_confirm: bool = False
     ends_with_zero: bool = False
+    doubts_excuses: bool = False
     is_routine: bool = False
 
 
@@ -80,6 +82,7 @@ KINDS: dict[str, Kind] = {
         HOLD,
         "The learning platform shows a different mark, and your instructor has not decided which one counts.",
         "the platform shows a different mark; decide for each student which one counts",
+        doubts_excuses=True,
     ),
     "cell": Kind(
         HOLD,
@@ -276,7 +279,11 @@ KINDS: dict[str, Kind] = {
         can_confirm=True,
     ),
     "table": Kind(
-        HOLD, _BY_HAND, "a table of marks or extensions may mean something else; correct it", can_confirm=True
+        HOLD,
+        _BY_HAND,
+        "a table of marks or extensions may mean something else; correct it",
+        can_confirm=True,
+        doubts_excuses=True,
     ),
     "ambiguous-strike": Kind(
         HOLD,
@@ -289,6 +296,7 @@ KINDS: dict[str, Kind] = {
         _BY_HAND,
         "a table was edited after the last export, whose copy still counts; name the table in the semester file",
         can_confirm=True,
+        doubts_excuses=True,
     ),
     "replayed": Kind(
         HOLD,

@@ -46,7 +46,7 @@ Outcome = Final | Held | Excused
 
 def mark_of(counted: Mapping[str, Any] | None, reasons: Sequence[str], is_excused: bool) -> Outcome | None:
     """Return a student's mark, or None if nothing was handed in and nothing is in doubt."""
-    if is_excused:
+    if is_excused and not any(KINDS[reason].doubts_excuses for reason in reasons):
         return Excused()
     if reasons:
         return Held(tuple(reasons))

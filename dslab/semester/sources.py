@@ -211,7 +211,7 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
     tally.counted = {row: {"points": float(part.points)} for row, part in points.items() if part.state == GRADED}
     if empty := [row for row, part in points.items() if part.state == OPEN]:
         tally.doubts.raise_doubt("cell", empty)
-    tally.amend({}, [row for row, part in points.items() if part.state == EXCUSED])
+    tally.excused = {row for row, part in points.items() if part.state == EXCUSED}
     return Read(points, people, tally, lines=lines)
 
 
