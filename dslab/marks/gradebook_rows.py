@@ -144,9 +144,9 @@ class Settled:
         return self.matching.is_canvas_group(name)
 
     @property
-    def notes(self) -> tuple[str, ...]:
-        """The sentences of all open doubts."""
-        return tuple(dict.fromkeys(doubt.detail for doubt in self.doubts if doubt.detail))
+    def notes(self) -> list[str]:
+        """A copy of the sentences of all open doubts."""
+        return list(dict.fromkeys(doubt.detail for doubt in self.doubts if doubt.detail))
 
     def mark(self, row: int) -> Outcome | None:
         """Return a student's mark, or None if nothing was handed in and nothing is in doubt."""
@@ -163,7 +163,7 @@ class Settled:
         entries = dict(self.hand_ins)
         for name, hand_in in self.hand_ins.items():
             if rows := self.matches[name].rows:
-                reasons = [kind for row in rows if row not in self.excused for kind in self.doubts.holding(row)]
+                reasons = [kind for row in rows for kind in self.doubts.holding(row)]
                 reasons += reasons_in(hand_in) if "replaced_by" in hand_in else ()
                 entries[name] = hand_in | {"held": tuple(dict.fromkeys(reasons))}
         return entries

@@ -8,7 +8,8 @@ from fractions import Fraction
 
 import pytest
 
-from dslab.marks.gradebook_rows import Rules, settle
+from dslab.marks.gradebook_rows import Rules
+from dslab.marks.gradebook_rows import settle as settle_class
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, rows_in
@@ -48,7 +49,7 @@ def settle(texts, works=None):
     works = works or [hand_in()]
     files = [(f"file{at}", rows_in(text.encode(), "file")) for at, text in enumerate(texts)]
     roster = Roster([["login"], *([work["name"]] for work in works)], 0)
-    return settle(works, roster, Rules(files, names=("midterm",)))
+    return settle_class(works, roster, Rules(files, names=("midterm",)))
 
 
 def points(settled, name="anna"):

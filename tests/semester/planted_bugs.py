@@ -16,9 +16,9 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from textwrap import dedent
 from typing import NamedTuple
 
-from dslab.marks.gradebook_rows import Settled
 from dslab.marks.identity.history import History
 from dslab.marks.platforms import upload_file
+from dslab.marks.steps import deadline_doubts, lateness_doubts
 from dslab.marks.time_zones import CourseZone
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Newest
@@ -64,7 +64,7 @@ BUGS = [
     Bug(Comparison._why_accept_all_refuses, 'theirs == "0"', "False", "unnamed difference", 15),
     Bug(Comparison._is_doubtful, "return cell.is_typed", "return False", "no line to settle it", 1),
     Bug(Newest.filled, "self.gradebook.get(row), ", "None, ", "final despite the last download", 0),
-    Bug(Settled._disputed_lateness, '{ours}" if days', '" if False', "unnamed lateness", 20),
+    Bug(lateness_doubts._disputed_lateness, '{ours}" if days', '" if False', "unnamed lateness", 20),
     Bug(Questions.on_difference, "shown + out_of, 'on the platform', ours", "'', '', ''", "unnamed difference", 2),
     Bug(Comparison.not_exported, "if not is_same_mark", "if False and is_same_mark", "unnamed difference", 2),
     Bug(Cell.observe, "first, False", "first, True", "wrong cell", 0),
@@ -74,7 +74,7 @@ BUGS = [
     Bug(absent.find_absent, "if counts(old)", "if False", "wrong cell", 1),
     Bug(History.has_old_time, '"digest" in hand_in', "False", "old worksheet goes unnoticed", 0),
     Bug(CourseZone.localize, "time.timestamp(), self.zone", "time.timestamp() - 86400, self.zone", "wrong cell", 2),
-    Bug(Settled._check_zone, "not self.times or", "True or", "final in a guessed zone", 0),
+    Bug(deadline_doubts.zone_doubt, "not lateness.times or", "True or", "final in a guessed zone", 0),
     Bug(Newest.take_in, '== "N/A"', '== "?"', "final despite N/A", 1),
     Bug(Output.writing, "        self.remember(", "    self.remember(", "the class is stopped", 1),  # only after a kill
     Bug(scores._settles, "if not adjustment.amount", "if True"),

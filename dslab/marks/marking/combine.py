@@ -82,7 +82,7 @@ class Combined:
             self.doubts.raise_doubt("rule", (), f"{whom}: {visible(warning)}.")
         marked = {name for _, mark in self.marks if mark.question for name in mark.target.hand_ins}
         for name, hand_in in self.hand_ins.items():
-            if "on_paper" in hand_in and name not in marked and self._saved.is_absent(hand_in["exam"]):
+            if "on_paper" in hand_in and name not in marked and self._saved.is_absent(hand_in.get("exam", "")):
                 self.hand_ins[name] = hand_in | {"no_paper": True}
 
     def _weights_for(self, answer: Answer) -> list[float]:
