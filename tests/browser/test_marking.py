@@ -250,6 +250,34 @@ def test_an_absent_student_is_left_out_once(page: Page, tmp_path: Path):
     assert list(json.loads(ada.save(tmp_path).read_text("utf-8"))["marks"]) == ["a1:q0:v1", "a1:q1:v1"]
 
 
+def test_an_absence_is_saved_and_settles_the_student(browser: Browser, page: Page, exam: Path, tmp_path: Path):
+    ada, code = Marker(page, exam, "Ada"), Folder(tmp_path / "exams").entries[-1]["code"]
+    for _ in range(4):
+        ada.press("Delete" if page.locator("#absent").is_visible() else "1 Enter")
+    file = ada.save(tmp_path)
+    assert json.loads(file.read_text("utf-8"))["absent"][code]["on"]
+    assert final_marks(tmp_path, file)["dana"] == ("0.00", "final")
+    assert "to mark" not in (tmp_path / "out" / "index.html").read_text("utf-8")
+    with browser.new_context() as context:
+        ben = Marker(context.new_page(), exam, "Ben")
+        ben.load(file)
+        ben.press("", progress="4 of 4 marked or absent")
+
+
+def test_an_absence_from_an_earlier_page_reaches_the_file(page: Page, tmp_path: Path):
+    data = made_up(2, questions=1)
+    data["answers"][0].update(text="", code="a0", blank="no notebook")
+    path = write_page(tmp_path, data)
+    Marker(page, path, "Ada").press("Delete", progress="1 of 2")
+    page.evaluate("""() => {
+      const key = Object.keys(localStorage).find((key) => key.endsWith("absent:a0"));
+      const entry = { ...JSON.parse(localStorage[key]), kind: "local", id: "absent:a0" };
+      localStorage.removeItem(key);
+      localStorage[key.replace("absent:", "local:absent:")] = JSON.stringify(entry);
+    }""")
+    assert json.loads(Marker(page, path).save(tmp_path).read_text("utf-8"))["absent"]["a0"]["on"]
+
+
 def test_shares_are_even_unless_they_were_begun_otherwise(page: Page, tmp_path: Path):
     path = write_page(tmp_path, made_up(3, questions=4))
     Marker(page, path, "Ada").press("i Tab Tab Tab Tab Tab Tab 2 Enter 1 Enter", progress="1 of 6")

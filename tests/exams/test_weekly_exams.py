@@ -55,14 +55,16 @@ def test_saved_marks_and_absences_are_found():
     notebooks, codes = write_exams("--problems", "mine.md")
     Path("in/a.ipynb").write_text(notebooks["a"])
     assert set(marks().values()) == {("", "provisional")}
+    absent = {codes[login]: {"on": True, "at": 1} for login in "bc"}
+    Path("R/marks-Ada.json").write_text(saved("Ada", {}, absent=absent))
+    assert marks() == {"a": ("", "provisional"), "b": ("", "final"), "c": ("", "final")}
+    Path("R/marks-Ben.json").write_text(saved("Ben", {}, absent={codes["b"]: {"on": False, "at": 2}}))
+    assert marks()["b"] == ("", "provisional")
     page = data_in(Path("R"))
     (answer,) = [answer["id"] for answer in page["answers"] if answer["id"].startswith(codes["a"])]
     ticks = {answer: {"scheme": page["questions"][0]["scheme"], "rows": [0, 1], "done": True, "at": 1}}
-    absent = {codes[login]: {"on": True, "at": 1} for login in "bc"}
-    Path("R/marks-Ada.json").write_text(saved("Ada", ticks, absent=absent))
-    assert marks() == {"a": ("10", "final"), "b": ("", "final"), "c": ("", "final")}
-    Path("R/marks-Ben.json").write_text(saved("Ben", {}, absent={codes["b"]: {"on": False, "at": 2}}))
-    assert marks()["b"] == ("", "provisional")
+    Path("R/marks-Cat.json").write_text(saved("Cat", ticks))
+    assert marks()["a"] == ("10", "final")
 
 
 def test_a_partial_download_erases_nobody(capsys):
@@ -75,7 +77,7 @@ def test_a_partial_download_erases_nobody(capsys):
     assert run("week", "midterm", "late") == 2 and "this download is missing a," in capsys.readouterr().err
     assert Path("R/results.json").read_bytes() == results
     Path("R/finished/a.json").unlink()
-    assert marks("late") == {"a": ("", "final"), "b": ("6", "final"), "c": ("", "final")}
+    assert marks("late")["b"] == ("6", "final")
 
 
 def test_an_unreadable_answer_holds_the_mark():

@@ -89,6 +89,15 @@ def filled(column):
     return [float(row[column]) for row in csv.DictReader(Path("FILLED.csv").read_text("utf-8").splitlines())]
 
 
+def name_the_exams(folder, name="midterm", more=""):
+    entry = blocks(PAGES["dslab/docs/exams.md"], "toml")[0].replace("EXAMS", folder).replace("midterm", name)
+    write("semester.toml", f'class = "CLASS.csv"\n{entry}\n{more}')
+
+
+def scores():
+    return [row["score"] for row in csv.DictReader(Path("REPORTS/grades.csv").read_text("utf-8-sig").splitlines())]
+
+
 def test_a_test_runs_every_command():
     """Those of this file, and the four that take their commands out of a page. None runs one that no manual has."""
     calls = (node for node in ast.walk(ast.parse(Path(__file__).read_text("utf-8"))) if isinstance(node, ast.Call))
@@ -202,13 +211,13 @@ def test_a_student_asks_where_they_stand(capsys):
 @pytest.mark.slow
 def test_exams_from_the_class_list_to_the_gradebook():
     write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
-    write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
     assert exit_status(["exam", "midterm", "--students", "CLASS.csv", "--out", "EXAMS"]) == 0
     exams = Folder(Path("EXAMS"))
     write("HAND_INS/anna.ipynb", json.dumps(sat(exams.exam(exams.entries[0]))))
-    dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
-    dslab("gradebook REPORTS EXPORTED.csv --column Midterm --out FILLED.csv")
-    assert filled("Midterm") == [84]
+    name_the_exams("EXAMS")
+    dslab("week midterm HAND_INS")
+    assert scores() == ["84"]
+    Path("semester.toml").unlink()
     dslab("semester --new")
     write("semester.toml", blocks(PAGES["dslab/docs/final-marks.md"], "toml")[0])
     shutil.copytree("REPORTS", "reports/midterm", dirs_exist_ok=True)
@@ -227,44 +236,43 @@ def test_a_quiz_from_the_hand_ins_to_the_reports(capsys):
     keys = [row[-1] for row in csv.reader(Path("QUIZ/keys/keys.csv").read_text("utf-8").splitlines()[1:])]
     parts = [f"Q{number}{letter}" for number in range(1, 6) for letter in "abc"]
     write("ANSWERS.csv", f"student,{','.join(parts)}\nb,{','.join(keys)}\n")
-    dslab("grade ANSWERS.csv --assignment QUIZ --out REPORTS")
+    name_the_exams("QUIZ", "quiz")
+    dslab("week quiz ANSWERS.csv")
     said = "".join(capsys.readouterr())
-    assert "b: 30 of 30" in said and "provisional" not in said
+    assert scores() == ["30"] and "provisional" not in said
     line = "b: 3 of 3 questions on whole-raft are on the spare server."
     assert line in said and line in PAGES["dslab/docs/exams.md"]
 
 
 @pytest.mark.slow
 def test_a_faulty_part_is_struck_out():
-    write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
+    write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
     others = [name for name in templates_of("raft_commits") if name != "raft_commits/confirmations"]
-    assert exit_status(["exam", "midterm", "--students", "EXPORTED.csv", "--topics", "raft_commits",
+    assert exit_status(["exam", "midterm", "--students", "CLASS.csv", "--topics", "raft_commits",
                         "--without", *others, "--out", "EXAMS"]) == 0
     shutil.copytree("EXAMS/notebooks", "HAND_INS")
-    dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
-    dslab("gradebook REPORTS EXPORTED.csv --column Midterm --out FILLED.csv --strike raft_commits/confirmations:b")
-    assert filled("Midterm") == [2]
+    name_the_exams("EXAMS", more=blocks(PAGES["dslab/docs/exams.md"], "toml")[1])
+    dslab("week midterm HAND_INS")
+    assert scores() == ["2"]
 
 
 @pytest.mark.slow
 def test_an_exam_with_a_written_half():
     write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
-    write("EXPORTED.csv", "Student,ID,SIS Login ID,Midterm\nAnna Ek,1,anna,\n")
     dslab("exam problems midterm")
     dslab("exam problems 2.4")
     dslab("exam midterm --students CLASS.csv --written --out EXAMS")
     dslab("exam midterm --students CLASS.csv --written --avoid EXAMS --out RESIT")
     dslab("exam final --students CLASS.csv --written --avoid EXAMS RESIT --out FINAL")
     write("HAND_INS/anna.ipynb", Path("EXAMS/notebooks/anna.ipynb").read_text("utf-8"))
-    dslab("grade HAND_INS --assignment EXAMS --out REPORTS")
+    name_the_exams("EXAMS")
+    dslab("week midterm HAND_INS")
     page = data_in(Path("REPORTS"))
-    write("marks-midterm-Ada.json", saved("Ada", {
+    write("REPORTS/marks-midterm-Ada.json", saved("Ada", {
         answer["id"]: {"scheme": question["scheme"], "rows": [0] * len(question["rows"]), "other": 3, "done": True,
                        "at": 1} for question, answer in zip(page["questions"], page["answers"], strict=True)}))
-    write("semester.toml", 'class = "CLASS.csv"\n[[work]]\nname = "Midterm"\nweight = 1\nreports = "REPORTS"\n'
-                           'marks = ["marks-midterm-Ada.json"]\n')
-    dslab("gradebook REPORTS EXPORTED.csv --column Midterm --out FILLED.csv")
-    assert filled("Midterm") == [12] and "Ada" in Path("REPORTS/after-marking.html").read_text("utf-8")
+    dslab("week midterm HAND_INS")
+    assert scores() == ["12"] and "Ada" in Path("REPORTS/after-marking.html").read_text("utf-8")
 
 
 @pytest.mark.slow
@@ -315,7 +323,7 @@ def test_practice_and_the_check_of_a_template():
 
 
 @pytest.mark.slow
-def test_a_common_paper_from_its_approval_to_the_typed_answers(capsys):
+def test_a_common_paper_from_its_approval_to_the_typed_answers():
     write("CLASS.csv", "Student,SIS Login ID\nAnna Ek,anna\n")
     dslab("exam topics")
     dslab("exam midterm --versions 2 --course 'Distributed Systems' --date '3 May 2027' --aids None --out PAPER")
@@ -324,8 +332,9 @@ def test_a_common_paper_from_its_approval_to_the_typed_answers(capsys):
     headings, row = Path("PAPER/answers.csv").read_text("utf-8-sig").splitlines()
     keys = [line[-1] for line in csv.reader(Path("PAPER/keys/keys.csv").read_text("utf-8-sig").splitlines())]
     write("ANSWERS.csv", f"{headings}\n{','.join([row.rstrip(','), *keys[1:]])}\n")
-    dslab("grade ANSWERS.csv --assignment PAPER --out REPORTS")
-    assert "anna: 84 of 84" in capsys.readouterr().out
+    name_the_exams("PAPER")
+    dslab("week midterm ANSWERS.csv")
+    assert scores() == ["84"]
 
 
 @pytest.mark.slow
@@ -333,13 +342,13 @@ def test_a_common_paper_from_its_approval_to_the_typed_answers(capsys):
 def test_projects_from_the_hand_in_to_the_gradebook(short_search):
     shutil.copytree(ROOT / "notebooks/data/projects/weak", "TEAMS/owls")
     write("EXPORTED.csv", "Student,ID,Group,Project\nAnna Ek,1,owls,\n")
-    dslab("project TEAMS --teams --marking 3 --seed S --out REPORTS")
+    dslab("project TEAMS --teams --seed S --out REPORTS")
     with Path("REPORTS/by-hand.csv").open(encoding="utf-8-sig", newline="") as file:
         rows = list(csv.DictReader(file))
     with Path("REPORTS/by-hand.csv").open("w", encoding="utf-8", newline="") as file:
         (writer := csv.DictWriter(file, list(rows[0]))).writeheader()
         writer.writerows(row | {"points": 1} for row in rows)
-    dslab("gradebook REPORTS EXPORTED.csv --column Project --out FILLED.csv --marks REPORTS/by-hand.csv")
+    dslab("gradebook REPORTS EXPORTED.csv --column Project --out FILLED.csv")
     (team,) = csv.DictReader(Path("REPORTS/safety.csv").read_text("utf-8-sig").splitlines())
     assert len(rows) == 8 and filled("Project") == [float(team["automatic_points"]) + len(rows)]
 
@@ -391,7 +400,8 @@ def test_a_service_of_the_lecturers_own(capsys, short_search):
     assert "no order of the commands" in capsys.readouterr().out
     assert exit_status(shlex.split("project TEAMS --teams --seed S --out R --service TEAMS/owls/auction.py")) == 2
     write("TEAMS/owls/auction.py", text + "import os; os._exit(1)")  # would end this process, if a judge loaded it
-    dslab("project TEAMS --teams --marking 3 --seed S --out REPORTS --service auction.py")
+    write(form, form.read_text("utf-8").replace("marking = 2", "marking = 3"))
+    dslab("project TEAMS --teams --seed S --out REPORTS --service auction.py")
     assert "owls: not judged" in capsys.readouterr().out
 
 

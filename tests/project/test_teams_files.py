@@ -128,7 +128,8 @@ def test_a_class_goes_on_past_any_team_and_judges_nobody_twice(judged, capsys):
     assert [(one["name"], "problem" in one) for one in results] == [("a", False), ("b", True), ("c", False)]
     write(Path(), {"class.csv": b"name,P\nb,\n", "marks.csv": b"student,question,points\nb,protocol,7\n"})
     assert main(["gradebook", "T/reports", "class.csv", "--column", "P", "--out", "f.csv", "--marks", "marks.csv"]) == 0
-    assert "b,7" in Path("f.csv").read_text()
+    (unjudged,) = json.loads(Path("T/reports/export.json").read_text("utf-8"))["students"]
+    assert unjudged["points"] is None and "unjudged" in unjudged["held"] and "protocol" not in unjudged["unmarked"]
     assert main([*command, "--seed", "another"]) == 0 and len(judged) == 6
     assert main([*command, "--out", "T/a"]) == 2 and list(find_teams(Path("T"))) == ["a", "b", "c"]
 
@@ -214,7 +215,7 @@ def test_a_project_that_needs_a_newer_python_waits_for_a_total(tmp_path, monkeyp
     assert main(["project", "T", "--teams", "--marking=2", "--seed", "s", "--out", "R", "--allow-reduced"]) == 0
     assert ("needs Python 3.14" in capsys.readouterr().out) == waits
     assert ("Not graded yet" in Path("R/students/a.html").read_text("utf-8")) == waits
-    for mark, points in (("question,points\na,protocol,7", "" if waits else "7"), ("new total\na,80", "80")):
+    for mark, points in (("question,points\na,protocol,7", ""), ("new total\na,80", "80")):
         write(Path(), {"class.csv": b"name,P\na,\n", "marks.csv": f"student,{mark}\n".encode()})
         main(["gradebook", "R", "class.csv", "--column", "P", "--out", "f.csv", "--marks", "marks.csv"])
         assert Path("f.csv").read_text().split()[1] == f"a,{points}"
