@@ -14,7 +14,7 @@ from pathlib import Path
 
 from dslab.marks.doubt_kinds import KINDS, Effect
 from dslab.marks.doubts import Doubt, Doubts
-from dslab.marks.export_record import Export
+from dslab.marks.export_record import COPIES, Export
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.text import points_text, some, visible
@@ -91,7 +91,7 @@ def resemblances(folder: Path) -> Iterator[Doubt]:
             yield Doubt(
                 "similar",
                 detail=f"{some(visible(name, 120) for name in names)}: the code resembles the course's or another "
-                f"student's, which changes no mark; {folder / 'integrity.csv'} says how closely.",
+                f"student's, which changes no mark; integrity.csv in the reports says how closely.",
             )
 
 
@@ -126,15 +126,16 @@ def as_lines(reasons: Sequence[Reason], new_file: str = "", page: str = "the fro
 def minimal_file(export: Export, assignment: str, reasons: Sequence[Reason]) -> str:
     """Return a semester file for the current folder, with the remembered rules and the list's confirmations.
 
-    It is empty if nothing can be confirmed, or if the last export has had such a file.
+    It is empty if nothing can be confirmed, if no export has named the class, or if the last one had such a file.
     """
     confirmations = [reason.confirmation for reason in reasons if reason.confirmation]
-    if not confirmations or "semester" in export.last:
+    if not confirmations or not export.last or "semester" in export.last:
         return ""
     rules, folder = export.rules, export.folder
-    table = export.last.get("gradebook", {"source": "grades.csv", "copy": "grades.csv"})
+    table = export.last["gradebook"]
     students = folder / table["source" if (folder / table["source"]).is_file() else "copy"]
-    lines = [f"class = {_path(students)}"]
+    advice = "  # as of today; your platform's list is better" if table["source"].startswith(f"{COPIES}/") else ""
+    lines = [f"class = {_path(students)}{advice}"]
     if rules.time_zone:
         lines.append(f"time_zone = {in_toml(rules.time_zone)}")
     lines += ["[[work]]", f"name = {in_toml(assignment or folder.resolve().name)}", f"reports = {_path(folder)}"]

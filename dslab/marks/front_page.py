@@ -246,7 +246,7 @@ def write_front_page(
     overview = Overview(folder, hand_ins, waiting, settled, changes)
     rows = overview.rows
     details = [line for line in settled.lines if line not in settled.routine] if settled else []
-    attempts = Counter(row["student"] for row in rows if "student" in row)
+    attempts = Counter(row["student"] for row in rows if "student" in row and "whose" not in row.get("reasons", ()))
     filled = str(export.last.get("filled", ""))
     is_for_upload = (folder / filled).is_file() and not filled.startswith(f"{COPIES}/")
     page = page_from(

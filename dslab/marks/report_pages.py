@@ -5,7 +5,6 @@ from __future__ import annotations
 import html
 import json
 import re
-import statistics
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from copy import deepcopy
@@ -356,7 +355,6 @@ def pass_rates(hand_ins: Sequence[Entry], checks: Sequence[Data]) -> list[Data]:
 
 def summary_page(
     assignment: str,
-    total: int | float,
     checks: Sequence[Data],
     hand_ins: Sequence[Entry],
     files: Mapping[str, str],
@@ -367,20 +365,18 @@ def summary_page(
     """The class's page about the checks. No export renews it, so it has nobody's total.
 
     Args:
-        assignment, total: its name and its points.
+        assignment: its name.
         checks: id, title, exercise, hidden and max_points of each.
         hand_ins: the "json" of each, sorted.
         files: name of each hand-in's page, without its ending.
         isolation: what kept the answers apart from the machine.
         seconds: how long each took; may be empty.
     """
-    graded = [one["points"] for one in hand_ins if not one.get("problem")]
     slow = sorted(((name, seconds[name]) for name in files if name in seconds), key=lambda item: (-item[1], item[0]))
     shown_ones = [
         {**one, "checks": [shown(check) | {"status": check["status"]} for check in one["checks"]]} for one in hand_ins
     ]
     rubric = {check["id"] for one in hand_ins for check in one["checks"] if "page" in check}
-    manual = {check["id"] for hand_in in hand_ins for check in hand_in["checks"] if by_hand(check)}
     problems: dict[str, list[str]] = {}
     for one in hand_ins:
         if one.get("problem"):
@@ -389,14 +385,11 @@ def summary_page(
         TEMPLATES,
         "summary.html",
         assignment=assignment,
-        total=total,
-        manual=sum(check["max_points"] for check in checks if check["id"] in manual),
         has_mistakes=has_mistakes,
         hand_ins=[{"problem": "", **one} for one in shown_ones],
         files=files,
         isolation=isolation,
-        middle=statistics.median_high(graded) if graded else None,
-        graded=len(graded),
+        graded=sum(not one.get("problem") for one in hand_ins),
         problems=problems,
         few=FEW,
         rates=pass_rates(hand_ins, [check for check in checks if check["id"] not in rubric]),

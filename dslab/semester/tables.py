@@ -153,8 +153,7 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
     if others and "gradebook" in plan.section:
         notes.append(Doubt("outsider", (), f"{some(others)}: not in the class list, so they have no mark."))
     text = upload.text(book, found)
-    refusals = refused_by_moodle(text, book.roster, upload.comparisons)
-    return text, notes + [Doubt("upload", (), said) for said in refusals]
+    return text, [*notes, *refused_by_moodle(text, book.roster, upload.comparisons)]
 
 
 def record(plan: Plan, course: Class, marks: Marks) -> list[dict[str, Any]]:

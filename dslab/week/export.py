@@ -6,11 +6,14 @@ import argparse
 from pathlib import Path
 
 from dslab.marks import cli as gradebook
+from dslab.marks.doubt_kinds import KINDS
 from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.gradebook_column import Book
+from dslab.marks.holds import Held, mark_in
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_bytes, read_rows, text_in
+from dslab.marks.reports import read_results
 from dslab.marks.reports_folder import reports_folder
 from dslab.outputs import is_same
 from dslab.semester.people import Class
@@ -87,9 +90,14 @@ class WeeklyExport:
             self.week.notes.append(Doubt("rule", detail=detail))
         return path if path.is_file() else self.week.reports / table["copy"]
 
+    def _can_confirm(self) -> bool:
+        """Tell whether the lecturer may want to confirm a hold, for which an export must have listed the students."""
+        marks = map(mark_in, read_results(self.week.reports)[1])
+        return any(KINDS[kind].can_confirm for mark in marks if isinstance(mark, Held) for kind in mark.reasons)
+
     def run(self) -> gradebook.Exported | None:
         """Bring marks and lateness into the gradebook and the feedback. Raises GradebookError or OutputError."""
-        if not (self.roster or self.rules.options() or self.kept.last or self.options.drop):
+        if not (self.roster or self.rules.options() or self.kept.last or self.options.drop or self._can_confirm()):
             return None
         if not self.table:
             rows = self.roster.rows if self.roster else read_rows(self.week.reports / "grades.csv")

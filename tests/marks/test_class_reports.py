@@ -37,13 +37,14 @@ def test_figures_equal_those_of_the_ticks(tmp_path, seed):
     students, (question, _, second_row), markers = tables(tmp_path)
     agreed = {name: min(given) for name, given in by_student.items() if len(given) == 1}
     for row in students:
-        assert row["essay"] == row["total"] == str(agreed.get(row["student"], "open")) and not row["other changes"]
+        points = str(agreed.get(row["student"], ""))
+        assert (row["essay"], row["total"], row["other changes"]) == (points or "open", points or "held", "")
     assert (question["mean"], question["out of"]) == (f"{mean(agreed.values()):.2f}", "10")
     assert int(question["open"]) == len(students) - len(agreed)
     assert second_row["share"] == f"{mean(by_student[name][points][1] for name, points in agreed.items()):.0%}"
     assert [row["mean"] for row in markers] == [f"{mean(given):.2f}" for given in by_marker.values()]
     assert markers[0]["marker"] == "'=<b>Ada" and "<b>" not in (tmp_path / "after-marking.html").read_text("utf-8")
-    assert f"So far, the points range from 0 to {max(agreed.values())} " in (tmp_path / PAGE).read_text("utf-8")
+    assert f"range from {min(agreed.values())} to {max(agreed.values())} " in (tmp_path / PAGE).read_text("utf-8")
     assert all(path.read_text("utf-8").startswith("\ufeff") for path in tmp_path.glob("*.csv"))
 
 
@@ -53,7 +54,6 @@ def test_an_exam_with_open_work_and_a_second_grading(home):
         return {row["template"]: row["share of points"] for row in sheet(home, "out/questions.csv")}
 
     assert shares()["question-8"] == "open"
-    assert "42 of 42 automatic points" in (home / "out" / "summary.html").read_text("utf-8")
     data = data_in(home / "out")
     mark = {"scheme": data["questions"][0]["scheme"], "rows": [1, 0.5], "done": True, "at": 1}
     (home / "ada.json").write_text(saved("Ada", {answer["id"]: mark for answer in data["answers"][:4]}))
@@ -61,9 +61,9 @@ def test_an_exam_with_open_work_and_a_second_grading(home):
     export(home, {"ann 9": 5, "ann 10": 0, "ann 11": 3}, "--strike", "1", "--marks", home / "ada.json",
            "--marks", home / "more.csv")
     students, difficulty, _ = before = tables(home / "out")
-    columns = ("total", "so far", "question-1", "question-2", "question-8", "question-10", "other changes")
+    columns = ("total", "question-1", "question-2", "question-8", "question-10", "other changes")
     assert [",".join(row[name] for name in columns) for row in students] == [
-        "60,,6,6,8,0,2", "open,15,6,1,8,open,", "open,14,6,open,8,open,", "excused,,,,,,"]
+        "60,6,6,8,0,2", "held,6,1,8,open,", "held,6,open,8,open,", "excused,,,,,"]
     assert [(row["title"], row["share"]) for row in difficulty if row["row"]] == [
         ("SECRET: majorities overlap.", "100%"), ("SECRET: one vote.", "50%")]
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
@@ -101,5 +101,7 @@ def test_a_paper_without_a_row_is_open_and_an_absent_one_is_not(home, capsys):
     assert run("grade", home / "typed.csv", "--assignment", home / "papers", "--out", home / "R") == 0
     said = capsys.readouterr().out
     assert (said.count("recorded as absent"), said.count("has not been handed in")) == (1, 2)
-    assert run("gradebook", home / "R", home / "class.csv", "--column", "Grade", "--out", home / "filled.csv") == 0
-    assert [row["total"] for row in tables(home / "R")[0]] == ["0", "nothing graded", "open", "open"]
+    logins = [row["Email address"] for row in sheet(home, "class.csv")]  # Moodle's list would show submissions
+    (home / "list.csv").write_text(csv_text([["Email"], *zip(logins)]))
+    assert run("gradebook", home / "R", home / "list.csv", "--column", "Grade", "--out", home / "filled.csv") == 0
+    assert [row["total"] for row in tables(home / "R")[0]] == ["0", "nothing graded", "held", "held"]

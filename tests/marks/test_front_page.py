@@ -7,6 +7,7 @@ import pytest
 from dslab.marks import cli
 from dslab.marks.front_page import front_page_in
 from dslab.marks.reports import write_reports
+from dslab.marks.results import flag
 from dslab.outputs import RECORD
 from tests.marks import test_marks_and_lateness, test_reports
 from tests.marks.test_marks_and_lateness import ANNA, BEN, DUE, fill, mark, report
@@ -26,7 +27,7 @@ def front(folder):
 
 
 def test_it_follows_marking_lateness_and_grading_again(folder):
-    assert front(folder).concerns == ["to-mark"] and "4 written answers to mark" in front(folder).text
+    assert front(folder).concerns == ["unread"] and "4 written answers to mark" in front(folder).text
     fill(folder, "--marks", mark(folder, *[(1, "")] * 4))
     page = front(folder)
     assert "Nothing needs your attention" in page.text and "Ben Li 7 of 10" in page.text
@@ -42,27 +43,28 @@ def test_it_follows_marking_lateness_and_grading_again(folder):
     assert front(folder).concerns == ["late"]
     (folder / "export.json").write_text("damaged", "utf-8")
     report(folder, {ANNA: 4, BEN: 5})
-    assert front(folder).concerns == ["outdated", "to-mark"]
+    assert front(folder).concerns == ["outdated", "replayed"]
 
 
 def test_it_names_a_hand_in_that_the_grader_could_not_judge(assignment, results, tmp_path):
     write_reports(assignment, results, tmp_path, isolation="full")
-    assert "ungradable" not in front(tmp_path).concerns
+    assert "unchecked" not in front(tmp_path).concerns
     results[0]["json"]["checks"][0] |= {"status": "not run", "points": 0, "ungradable": True}
+    results[0]["json"]["flags"] = [flag("not-checked", "it could not judge", results[0]["json"]["checks"][0]["id"])]
     write_reports(assignment, results, tmp_path, isolation="full")
-    assert "ungradable" in front(tmp_path).concerns
+    assert "unchecked" in front(tmp_path).concerns
 
 
 def test_an_old_interrupted_folder_gets_all_its_concerns(assignment, results, tmp_path):
     results.append(hand_in(EVIL, passed(), flags=results[1]["json"]["flags"]))
     write_reports(assignment, results, tmp_path, isolation="reduced: no Landlock", waiting=[{"name": "dan"}])
-    assert front(tmp_path).concerns == ["waiting", "not-graded", "integrity", "isolation"]
+    assert front(tmp_path).concerns == ["problem", "machine", "integrity", "isolation"]
     for name in ("index.html", RECORD):
         (tmp_path / name).unlink()
     fill(tmp_path, book="login,Grade\nanna,\ndan,\neve,\nfinn,EX\n")
     page = front(tmp_path)
-    assert page.concerns[:6] == ["waiting", "not-graded", "unknown", "missing", "integrity", "isolation"]
-    assert "1 student without a hand-in" in page.text and "dan waiting eve no hand-in finn excused" in page.text
+    assert page.concerns == ["whose", "machine", "notes", "integrity", "isolation"]
+    assert "no unique matching gradebook row" in page.text and "dan held eve held finn excused" in page.text
     assert "2 hand-ins with something unusual" in page.text
     assert not any("index.html" in path.read_text("utf-8") for path in tmp_path.glob("students/*"))
 
@@ -71,7 +73,7 @@ def test_only_the_attempt_that_counts_is_to_be_marked(tmp_path):
     report(tmp_path, {f"Lab_anna_attempt_2025-12-0{day}-10-00-00_lab": day for day in (1, 2)})
     fill(tmp_path, book="Username,Grade\nanna,\n")
     page = front(tmp_path)
-    assert page.concerns == ["to-mark", "attempts"] and "2 written answers" in page.text
+    assert page.concerns == ["unread", "attempts"] and "2 written answers" in page.text
 
 
 @pytest.mark.parametrize(("right", "wrong", "concerns"), [(0, 2, []), (0, 4, ["hard-checks"]), (2, 4, [])])
@@ -84,7 +86,7 @@ def test_a_check_that_nearly_all_fail(assignment, tmp_path, right, wrong, concer
 def test_two_hand_ins_that_claim_one_row_count_for_nobody(tmp_path):
     report(tmp_path, {"anna": 6, "Anna Ek": 5})
     assert fill(tmp_path, book="login,name,Grade\nanna,Anna Ek,\n") == [""]
-    assert front(tmp_path).concerns == ["to-mark", "unknown", "notes"]
+    assert front(tmp_path).concerns == ["whose"]
 
 
 def test_a_lecturers_own_index_stays(tmp_path):

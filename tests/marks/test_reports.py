@@ -324,7 +324,7 @@ def test_tables_have_nbgraders_columns_and_no_formulas(assignment, results):
         "late_submission_penalty", "score", "max_score",
     ]  # fmt: skip
     assert [(row["student_id"], row["score"], row["max_score"]) for row in rows] == [
-        ("<b>ben</b>", "0", "6"), ("'=cleo()", "0", "6"), ("anna", "6", "6"),
+        ("<b>ben</b>", "0", "6"), ("'=cleo()", "", "6"), ("anna", "6", "6"),
     ]  # fmt: skip
     results[1]["json"]["flags"][0]["text"] = " =1+1"
     (row,) = csv.DictReader(integrity_csv(results).splitlines())
@@ -391,7 +391,7 @@ def test_the_summary_counts_only_the_graded_and_tells_a_common_problem_once(assi
               for n in range(20)]
     write_reports(assignment, [results[0], results[2], *others], tmp_path, isolation="full")
     text = Page((tmp_path / "summary.html").read_text("utf-8")).text
-    assert "22 hand-ins, 1 graded At least half of those graded have 6 of 6 points." in text
+    assert "22 hand-ins, 1 graded This page shows" in text
     assert "Could not be graded: 21 =cleo(): the file is empty: save it 20 hand-ins: another notebook s0 s1" in text
     assert text.count("another notebook") == text.count("it was changed") == 1 and "no cell for add" not in text
 

@@ -117,23 +117,24 @@ def doubts(rows: Rows, place: int, column: str, points: Mapping[int, float], mos
         theirs: the platform's maximum, if another column states it.
     """
     rows = [row + [""] * (len(rows[0]) - len(row)) for row in rows]
-    heading, notes = key(rows[0][place]), []
+    heading, found = key(rows[0][place]), []
     named = f'the column "{visible(rows[0][place], 120)}"'
+
+    def say(words: str, kind: str = "column") -> None:
+        found.append(Doubt(kind, (), f"{named} {words}"))
+
     if heading != key(column) and re.search(r"\((?!\d+\))[^()]*\)$", heading) and not heading.endswith(_POINTS):
-        notes.append(f"{named} was filled; make sure that it is the right one for these points.")
+        say("was filled; make sure that it is the right one for these points.")
     if ":" in heading and heading.endswith(_POINTS):
-        notes.append(f"{named} is from Moodle's gradebook, where an import overrides the grades, so that no worksheet "
-                     "can change them later; fill the assignment's grading worksheet instead.")
+        say("is from Moodle's gradebook, where an import overrides the grades, so that no worksheet can change them "
+            "later; fill the assignment's grading worksheet instead.")
     if (stated := _stated_maximum(rows, place)) is not None:
         theirs = stated
-    if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):
-        notes.append(f"{named} previously had different points in {changed} of the cells that were filled.")
-    if texts := sorted({rows[row][place] for row in points if _number(rows[row][place]) is None} - {"", "-"}):
-        notes.append(f"{named} contained text that was overwritten with points: "
-                     f"{some(visible(text, 40) for text in texts)}.")
-    found = [Doubt("column", (), note) for note in notes]
     if most and theirs not in (None, most):
-        found.append(Doubt("other-maximum", (), f"{named} is out of {theirs:g}, but the assignment is out of {most:g}, "
-                           "so there is no file to upload; change the maximum on the platform, and download the table "
-                           "again."))
+        say(f"is out of {theirs:g}, but the assignment is out of {most:g}, so there is no file to upload; change the "
+            "maximum on the platform, and download the table again.", "other-maximum")
+    if changed := sum(_number(rows[row][place]) not in (None, new) for row, new in points.items()):
+        say(f"previously had different points in {changed} of the cells that were filled.")
+    if texts := sorted({rows[row][place] for row in points if _number(rows[row][place]) is None} - {"", "-"}):
+        say(f"contained text that was overwritten with points: {some(visible(text, 40) for text in texts)}.")
     return found

@@ -6,8 +6,9 @@ An import writes every cell of the file over the platform's, which may be newer.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 
+from dslab.marks.doubts import Doubt
 from dslab.marks.platforms.columns import BLACKBOARD_ID, is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import cell_of, column_name, number_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings
@@ -43,16 +44,16 @@ def upload_text(table: Table, book: Roster, rows: Collection[int], places: Colle
     return Table(table.mark, table.delimiter, records).text
 
 
-def refused_by_moodle(text: str, book: Roster, places: Collection[int]) -> list[str]:
+def refused_by_moodle(text: str, book: Roster, places: Collection[int]) -> Iterator[Doubt]:
     """Name the cells of a file to upload at which Moodle's gradebook gives up its whole import."""
     rows = table_of(text, fit_of_headings, "").rows if is_moodles_gradebook(book) else []
-    notes = []
     for place in places:
         cells = {cell_of(row, place) for row in rows} - {"", "-", book.written[place]}
         if refused := sorted(cell for cell in cells if (grade := number_of(cell)) is None or not 0 <= grade <= 100):
-            notes.append(
+            yield Doubt(
+                "upload",
+                (),
                 f"Moodle rejects the whole file if {column_name(book.written, place)} is imported into a points item, "
                 f"because of what the column contains ({some(visible(cell, 40) for cell in refused)}). Import it into "
-                "an item with a matching scale, or skip it during the import."
+                "an item with a matching scale, or skip it during the import.",
             )
-    return notes
