@@ -22,11 +22,12 @@ def row_doubts(settled: Settled) -> Iterator[Doubt]:
     """Yield the sentences on hand-ins without a row or without points, on odd results, and on empty rows."""
     graded = {settled.matches[name].student for name, hand_in in settled.hand_ins.items() if has_points(hand_in)}
     for name, hand_in in settled.hand_ins.items():
-        if not has_points(hand_in):
-            has_another = settled.matches[name].student in graded or "replaced_by" in hand_in
-            yield Doubt("not-filled", (), f"{visible(name, 120)}: {_why_no_points(hand_in, has_another)}.")
-        else:
+        match = settled.matches[name]
+        if has_points(hand_in):
             yield from _unmatched(hand_in, settled)
+        elif not any("problem" in settled.doubts.holding(row) for row in match.rows):  # that hold names the cause
+            has_another = match.student in graded or "replaced_by" in hand_in
+            yield Doubt("not-filled", (), f"{visible(name, 120)}: {_why_no_points(hand_in, has_another)}.")
     yield from _odd_results(settled)
     yield from _empty_rows(settled)
 

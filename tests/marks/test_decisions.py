@@ -139,7 +139,9 @@ def test_an_export_of_an_earlier_version_keeps_its_marks(sheet):
         del table["read"]
     sheet.table(json.dumps(record), "reports/export.json")
     sheet.table("student,bonus,shelf\nanna.ek,1,7\n", "reports/" + record["rules"]["marks"][0]["copy"])
-    assert sheet.fill() == "9 20 _" and '"shelf" contains "7", which was not read' in sheet.said
+    assert sheet.fill() == "_ 20 _" and '"shelf" contains "7", which could change a mark' in sheet.said
+    sheet.table("student,bonus,shelf\nanna.ek,1,\n", "reports/" + record["rules"]["marks"][0]["copy"])
+    assert sheet.fill() == "9 20 _"
 
 
 @pytest.mark.parametrize(("headings", "cells"), [
@@ -158,8 +160,8 @@ def test_columns_beside_the_chosen_one():
             points(f"student,Talk,{heading}\nanna,8,10", "Talk")
 
 
-def test_a_later_date_beside_extra_hours_is_named(sheet):
-    assert sheet.fill(*DUE, "--extensions", sheet.table("student,date,hours\nzmueller,2026-10-18,14\n"))
+def test_a_later_date_beside_extra_hours_is_refused(sheet):
+    assert sheet.fill(*DUE, "--extensions", sheet.table("student,date,hours\nzmueller,2026-10-18,14\n")) is None
     assert "contains a later date" in sheet.said
 
 

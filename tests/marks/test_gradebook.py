@@ -87,18 +87,20 @@ def test_first_and_last_name_make_a_name():
 
 
 def test_nobody_gets_anybody_elses_points():
-    """Two rows for one hand-in, two hand-ins for one row, nobody, one that could not be graded: a sentence each."""
+    """Two rows for one hand-in, two hand-ins for one row, nobody, one that could not be graded: each is named."""
     text = "student_id,email,points\nanna,a@x,1\nANNA,b@x,1\nben,ben@x,1\ncleo,c@x,1\ndora,d@x,1\n"
     results = [one("anna"), one("ben"), one("ben@x"), one("cleo", 0, problem="the file is empty"), one("nobody")]
     filled, notes = fill_gradebook(text, results, "points")
     assert filled == text
-    assert notes[:4] == [
+    assert notes == [
+        "ben and ben@x: these hand-ins match the same student, so none counts yet.",
+        'the hand-in "cleo" could not be graded (the file is empty).',
+        'the hand-in "nobody" is from somebody who could not be identified; name the student under `owners`, or use "" '
+        "if they are not in the class.",
         "anna: rows 2 and 3 of the gradebook both match, so neither was filled.",
-        "cleo: it could not be graded (the file is empty), and no points were filled in.",
         "nobody: no gradebook row matches this id, login, e-mail address or name.",
-        "ben and ben@x: these hand-ins match the same row (4), so it was not filled.",
+        "row 6, dora, d@x: there is no hand-in, so the cell is unchanged.",
     ]
-    assert notes[4:] == ["row 6, dora, d@x: there is no hand-in, so the cell is unchanged."]
 
 
 def test_an_id_goes_before_a_name():
@@ -176,7 +178,7 @@ def test_the_command_fills_and_says_who_was_not_matched(folder, capsys):
     said = capsys.readouterr()
     assert said.out == ('book.csv: read "student_id" as the id, "Hw" as the column for the points.\n'
                         f"filled: {folder / 'filled.csv'} (2 to review)\n")
-    assert said.err.startswith("ben: no gradebook row matches") and "row 3, zoë, : there is no hand-in" in said.err
+    assert said.err.startswith("held: zoë: a hand-in without a clear owner") and "ben" in said.err
 
 
 def test_bytes_that_are_not_utf_8_stay(folder):

@@ -145,10 +145,16 @@ def test_an_exam_from_the_page_to_the_students(home, capsys):
     export = ("gradebook", home / "out", home / "class.csv", "--column", "Grade", "--out", home / "filled.csv")
     grade = ("grade", home / "in", "--assignment", home / "exams", "--out", home / "out")
     assert run(*export, "--marks", home / "ada.json") == 0 and run(*grade) == 0
-    assert [row["Grade"] for row in sheet(home, "filled.csv")] == ["49", "7", "7", "7"]
+    assert [row["Grade"] for row in sheet(home, "filled.csv")] == [""] * 4  # three more questions wait for their marks
     assert data_in(home / "out") == data
     for page in pages(home, "Anna") + pages(home, "cleo"):
         assert re.findall("<td><b>(.*?)</b>", page) == ["6", "2", "-1"] and "&lt;i&gt;Why?" in page
+    rest = {answer["id"]: {"scheme": question["scheme"], "rows": [0] * len(question["rows"]), "done": True, "at": 1}
+            for place, question in enumerate(data["questions"]) if place
+            for answer in data["answers"][4 * place:4 * place + 4]}
+    (home / "cem.json").write_text(saved("Cem", rest))
+    assert run(*export, "--marks", home / "cem.json") == 0
+    assert [row["Grade"] for row in sheet(home, "filled.csv")] == ["49", "7", "", ""]  # two lack the short questions
 
     (home / "ben.json").write_text(saved("Ben", {name: mark | {"other": 0} for name, mark in marks.items()}))
     (home / "semester.toml").write_text('class = "class.csv"\n[[work]]\nname = "Mid"\nweight = 1\nreports = "out"\n'

@@ -13,6 +13,7 @@ from dslab.marks import cli as gradebook
 from dslab.marks.file_names import file_names
 from dslab.marks.journal import FOLDER, Journal
 from dslab.marks.reports import write_reports
+from dslab.week.gradebook import main as by_semester_file
 
 ANNA, BEN = "Anna Ek_7_assignsubmission_file", "Ben Li_8_assignsubmission_file"
 WORKSHEET = ('Identifier,Full name,Email address,Grade,Last modified (submission)\n'
@@ -32,14 +33,15 @@ ASSIGNMENT = assignment_of(hand_in_of({"nbformat": 4, "nbformat_minor": 2, "meta
 ]}), "lab")
 
 
-def report(folder, points, version="v1"):
-    """Reports as `grade` leaves them, of hand-ins with these points."""
+def report(folder, points, version="v1", written=True):
+    """Reports as `grade` leaves them, of hand-ins with these points, and perhaps two written answers to mark."""
     journal, results = Journal(folder / FOLDER, ASSIGNMENT, ()), []
     for name, file in file_names(sorted(points)).items():
         checks = [{"id": one.id, "exercise": one.exercise, "title": one.title, "max_points": one.points}
                   | {"hidden": False}
                   | ({"status": "not run", "message": "marked by hand", "points": 0, "version": version}
-                     if one.by_hand else {"status": "passed", "points": points[name]}) for one in ASSIGNMENT.checks]
+                     if one.by_hand else {"status": "passed", "points": points[name]})
+                  for one in ASSIGNMENT.checks if written or not one.by_hand]
         data = {"name": name, "points": points[name], "max_points": 10, "checks": checks, "flags": []}
         result = {"json": data, "answers": {"why": f"=I am {name}", "how": "So."}, "runs": {}, "junit": ""}
         results.append(journal.keep(file, "key", result, 1).result)
@@ -70,6 +72,13 @@ def folder(tmp_path):
     return tmp_path
 
 
+@pytest.fixture
+def complete(tmp_path):
+    """A folder of reports in which nothing waits for a mark."""
+    report(tmp_path, {ANNA: 6, BEN: 5}, written=False)
+    return tmp_path
+
+
 def mark(folder, *given):
     sheet = rows(folder / "by-hand.csv")
     with (folder / "by-hand.csv").open("w", encoding="utf-8", newline="") as file:
@@ -88,17 +97,17 @@ def test_the_sheet_goes_question_by_question_and_its_marks_reach_gradebook_and_p
         ("why", f"'=I am {ANNA}"), ("why", f"'=I am {BEN}"), ("how", "So."), ("how", "So.")]
     marks = mark(folder, ("1,5", "Half; <b>see 2.3"), ("0", ""), ("2", ""), ("", ""))
     for _ in range(2):  # nothing is added twice
-        assert fill(folder, "--marks", marks) == ["9.5", "5"]
-    assert f"{BEN}: an answer still needs to be marked by hand" in capsys.readouterr().err
+        assert fill(folder, "--marks", marks) == ["9.5", ""]
+    assert "held: Ben Li: a written answer has no mark" in capsys.readouterr().err
     assert "9.5 of 10 points" in sent_to(folder, 7) and "Half; &lt;b&gt;see 2.3" in sent_to(folder, 7)
     assert "Half" not in sent_to(folder, 8) and f"=I am {BEN}" in sent_to(folder, 8)
     assert json.loads(min((folder / "gradescope").iterdir()).read_text("utf-8"))["score"] == 9.5
-    assert fill(folder) == ["9.5", "5"]
-    assert fill(folder, "--drop", "by-hand.csv") == ["6", "5"] and "Half" not in sent_to(folder, 7)
+    assert fill(folder) == ["9.5", ""]
+    assert fill(folder, "--drop", "by-hand.csv") == ["", ""] and "Half" not in sent_to(folder, 7)
 
 
 def test_a_sheet_without_marks_is_said(folder, capsys):
-    assert fill(folder, "--marks", folder / "by-hand.csv") == ["6", "5"]
+    assert fill(folder, "--marks", folder / "by-hand.csv") == ["", ""]
     assert "contains no points" in capsys.readouterr().err
 
 
@@ -113,9 +122,9 @@ def test_grading_again_leaves_a_sheet_with_marks_alone(folder):
 def test_a_mark_is_not_used_for_a_later_answer(folder, capsys):
     marks = mark(folder, ("2", ""))
     report(folder, {ANNA: 6, BEN: 5}, version="v2")
-    (folder / "more.csv").write_text("student,question,points\nben,how,1\n")
-    assert fill(folder, "--marks", marks, "--marks", folder / "more.csv") == ["6", "6"]
-    assert f"{ANNA}: a mark was not used" in capsys.readouterr().err
+    (folder / "more.csv").write_text("student,question,points\nben,how,1\nben,why,0\nanna,how,0\n")
+    assert fill(folder, "--marks", marks, "--marks", folder / "more.csv") == ["", "6"]
+    assert "Anna Ek: a mark was not used" in capsys.readouterr().err
     assert fill(folder, "--marks", folder / "filled.csv") is None  # it is --out too
 
 
@@ -159,10 +168,10 @@ def excel_workbook(*sheets):
     "anna\t2.5".encode("utf-16-be"), b'\xef\xbb\xbf"anna","2.5","good; short"', workbook(),
     b"Mark,Name,Student ID\n2.5,Anna Ek,1001\n", b'student;points;answer\nanna;2,5;"a,1\nb,2\nc,3\nd,4"\n'],
     ids=range(13))
-def test_marks_as_spreadsheets_save_them(folder, data):
-    (folder / "marks").write_bytes(data)
-    assert fill(folder, "--marks", folder / "marks") == ["8.5", "5"]
-    assert "Points added by hand: 2.5." in sent_to(folder, 7)
+def test_marks_as_spreadsheets_save_them(complete, data):
+    (complete / "marks").write_bytes(data)
+    assert fill(complete, "--marks", complete / "marks") == ["8.5", "5"]
+    assert "Points added by hand: 2.5." in sent_to(complete, 7)
 
 
 @pytest.mark.parametrize(("text", "says"), [
@@ -187,50 +196,56 @@ def test_marks_on_a_second_sheet_are_not_lost_in_silence(folder, capsys):
 DUE = ("--due", "2025-12-05 23:59", "--late-penalty", "10")
 
 
-def test_each_day_that_has_begun_costs_its_share(folder):
-    assert fill(folder, *DUE) == ["6", "3"]
-    assert "2 days late. Points deducted: 2." in sent_to(folder, 8) and "days late" not in sent_to(folder, 7)
-    scores = [(row["raw_score"], row["late_submission_penalty"], row["score"]) for row in rows(folder / "grades.csv")]
+def test_each_day_that_has_begun_costs_its_share(complete):
+    assert fill(complete, *DUE) == ["6", "3"]
+    assert "2 days late. Points deducted: 2." in sent_to(complete, 8) and "days late" not in sent_to(complete, 7)
+    scores = [(row["raw_score"], row["late_submission_penalty"], row["score"]) for row in rows(complete / "grades.csv")]
     assert scores == [("6", "0", "6"), ("5", "2", "3")]
-    assert fill(folder, *DUE[:3], "100") == ["6", "0"]
+    assert fill(complete, *DUE[:3], "100") == ["6", "0"]
 
 
-def test_an_extension_moves_one_students_deadline(folder, capsys):
-    (folder / "more.csv").write_text("Student;Until\nben@uni.example;06.12.2025\n")
-    assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "4"]
-    (folder / "more.csv").write_text("Last name,First name,Until\nLi,Ben,2025-12-07 10:00\n")
-    assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
-    (folder / "more.csv").write_text("Until,Student\n2025-12-07 10:00,ben\n")
-    assert fill(folder, *DUE, "--extensions", folder / "more.csv") == ["6", "5"]
+def test_an_extension_moves_one_students_deadline(complete, capsys):
+    (complete / "more.csv").write_text("Student;Until\nben@uni.example;06.12.2025\n")
+    assert fill(complete, *DUE, "--extensions", complete / "more.csv") == ["6", "4"]
+    (complete / "more.csv").write_text("Last name,First name,Until\nLi,Ben,2025-12-07 10:00\n")
+    assert fill(complete, *DUE, "--extensions", complete / "more.csv") == ["6", "5"]
+    (complete / "more.csv").write_text("Until,Student\n2025-12-07 10:00,ben\n")
+    assert fill(complete, *DUE, "--extensions", complete / "more.csv") == ["6", "5"]
     for line, says in (("ben,6/12/2025", "time is not recognised"), ("bne,2025-12-06", "a unique student"),
                        ("ben,2024-12-07", "before --due")):
-        (folder / "more.csv").write_text(line)
-        assert fill(folder, *DUE, "--extensions", folder / "more.csv") is None and says in capsys.readouterr().err
+        (complete / "more.csv").write_text(line)
+        assert fill(complete, *DUE, "--extensions", complete / "more.csv") is None and says in capsys.readouterr().err
 
 
-def test_without_times_nobody_is_late_and_that_is_said(folder, capsys):
-    assert fill(folder, *DUE, book="Name,Grade\nAnna Ek,\nBen Li,\n") == ["6", "5"]
-    assert f"{ANNA} and 1 more: the submission time is unknown" in capsys.readouterr().err
+def test_without_times_the_marks_are_held(complete, capsys):
+    assert fill(complete, *DUE, book="Name,Grade\nAnna Ek,\nBen Li,\n") == ["", ""]
+    assert "Anna Ek and 1 more: the submission time is unknown" in capsys.readouterr().err
 
 
 def test_the_last_attempt_counts_or_the_best_after_its_penalty(tmp_path):
     early, late = "Lab_anna_attempt_2025-12-05-10-00-00_a", "Lab_anna_attempt_2025-12-07-10-00-00_a"
-    report(tmp_path, {early: 5, late: 6})
+    report(tmp_path, {early: 5, late: 6}, written=False)
     book = "Username,Grade\nanna,\n"
     found = [fill(tmp_path, *more, book=book) for more in ((), DUE, (*DUE, "--attempt", "best"))]
     assert found == [["6"], ["4"], ["5"]]
     assert f"counts instead of this one: {early}" in (tmp_path / "students" / f"{late}.html").read_text("utf-8")
 
 
-def test_what_canvas_marks_as_late_is_one_day_late(tmp_path):
-    report(tmp_path, {"liben_LATE_72_9_hw": 6})
-    assert fill(tmp_path, *DUE, book="Student,ID,Grade\nBen,72,\n") == ["5"]
+def test_what_canvas_marks_as_late_is_one_day_late_once_that_is_confirmed(tmp_path, monkeypatch):
+    report(tmp_path, {"liben_LATE_72_9_hw": 6}, written=False)
+    book = "Student,ID,Grade\nBen,72,\n"
+    assert fill(tmp_path, *DUE, book=book) == [""]
+    (tmp_path / "semester.toml").write_text('class = "book.csv"\n[[work]]\nname = "lab"\nreports = "."\nweight = 1\n'
+                                            "confirm.canvas-late = true\n")
+    monkeypatch.chdir(tmp_path)
+    assert by_semester_file([".", "book.csv", "--column", "Grade", "--out", "filled.csv"]) == 0
+    assert rows(tmp_path / "filled.csv")[0]["Grade"] == "5"
     with zipfile.ZipFile(tmp_path / "canvas-feedback.zip") as archive:
         assert "lab: 5 of 10 points" in archive.read("liben_LATE_72_9_feedback.ipynb").decode()
 
 
 def test_each_member_of_a_moodle_group_gets_points_and_page(tmp_path):
-    report(tmp_path, {"Team_8_assignsubmission_file": 6})
+    report(tmp_path, {"Team_8_assignsubmission_file": 6}, written=False)
     book = "Identifier,Full name,Group,Grade\nParticipant 6,A,Team,\nParticipant 7,B,Team,\nParticipant 8,C,Other,\n"
     assert fill(tmp_path, book=book) == ["6", "6", ""]
     with zipfile.ZipFile(tmp_path / "moodle-feedback.zip") as archive:
@@ -238,9 +253,9 @@ def test_each_member_of_a_moodle_group_gets_points_and_page(tmp_path):
     assert fill(tmp_path, book="Name,Grade\nA,\n") == [""] and sent_to(tmp_path, 8)
 
 
-def test_a_mark_that_is_in_two_files_is_not_added_twice(folder, capsys):
+def test_a_mark_that_is_in_two_files_is_not_added_twice(complete, capsys):
     for name, line in (("a.csv", "anna,1,tidy"), ("b.csv", "ben,1\nanna,1,tidy"), ("c.csv", "anna,1,early")):
-        (folder / name).write_text(line + "\n")
-    assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "b.csv") is None
+        (complete / name).write_text(line + "\n")
+    assert fill(complete, "--marks", complete / "a.csv", "--marks", complete / "b.csv") is None
     assert "the same mark also appears in another file" in capsys.readouterr().err
-    assert fill(folder, "--marks", folder / "a.csv", "--marks", folder / "c.csv") == ["8", "5"]
+    assert fill(complete, "--marks", complete / "a.csv", "--marks", complete / "c.csv") == ["8", "5"]

@@ -6,6 +6,7 @@ The fast cases give the hand-ins the points that grading gave them. The slow one
 import csv
 import json
 import random
+import re
 import shutil
 import zipfile
 from datetime import datetime, timedelta
@@ -117,6 +118,10 @@ def imported():
     }
 
 
+def without(*participants):
+    return {number: points for number, points in SOLO.items() if number not in participants}
+
+
 def delivered():
     """Each page with the number by which Moodle delivers it. The name before that number does not count."""
     with zipfile.ZipFile("R/moodle-feedback.zip") as archive:
@@ -154,11 +159,11 @@ def test_an_older_download_keeps_the_numbers_of_its_members(fill):
     assert [number for number, _ in delivered()] == [2, 3] and imported()[2] == imported()[3] == 7
 
 
-def test_all_teams_get_marks_and_the_default_group_a_note(download, fill):
+def test_all_teams_get_marks_and_the_default_group_is_held(download, fill):
     download("blindteam")
-    (note,) = fill(sheet("blindteam-worksheet")).splitlines()
-    assert imported() == dict.fromkeys(range(15, 24), 0) | {18: 1, 19: 1}
-    assert "default group" in note and "Participant 23, Participant 21" in note
+    notes = fill(sheet("blindteam-worksheet"))
+    assert imported() == dict.fromkeys([15, 16, 17, 20, 22], 0) | {18: 1, 19: 1}
+    assert "held: Participant 23, Participant 21: Moodle's default group" in notes
 
 
 @pytest.mark.parametrize(
@@ -185,7 +190,7 @@ def test_extensions_and_overrides_count_until_they_are_withdrawn(download, fill,
     download("solo-slim")
     fill(sheet("solo-worksheet"), *DUE, column=column)
     assert imported() == SOLO and "Assignment 2" not in rows()[0]
-    fill(sheet("solo-worksheet").replace(EXTENSION, ""))
+    fill(sheet("solo-worksheet").replace(EXTENSION, "2 days 12 hours late"))
     assert imported() == SOLO | {39: 3.8}
 
 
@@ -231,14 +236,17 @@ def test_a_translated_worksheet_gives_the_same_grades(download, fill, headings, 
     assert "s1 (mark: 34): Moodle will skip" in notes and "clear date" not in notes
 
 
-def test_a_date_that_is_not_clear_is_named_and_costs_nothing(download, fill):
+def test_a_date_that_is_not_clear_holds_the_mark(download, fill):
     download("solo-slim")
     text = sheet("solo-worksheet").replace("Sunday, 20 December 2026", "1/2/2027")
-    assert [note[:2] for note in fill(text, *DUE).splitlines() if "without a clear date" in note] == ["s5", "s6"]
-    assert imported() == SOLO
+    assert fill(text, *DUE).count("without a clear date") == 2
+    assert imported() == without(39, 38)
     Path("until.csv").write_text("student,extra days\ns5,2\n")
+    assert "on time there, 1 day late here" in fill(text, "--extensions", "until.csv")
+    assert imported() == without(39, 38)
+    Path("until.csv").write_text("student,extra days\ns5,3\n")
     fill(text, "--extensions", "until.csv")
-    assert imported() == SOLO | {39: 10.6}
+    assert imported() == without(38)
 
 
 def test_an_override_counts_in_a_worksheet_of_its_group_alone(download, fill):
@@ -255,7 +263,8 @@ def test_what_happened_after_the_download_is_named_and_reopening_costs_nothing(d
     assert "newer file" not in fill(later.replace("Submitted for grading", "Reopened", 1))
     assert imported() == SOLO
     notes = fill(later.replace("Yes,-,", 'Yes,"Wednesday, 30 December 2026, 9:00 PM",'))
-    assert "s1: the submission time was 2026-12-15 20:00" in notes and notes.count("lists a submission") == 1
+    assert "Jürgen Müßig: the submission time was 2026-12-15 20:00" in notes
+    assert notes.count("lists a submission; if") == 1
 
 
 def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
@@ -268,14 +277,18 @@ def test_another_time_zone_and_a_spreadsheets_changes_are_named(download, fill):
 
 def test_a_bonus_does_not_cost_the_grade(download, fill):
     download("solo-slim")
-    assert "s1: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
+    assert "Jürgen Müßig: Moodle skips a grade above" in fill(sheet("solo-worksheet"), "--marks", INPUTS / "bonus.csv")
     assert imported()[42] == 34
 
 
-@pytest.mark.parametrize(("name", "most"), [("solo-worksheet-after-import", "34.00"), ("solo-worksheet", "10.00")])
-def test_exactly_the_rows_that_moodle_skips_are_named(download, fill, name, most):
+def test_a_worksheet_with_another_maximum_is_not_filled(download, fill):
     download("solo-slim")
-    notes = fill(sheet(name).replace("34.00", most).replace(",7.20,", ",,"), "--marks", INPUTS / "appeal.csv")
+    assert "is out of 10" in fill(sheet("solo-worksheet").replace("34.00", "10.00")) and not Path("F.csv").exists()
+
+
+def test_exactly_the_rows_that_moodle_skips_are_named(download, fill):
+    download("solo-slim")
+    notes = fill(sheet("solo-worksheet-after-import").replace(",7.20,", ",,"), "--marks", INPUTS / "appeal.csv")
     skipped = [
         f"{row['Email address'][:2]} (mark: {row['Grade']})"
         for row in rows()
@@ -294,10 +307,7 @@ def test_a_scale_and_a_column_that_moodle_ignores_are_named(download, fill):
 def test_blind_marking_names_a_draft_and_asks_for_the_revealed_worksheet(download, fill, capsys):
     download("blind")
     notes = fill(sheet("blind-worksheet"))
-    assert (
-        "Participant 5: Moodle lists this as an unsubmitted draft" in notes
-        and "Participant 3: there is no hand-in" in notes
-    )
+    assert "Participant 5: Moodle lists this as an unsubmitted draft" in notes
     assert imported() == {6: 0, 1: 1, 2: 0, 5: 1}
     assert final_marks()["s5"] == "not graded yet" and "reveal their identities" in capsys.readouterr().err
     shutil.copy(INPUTS / "blind-worksheet-revealed.csv", "w.csv")
@@ -335,7 +345,13 @@ def test_exams_have_the_numbers_of_the_last_worksheet_and_never_those_of_one_wit
 def disputed(notes):
     """The students whom the note on a disputed lateness names."""
     line = next((line for line in notes.splitlines() if DISPUTED in line), "")
-    return {f"s{number}" for number in range(1, 10) if f"s{number} (" in line}
+    names = {
+        "s1": "Müßig|Anna Ek",
+        "s2": "Muñoz",
+        "s7": "Probe",
+        "another": "Sample|Test|张|Beispiel|Mustermann|Ben Li",
+    }
+    return {student for student, name in names.items() if re.search(f"{student} \\(|{name}", line)}
 
 
 @pytest.mark.parametrize("late", ["1 day 9 hours late", "1 天 9 小时之后"])

@@ -31,31 +31,31 @@ def test_a_member_with_other_points_has_a_row(sheet, text, rows):
 
 
 def test_a_mark_without_a_hand_in_has_a_row_also_after_a_second_grade(tmp_path, capsys):
-    graded.report(tmp_path, {graded.ANNA: 6})
-    (tmp_path / "oral.csv").write_text("ben,7\n")
+    graded.report(tmp_path, {graded.ANNA: 6}, written=False)
+    (tmp_path / "oral.csv").write_text("student,new total\nben,7\n")
     assert graded.fill(tmp_path, "--marks", tmp_path / "oral.csv") == ["6", "7"]
-    assert scores(tmp_path) == {graded.ANNA: "6", "ben": "7"} and "ben: these points" in capsys.readouterr().err
-    graded.report(tmp_path, {graded.ANNA: 5})
+    assert scores(tmp_path) == {graded.ANNA: "6", "ben": "7"} and "Ben Li: these points" in capsys.readouterr().err
+    graded.report(tmp_path, {graded.ANNA: 5}, written=False)
     assert scores(tmp_path) == {graded.ANNA: "5", "ben": "7"}
 
 
 @pytest.mark.parametrize("lost", ["students", "finished"])
 def test_the_table_follows_the_export_even_if_the_pages_cannot(tmp_path, lost):
-    graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5})
+    graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5}, written=False)
     shutil.rmtree(tmp_path / lost)
     assert graded.fill(tmp_path, *graded.DUE) == list(scores(tmp_path).values()) == ["6", "3"]
 
 
 def test_a_second_grade_names_what_an_export_without_rules_loses(tmp_path, capsys):
-    graded.report(tmp_path, {graded.ANNA: 4, graded.BEN: 5})
-    graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5})
+    graded.report(tmp_path, {graded.ANNA: 4, graded.BEN: 5}, written=False)
+    graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5}, written=False)
     assert capsys.readouterr().err == ""
     graded.fill(tmp_path, *graded.DUE)
     shutil.rmtree(tmp_path / "export")
     for name in ("export.json", "by-hand.html", outputs.RECORD):  # which such a version did not write
-        (tmp_path / name).unlink()
+        (tmp_path / name).unlink(missing_ok=True)
     before, _ = (tmp_path / "grades.csv").read_bytes(), capsys.readouterr()
-    graded.report(tmp_path, {graded.ANNA: 5, graded.BEN: 6})
+    graded.report(tmp_path, {graded.ANNA: 5, graded.BEN: 6}, written=False)
     said, (copy,) = capsys.readouterr().err, (tmp_path / "export").iterdir()
     assert f"{graded.BEN}: the new score differs from the 3 in" in said and graded.ANNA not in said
     assert "all the original options" in said
@@ -71,7 +71,7 @@ def test_file_names_keep_the_marks_of_their_letters():
 def test_reports_with_dashes_for_marks_keep_their_files(tmp_path, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr("dslab.marks.file_names._dash", "-")
-        graded.report(tmp_path, {"राम": 6, "रीम": 5})
+        graded.report(tmp_path, {"राम": 6, "रीम": 5}, written=False)
     (tmp_path / "appeal.csv").write_text("रीम,3\n", "utf-8")
     assert graded.fill(tmp_path, "--marks", tmp_path / "appeal.csv", book="Name,Grade\nराम,\nरीम,\n") == ["6", "8"]
     assert {path.stem for path in (tmp_path / "students").iterdir()} == {"र-म", "र-म-2"}

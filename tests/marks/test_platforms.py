@@ -56,7 +56,7 @@ def test_a_german_export_is_read_by_what_its_cells_hold(name):
 
 
 @pytest.mark.parametrize(("book", "names", "cells"), [
-    (PLAIN, ["jo/anna_ek", "jo/hw"], ["", "2"]),
+    (PLAIN, ["jo/anna_ek", "jo/hw"], ["", ""]),  # the first may be a file of jo's too
     (PLAIN, ["jo/Anna Ek_4_assignsubmission_file", "jo/hw"], ["", "2"]),
     (WORKSHEET, ["Ben Li_77_assignsubmission_file", "Team 3_8_assignsubmission_file"], ["", "", ""]),
     (CANVAS, ["wucy_73_99_hw"], ["", ""]),
