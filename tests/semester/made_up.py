@@ -38,10 +38,10 @@ def moodle(name, number):
     return f"{name}_{number}_assignsubmission_file_"
 
 
-def worksheet(path, *rows):
+def worksheet(path, *rows, most=10):
     """Each row is a participant's number, a name, a login, a time and perhaps a group."""
     write(path, "Identifier,Full name,Email address,Group,Grade,Maximum Grade,Last modified (submission)\n" + "".join(
-        f'Participant {number},{name},{login}@uni.example,{"".join(group)},,10.00,"{time}"\n'
+        f'Participant {number},{name},{login}@uni.example,{"".join(group)},,{most}.00,"{time}"\n'
         for number, name, login, time, *group in rows))
 
 

@@ -79,6 +79,6 @@ def test_accept_all_takes_nothing_from_a_column_with_another_maximum(capsys):
     """Uploads are not scaled, so the 12 may be meant as 12 of 25. The question says that it would count as 3."""
     export_after_each([*UPLOADED, ("19", "12")], ALL, most=100)
     capsys.readouterr()
-    assert percents(ALL) == [76, OPEN] and "ben" not in Path("upload.csv").read_text("utf-8")
+    assert percents(ALL) == [76, OPEN] and not Path("upload.csv").exists()
     assert re.search(r"Ben.*\b12\b.*\b3\b", capsys.readouterr().err)
     assert percents(f"{ALL}\naccept.ben = 12") == [76, 12]

@@ -49,7 +49,7 @@ def test_only_the_chosen_exercises_are_uploaded():
     reports("a", hand_in("anna", 5, 9, written=4), hand_in("ben", 0, 0, written=4, problem="it is empty"))
     exported = fill(text := work("a", 1, 'exercises = "e1"'))
     assert cells() == ["5", "", "", ""] and totals(text) == [50, None, 0, 0]
-    assert 'big">5 of 10 points' in feedback(exported, "anna") and "needs to be marked" not in str(exported.notes)
+    assert 'big">5 of 10 points' in feedback(exported, "anna") and "needs to be marked" not in str(exported.settled.notes)
 
 
 def test_a_shared_folder_gets_the_sum_of_its_pieces_each_with_its_own_deadline():
@@ -113,23 +113,26 @@ def test_a_table_by_flag_may_grow_but_is_not_followed_into_another_use():
     reports("a", hand_in("anna", 5), hand_in("ben", 5))
     write("appeals.csv", "student,bonus\nanna,1\n")
     fill(text := work("a", 1), "--marks=appeals.csv", is_weekly=True)
-    for rows in ("anna,1\nben,2\n", "ben,4\n"):
-        write("appeals.csv", "student,bonus\n" + rows)
-        assert totals(text)[:2] == [60, 70]
-        notes = fill(text).notes
-        assert cells()[:2] == ["6", "7"]
-    assert "the earlier version still counts" in str(notes)
+    write("appeals.csv", "student,bonus\nanna,1\nben,2\n")
+    fill(text)
+    assert totals(text)[:2] == [60, 70] and cells()[:2] == ["6", "7"]
+    write("appeals.csv", "student,bonus\nben,4\n")
+    fill(text)
+    assert totals(text)[:2] == [None, None] and cells()[:2] == ["", ""]
+    fill(text := text + "confirm.edited = true")
+    assert totals(text)[:2] == [60, 70] and cells()[:2] == ["6", "7"]
 
 
 @pytest.mark.parametrize("decision", ["new_total = 3", "points = 2"])
 def test_a_decision_that_is_older_than_the_result_is_named_until_it_is_confirmed(decision):
     reports("a", hand_in("anna", 1))
     text, words = work("a", 1) + adjustment("anna", decision), "awarded 1, but they now award 7"
-    assert "was decided" not in str(fill(text).notes)
+    assert "was decided" not in str(fill(text).settled.notes)
     reports("a", hand_in("anna", 7))
     for _ in range(2):
-        assert status(text) == 0 and words in page("summary") and words in str(fill(text).notes)
-    assert "was decided" not in str(fill(text.replace("Decided.", "Confirmed.")).notes)
+        assert status(text) == 0 and words in page("summary") and words in str(fill(text).settled.notes)
+        assert totals(text)[0] is None and cells()[0] == ""
+    assert "was decided" not in str(fill(text.replace("Decided.", "Confirmed.")).settled.notes)
 
 
 def test_a_bonus_that_no_longer_fits_holds_back_only_its_student():
@@ -137,8 +140,8 @@ def test_a_bonus_that_no_longer_fits_holds_back_only_its_student():
     write("appeals.csv", "student,question,bonus\nanna,e1,6\n")
     fill(text := work("a", 1, 'marks = "appeals.csv"'))
     reports("a", hand_in("anna", 10), hand_in("ben", 5))
-    assert "does not count until" in str(fill(text).notes)
-    assert cells()[:2] == ["10", "5"] and totals(text) == [None, 50, 0, 0]
+    assert "does not count until" in str(fill(text).settled.notes)
+    assert cells()[:2] == ["", "5"] and totals(text) == [None, 50, 0, 0]
 
 
 def test_entries_follow_a_new_name_and_skip_a_former_student_but_no_misprint():
@@ -150,6 +153,6 @@ def test_entries_follow_a_new_name_and_skip_a_former_student_but_no_misprint():
     fill(text := text + adjustment("Anna Ek", "points = 2"))
     write("class.csv", CLASS.replace("Anna Ek", "Anna Ul").replace("Ben Roth,ben,ben@uni.example\n", ""))
     for _ in range(2):
-        assert '"ben" is no longer in the class' in str(fill(text).notes)
+        assert '"ben" is no longer in the class' in str(fill(text).settled.notes)
         assert cells()[0] == "7" and totals(text) == [70, 0, 0]
     assert status(text + adjustment("bem", "points = 1")) == 2

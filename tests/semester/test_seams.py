@@ -28,7 +28,8 @@ def test_an_appeal_that_an_accepted_mark_hides_is_named(line, capsys):
     appeal, words = A + line + adjustment("anna", "points = 5"), "in place of 4, but the mark here is now 9"
     for _ in range(2):
         assert "anna" not in upload(appeal) and words in capsys.readouterr().err
-        assert totals(appeal)[0] == 30 and words in capsys.readouterr().err
+        assert totals(appeal)[0] is None and words in capsys.readouterr().err
+    assert totals("confirm.regraded = 'anna'\n" + appeal)[0] == 30 and words not in capsys.readouterr().err
     assert totals(A + line + adjustment("anna", "new_total = 3"))[0] == 30 and "Anna" not in capsys.readouterr().err
 
 
@@ -54,9 +55,9 @@ def test_a_hand_in_whose_student_is_no_longer_found_takes_no_points_back():
 def test_the_grades_in_another_assignments_worksheet_count_for_nothing():
     from_moodle()
     from_moodle("b", 600)
-    write("b.csv", Path("b.csv").read_text("utf-8").replace(",,10.00", ",1.00,10.00"))
+    write("b.csv", Path("b.csv").read_text("utf-8").replace(",,20.00", ",1.00,20.00"))
     fill(text := work("a", 1, "accept_all = true") + adjustment("ben", "points = 1"), book="a.csv")
-    assert "another assignment" in str(fill(text, book="b.csv").notes)
+    assert "another assignment" in str(fill(text, book="b.csv").settled.notes)
     assert cells() == [""] * 4 and totals(text) == [None] * 4
     fill(text, book="a.csv")
     assert totals(text) == [50, 65, 70, 80]
@@ -71,7 +72,7 @@ def test_a_table_for_all_work_may_name_a_student_who_left_before_this_one(name):
     write("class.csv", "Name,Login,Student ID\nAnna Ek,anna,70001\n")
     reports("b", hand_in("anna", 7))
     text += work("b", 1, 'marks = "bonus.csv"') + adjustment(name, "points = 2", "b")
-    assert "no longer in the class" in str(fill(text, folder="b").notes) and totals(text) == [70]
+    assert "no longer in the class" in str(fill(text, folder="b").settled.notes) and totals(text) == [70]
 
 
 @pytest.mark.parametrize("name", ["Anna O`Ek", 'Anna "A." E\\k', "Anna\u200e Ek", "Anna 𠮷田"])

@@ -31,7 +31,7 @@ def from_moodle(folder="a", first=500):
     rows = [(first, "Anna Ek", "anna", ON_TIME), (first + 1, "Ben Roth", "ben", TWO_DAYS_LATE),
             (first + 3, "Li Wei", "li1", ON_TIME), (first + 2, "Li Wei", "li2", ON_TIME)]
     reports(folder, *(hand_in(moodle(name, number), 4 + 2 * at, 6) for at, (number, name, *_) in enumerate(rows)))
-    worksheet(f"{folder}.csv", *rows)
+    worksheet(f"{folder}.csv", *rows, most=20)
 
 
 def adjustment(student, what, name="a"):
@@ -55,7 +55,8 @@ def test_stored_rules_count_once_and_the_folder_stays_as_it_is():
     assert totals(work("a", 1, "late_penalty = 5")) == [80, 70, 90, 100]
     assert "<code>late_penalty</code> is 5 in the file, but was 10" in page("summary")
     assert totals("late_penalty = 50\n" + work("a", 1)) == expected
-    assert totals(work("a", 1, 'drop = ["e2", "due"]')) == [60, 60, 70, 80]
+    dropped = work("a", 1, 'drop = ["e2", "due"]')  # Anna's appeal was granted while e2 was struck out
+    assert totals(dropped) == [None, 60, 70, 80] and totals(dropped + 'confirm.regraded = "anna"') == [60, 60, 70, 80]
     assert totals(work("a", 1) + '[[extension]]\nstudent = "Ben Roth"\nwork = "a"\ndays = 1\n') == [80, 70, 90, 100]
     assert files("a") == before
 
@@ -99,7 +100,8 @@ def test_canvas_knows_students_by_their_numbers():
     write("class.csv", 'Student,ID,SIS User ID,SIS Login ID\n    Points Possible,,,\n"Wei, Li",11,12,li1\n'
                        '"Wei, Li",12,11,li2\n"Student, Test",13,,' + "a1" * 20 + "\n")
     reports("a", hand_in("weili_11_900_x", 5), hand_in("weili_LATE_12_901_x", 8))
-    assert totals(work("a", 1, LATE)) == [50, 70]
+    assert totals(work("a", 1, LATE)) == [50, None]
+    assert totals("confirm.canvas-late = true\n" + work("a", 1, LATE)) == [50, 70]
 
 
 def test_somebody_joins_and_somebody_leaves_after_the_export():
@@ -121,7 +123,8 @@ def test_a_namesake_who_has_left_gives_nobody_points():
     worksheet("a.csv", (1, "Anna Ek", "anna.other", ON_TIME))
     reports("a", hand_in(moodle("Anna Ek", 1), 5))
     assert totals(work("a", 1, 'worksheet = "a.csv"'))[0] is None
-    assert totals(work("a", 1, f'worksheet = "a.csv"\nowners."{moodle("Anna Ek", 1)}" = ""')) == [0, 0, 0, 0]
+    text = work("a", 1, 'worksheet = "a.csv"\nconfirm.joined-late = true')
+    assert totals(text)[0] is None and totals(text + f'owners."{moodle("Anna Ek", 1)}" = ""') == [0, 0, 0, 0]
 
 
 def test_a_hand_in_of_nobody_may_be_that_of_whoever_has_none():
@@ -195,12 +198,13 @@ def test_a_project_that_does_not_run_keeps_its_written_half():
     reports("a", hand_in("anna", 0, written=10, problem="service.py has a syntax error", marking=1))
     assert totals(work("a", 1) + adjustment("anna", "points = 0")) == [None, 0, 0, 0]
     write("marks.csv", "student,question,points\nanna,essay,9\n")
-    assert totals(work("a", 1, 'marks = "marks.csv"')) == [45, 0, 0, 0]
+    assert totals(text := work("a", 1, 'marks = "marks.csv"')) == [None, 0, 0, 0]
+    assert totals(text + 'confirm.unjudged = ["anna"]') == [45, 0, 0, 0]
 
 
 def test_an_exam_without_a_notebook_may_be_on_paper():
     def blank(name):
-        return hand_in(name, 0, written=10, problem="no notebook", on_paper=True, written_for=[name])
+        return hand_in(name, 0, written=10, problem="no notebook", on_paper=True, exam=name, written_for=[name])
 
     reports("a", hand_in("anna", 5, written=10), *map(blank, ("ben", "li1", "gone")))
     assert totals(work("a", 1)) == [None, None, None, 0]

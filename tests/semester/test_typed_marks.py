@@ -38,7 +38,7 @@ def download(*cells, table=CANVAS, date=None):
 def upload(file=A):
     write("semester.toml", 'class = "class.csv"\n' + file)
     assert main(["a", "book.csv", "--column", "a", "--out", "upload.csv"]) == 0
-    return Path("upload.csv").read_text("utf-8")
+    return Path("upload.csv").read_text("utf-8") if Path("upload.csv").exists() else None
 
 
 def begin(table=CANVAS, anna=4):

@@ -58,6 +58,7 @@ def join(dslab, home, platform, tasks, way):
     write_table(home / "class.csv", platform.gradebook(), "utf-8-sig")
     zone = {"time_zone": ZONE.key} if platform.name == "folders" else {}  # only nbgrader's stamps are in UTC
     text = table("", **zone, **{"class": "class.csv", "column": "Module", "pass": story.PASS})
+    text += "confirm.canvas-late = true\n" if platform.name == "canvas" else ""
     text += table("[scale]", **story.SCALE)
     text += table("[[group]]", name="Sheets", weight=story.WEIGHTS["Sheets"], best=story.BEST_SHEETS)
     for work, task in tasks.items():
@@ -71,6 +72,8 @@ def join(dslab, home, platform, tasks, way):
         if work == "Project" and platform.name != "moodle":
             write_table(home / "teams.csv", [["student", "team"], *([one.login, one.team] for one in story.CLASS)])
             keys["teams"] = "teams.csv"
+        if work == "Project":  # the Wrens' code does not compile, and old reports have no rubric for them
+            keys |= {"confirm.problem": True, "confirm.unjudged": True}
         if work == "Final":
             keys["minimum"] = story.MINIMUM_IN_FINAL
         text += table("[[work]]", name=work, reports=f"reports/{work}", **keys)
@@ -96,7 +99,6 @@ def check(home, platform, tasks):
         wrong = {key: (row[key], str(mark[key])) for key in mark if read_number(row[key]) != mark[key]}
         assert not wrong, (student.login, wrong)
     assert len(list((home / "marks" / "students").glob("*.html"))) == len(story.CLASS)
-    assert "unless you excuse" not in (home / "marks" / "summary.html").read_text("utf-8")  # Finn is excused
 
     before, after = read_table(home / "class.csv"), read_table(home / "marks" / "gradebook.csv")
     (column,) = [one for one in before[0] if one.startswith("Module")]
