@@ -66,7 +66,7 @@ def test_reported_tables(sheet, more, cells, says):
 
 
 @pytest.mark.parametrize(("book", "more", "cells", "says"), [
-    ("excused", (), "EX 20", "anna.ek: the gradebook lists this student as excused"),
+    ("excused", (), "EX 20", "Anna Ek: the gradebook lists this student as excused"),
     ("total-row", DUE, "20 14 _ _", "row 5 was not read: Total, 90"),
     ("other-assignment", (), "_ _ _", "another assignment's worksheet")])
 def test_reported_gradebooks(sheet, book, more, cells, says):
@@ -79,8 +79,8 @@ def test_the_day_of_25_hours_is_one_day(sheet, monkeypatch):
         with monkeypatch.context() as patch:
             patch.setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")
             time.tzset()
-            for due in ("2026-10-24 23:59", "2026-10-24 21:59 UTC"):
-                assert sheet.fill("--due", due, *DUE[2:], book="gradebooks/clock-change.csv") == "20 17 _"
+            for due in (["2026-10-24 23:59"], ["2026-10-24 21:59 UTC", "--time-zone", "Europe/Berlin"]):
+                assert sheet.fill("--due", *due, *DUE[2:], book="gradebooks/clock-change.csv") == "20 17 _"
     finally:
         time.tzset()
 
@@ -125,7 +125,8 @@ def test_marks_that_can_mean_two_things_stop_the_command(sheet, text, says):
 
 @pytest.mark.parametrize(("text", "cells", "says"), [
     ("Name;Vorname;Alte Frist;Neue Frist\nMüller;Zoë;16.10.2026;17.10.2026\n", "20 17 _", 'not read: "Alte Frist"'),
-    ("date,student,extension\n2026-10-20,zmueller,24 hours\n", "20 17 _", 'not read: "date"'),
+    ("date,student,extension\n2026-10-20,zmueller,24 hours\n", None, '"date" contains a later date'),
+    ("date,student,extension\n2026-10-15,zmueller,24 hours\n", "20 17 _", 'not read: "date"'),
     ("Étudiant;Jours\nzmueller;2\nanna.ek;\n", "20 20 _", "ignored row 3, where no extension is given"),
     ("zmueller,2 days\n", "20 20 _", "due 2026-10-18 23:59"),
     ("student,extension\nzmueller,2\n", None, "days or hours"),
@@ -155,7 +156,7 @@ def test_a_later_export_keeps_the_rules_and_lists_what_changed(sheet):
     assert "changed since the last export:\n  anna.ek: 20 before, 22 now\n" in sheet.said
     assert sheet.fill("--marks", sheet.table("anna.ek;2.0;appeal granted\r\n")) == "22 14 _"  # the same table
     sheet.table("anna.ek,3\n")
-    assert sheet.fill() == "22 14 _" and "table.csv has changed since" in sheet.said
+    assert sheet.fill() == "_ 14 _" and "table.csv has changed since" in sheet.said
     assert sheet.fill("--marks", "table.csv") == "23 14 _"
     (sheet.folder / "table.csv").unlink()
     (sheet.folder / "reports").rename(sheet.folder / "moved")
@@ -165,25 +166,33 @@ def test_a_later_export_keeps_the_rules_and_lists_what_changed(sheet):
     assert [(one["name"], one["points"], one["days_late"]) for one in students] == [
         ("Anna Ek", 23, 0), ("Zoë Müller", 17, 2)]
     assert sheet.fill("--drop", "typo.csv", reports="moved") is None and "--marks table.csv" in sheet.said
-    assert sheet.fill("--drop", "table.csv", "--drop", "due", reports="moved") == "20 20 _"
+    assert sheet.fill("--drop", "table.csv", "--drop", "due", book=no_times, reports="moved") == "20 20"
 
 
 def test_damaged_rules_are_not_dropped_in_silence(sheet):
     sheet.fill(*DUE)
     (sheet.folder / "reports" / "export.json").write_text('{"rules": 1}')
     assert sheet.fill() is None and "--drop all" in sheet.said
-    assert sheet.fill("--drop", "all") == "20 20 _"
+    assert sheet.fill("--drop", "all") == "20 _ _" and "differs from the 14 in the earlier export" in sheet.said
 
 
 def test_an_export_of_an_earlier_version_is_noticed(sheet):
     sheet.table("student_id,score\nZoë Müller_501_assignsubmission_file,14\n", "reports/grades.csv")
-    assert sheet.fill() == "20 20 _" and "differs from the 14 in the earlier export" in sheet.said
+    assert sheet.fill() == "20 _ _" and "differs from the 14 in the earlier export" in sheet.said
+
+
+def written_marks(folder):
+    """The options that give both students 0 for each written answer, so that their marks are not held."""
+    rows = [f"{student},{question},0\n" for student in ("anna", "ben") for question in ("why", "how")]
+    (folder / "written.csv").write_text("student,question,points\n" + "".join(rows))
+    return "--marks", folder / "written.csv"
 
 
 def test_a_second_grade_keeps_marks_and_penalties(tmp_path, capsys):
     graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5})
     (tmp_path / "appeal.csv").write_text("anna,2\n")
-    assert graded.fill(tmp_path, *graded.DUE, "--marks", tmp_path / "appeal.csv") == ["8", "3"]
+    marks = (*written_marks(tmp_path), "--marks", tmp_path / "appeal.csv")
+    assert graded.fill(tmp_path, *graded.DUE, *marks) == ["8", "3"]
     assert "Upload the filled worksheet before this zip" in capsys.readouterr().out
     graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 6})
     assert [row["score"] for row in graded.rows(tmp_path / "grades.csv")] == ["8", "4"]
@@ -208,7 +217,7 @@ def test_a_second_run_at_once_is_refused(sheet):
 @pytest.mark.parametrize("done", range(9))
 def test_a_run_that_ends_after_any_file_is_finished_by_the_next(tmp_path, monkeypatch, capsys, done):
     graded.report(tmp_path, {graded.ANNA: 6, graded.BEN: 5})
-    graded.fill(tmp_path, *graded.DUE)
+    graded.fill(tmp_path, *graded.DUE, *written_marks(tmp_path))
     (tmp_path / "appeal.csv").write_text("anna,2\n")
     replacing, count = outputs._replacing, iter(range(100))
 
