@@ -358,8 +358,8 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
     except (GradebookError, OutputError) as error:
         print(error, file=sys.stderr)
         return 2
-    print(*filter(None, [caution, *lines]), sep="\n", flush=True)
     overview = Overview(options.reports, list(settled.entries.values()), waiting, settled)
+    print(*filter(None, [caution, *overview.without_held(lines)]), sep="\n", flush=True)
     for line in as_lines(overview.reasons, overview.new_file(assignment)):
         print(line, file=sys.stderr)
     if page:

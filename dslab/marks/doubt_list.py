@@ -6,6 +6,7 @@ information is left out, because the pages show who is late or missing anyway.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -21,6 +22,7 @@ from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.questions import in_toml
 
 STYLE = (Path(__file__).parent / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
+_SUM = re.compile(r"[\d.]+ ([-+] [\d.]+ =|becomes) ")
 _MOST_LINES = 8  # of one entry's details on the terminal
 _MOST_NAMED = 5  # students in an entry's first line on the terminal
 _MOST_CONFIRMED = 12  # students in one line to paste; for more, it confirms everybody
@@ -95,6 +97,12 @@ def resemblances(folder: Path) -> Iterator[Doubt]:
             )
 
 
+def without_held_sums(lines: Sequence[str], is_held: Callable[[str], bool]) -> list[str]:
+    """Return the lines on how points came about, except those that add up a held mark. Each begins with a name."""
+    parts = (line.partition(": ") for line in lines)
+    return [name + colon + rest for name, colon, rest in parts if not (_SUM.match(rest) and is_held(name))]
+
+
 def shortened(lines: Sequence[str], page: str = "the front page") -> Sequence[str]:
     """Return as many lines as the terminal should show, and where the others are."""
     if len(lines) <= _MOST_LINES + 1:
@@ -113,11 +121,15 @@ def as_lines(reasons: Sequence[Reason], new_file: str = "", page: str = "the fro
         yield f"held{work}: {some(reason.students, _MOST_NAMED)}: {reason.remedy}."
         yield from (f"  {detail}" for detail in shortened(reason.details, page))
         if reason.confirmation and not new_file:
-            yield "  To count these marks as they stand, put this below the work's `reports` in the semester file:"
             yield f"    {reason.confirmation}"
     if new_file:
         yield "To count held marks as they stand, put this into semester.toml here, with the `confirm` lines you mean:"
         yield from (f"    {line}" for line in new_file.splitlines())
+    elif any(reason.confirmation for reason in reasons):
+        yield (
+            "To count held marks as they stand, put their `confirm` line below the work's `reports` in the semester "
+            "file, in place of an earlier line for the same reason."
+        )
     for reason in filter(lambda reason: not reason.is_hold, reasons):
         work = f"{visible(reason.work, 120)}: " if reason.work else ""
         yield from (work + detail for detail in shortened(reason.details, page))

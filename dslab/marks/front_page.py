@@ -13,7 +13,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any, cast
 
-from dslab.marks.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances
+from dslab.marks.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances, without_held_sums
 from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
@@ -220,11 +220,11 @@ class Overview:
         return minimal_file(Export(self.folder, afresh=True), assignment, self.reasons)
 
     def without_held(self, lines: Sequence[str]) -> list[str]:
-        """Returns lines on how points came about, except those that add up a held mark."""
+        """Returns the lines without the sums of held marks, whichever name they use for a student."""
         held = [row for row in self.rows if row["state"] == "held"]
         names = {name for row in held for name in (row["label"], *row["label"].split("; "))}
         names |= {self.names.in_message(f"{row['name']}: ").removesuffix(": ") for row in held if row.get("name")}
-        return [line for line in map(self.names.in_message, lines) if line.partition(": ")[0] not in names]
+        return without_held_sums(lines, lambda name: self.names.in_message(f"{name}: ").removesuffix(": ") in names)
 
 
 def write_front_page(
@@ -263,7 +263,7 @@ def write_front_page(
         reasons=overview.reasons,
         new_file=overview.new_file(assignment),
         changes=overview.changes,
-        details=overview.without_held(details),
+        details=list(map(overview.names.in_message, overview.without_held(details))),
         by_flag=export.flags.options(),
         has_semester="semester" in export.last,
         work=json.dumps(work or assignment, ensure_ascii=False),

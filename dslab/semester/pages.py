@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from dslab.marks.doubt_list import STYLE, Reason, holds_first, reasons_of, resemblances
+from dslab.marks.doubt_list import STYLE, Reason, holds_first, reasons_of, resemblances, without_held_sums
 from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.report_pages import page_from
@@ -119,6 +119,12 @@ def _having(state: str, plan: Plan, marks: Marks) -> list[tuple[str, list[int]]]
     return list(found.items())
 
 
+def _sums_of_final(lines: Sequence[str], work: Work, course: Class, scores: Scores) -> list[str]:
+    theirs = [doubts for name, doubts in scores.doubts.items() if work.name in (name, name.rpartition(", ")[0])]
+    return without_held_sums(
+        lines, lambda name: any(doubts.holding(row) for row in course.people.find([name]) for doubts in theirs))
+
+
 def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, files: Mapping[int, str],
                     reasons: Sequence[Reason], changes: Sequence[str] | None) -> str:
     """The class as a whole. While no mark is final, the distribution is that of the provisional totals."""
@@ -133,5 +139,7 @@ def instructor_page(plan: Plan, course: Class, scores: Scores, marks: Marks, fil
         lists=lists, final=len(final), failed=sum(mark.passed is False for mark in final),
         mean=statistics.mean(totals) if totals else None, median=statistics.median(totals) if totals else None,
         totals=_bars(steps), grades=_bars([(name, grades[name]) for name, _ in plan.scale if final]),
-        close=_close(plan, marks), works=_works(plan, marks), sources=scores.sources,
+        close=_close(plan, marks), works=_works(plan, marks),
+        sources=[(work, source, rules, _sums_of_final(lines, work, course, scores))
+                 for work, source, rules, lines in scores.sources],
     )

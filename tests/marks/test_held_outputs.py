@@ -102,14 +102,15 @@ def test_no_kind_of_hold_leaves_a_total_in_any_output(platform, has_file, monkey
     hand_ins = []
     for at, login in enumerate(logins):
         name, more = PLATFORMS[platform](login, 100 + at)
-        hand_ins.append(hand_in(name, *((9, 8.19) if login == "free" else (9, 4.37)), **more))
+        hand_ins.append(hand_in(name, *((8, 8.19) if login == "free" else (8, 4.37)), **more))
     grade(*hand_ins)
     canvas(*logins)
     expected = {"upload.csv", "hw/grades.csv", "hw/export.json", "hw/index.html", "hw/after-marking-students.csv"}
     if has_file:
         write("class.csv", "Name,Login\n" + "".join(f"Student {login},{login}\n" for login in logins))
         write("semester.toml", 'class = "class.csv"\n' + work("hw", 1))
-    assert export() == {"free": FINAL_TOTAL}
+    write("bonus.csv", "student,bonus\n" + "".join(f"Student {login},1\n" for login in logins))
+    assert export("--marks", "bonus.csv") == {"free": FINAL_TOTAL}
     if has_file:
         assert status(work("hw", 1)) == 0
         assert [row["student"] for row in table() if row["total"] or row["status"] == "final"] == ["free"]
