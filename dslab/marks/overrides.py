@@ -1,18 +1,15 @@
-"""Applies an instructor's marks and struck-out questions to a hand-in of results.json."""
+"""Applies an instructor's marks to a hand-in of results.json."""
 
 from __future__ import annotations
 
 import math
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from string import ascii_lowercase
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from dslab.marks.assignment import number, total
-from dslab.marks.exam_tasks import is_shuffled
 from dslab.marks.manual_marks import SAY_WHICH, Mark
 from dslab.marks.platforms.headings import key
-from dslab.marks.platforms.lists import TableDoubt, Target, information
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.results import Check, Entry, by_hand, unmarked, waiting_for_python
 from dslab.marks.text import points_text, some, visible
@@ -20,7 +17,6 @@ from dslab.marks.text import points_text, some, visible
 Data = dict[str, Any]
 WAITS = "does not count yet, because there is no mark for it to adjust"
 _NUMBERED = re.compile(r"(?:question|q)?[ -]?(\d+)")
-_PART = re.compile(r"(.*\d|.+(?=:))[:. ]?([a-z])")  # "3b", "quorums.smallest:b"
 
 
 def checks_named(hand_in: Entry, question: str) -> list[Check]:
@@ -38,11 +34,8 @@ def is_for_written(hand_in: Entry, mark: Mark) -> bool:
     return bool(mark.question) and any("written" in check for check in checks_named(hand_in, mark.question))
 
 
-def _can_be_struck(check: Check) -> bool:
-    return not by_hand(check) or "written" in check
-
-
-def _title(checks: Sequence[Check], part: str = "") -> str:
+def title_of(checks: Sequence[Check], part: str = "") -> str:
+    """What a student calls the question that has these checks."""
     if re.fullmatch(r"question-\d+", checks[0]["id"]):
         return f"Question {checks[0]['id'].removeprefix('question-')}{part}"
     return f'"{checks[0]["title" if len(checks) == 1 else "exercise"]}"'
@@ -53,107 +46,6 @@ def sum_text(before: float, change: float, after: float) -> str:
     floor = " (never below 0)" if before + change < -1e-9 else ""
     sign = "-" if change < 0 else "+"
     return f"{points_text(before)} {sign} {points_text(abs(change))} = {points_text(after)}{floor}"
-
-
-def _struck_in(hand_in: Entry, name: str) -> list[tuple[Check, str]]:
-    """The checks that a name strikes out, each with its part's letter on this student's paper or ""."""
-    if found := checks_named(hand_in, name):
-        return [(check, "") for check in found if _can_be_struck(check)]
-    part = _PART.fullmatch(key(name))
-    checks = [check for check in checks_named(hand_in, part[1]) if "template" in check] if part else []
-    if checks and "parts" not in checks[0]:
-        raise GradebookError(f"--strike {name}: these reports do not contain points for individual parts; grade the "
-                             "exams again")
-    return [(check, printed) for check in checks for place, printed in enumerate(ascii_lowercase[:len(check["parts"])])
-            if part and part[2] == (check["tasks"][place]["letter"] if check.get("tasks") else printed)]
-
-
-def _is_unidentified(check: Check) -> bool:
-    """Returns whether a question's tasks are unknown. Only drawn questions are "predicted"; a quiz shares no tasks."""
-    return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
-
-
-def _task_notes(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -> Iterator[TableDoubt]:
-    """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
-    if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
-        way_out = ("strike out the whole template instead, or give marks for the question" if "tasks" in unknown[0] else
-                   "grade the exams again, and take the task's letter from parts.csv")
-        problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
-        if is_new:
-            raise GradebookError(f"{problem}; {way_out}")
-        yield TableDoubt("strike", (), f"{problem}, so the part is struck out by position; {way_out}.")
-    tasks = {check["template"]: check["tasks"][ord(part) - ord("a")] for check, part in struck
-             if part and check.get("tasks")}
-    for template, task in sorted(tasks.items()):
-        tests = f', which tests "{task["tests"]}"' if task["tests"] else ""
-        yield information(f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; '
-                          "parts.csv shows where each student had it, and whether other tasks share its wording.")
-
-
-def _ambiguous_part(name: str, hand_ins: Sequence[Entry], templates: Sequence[str], is_new: bool) -> TableDoubt:
-    """Refuses a new strike of a part that is a different task in each template. A stored one holds whoever gains."""
-    choices = ", ".join(f"{template}:{key(name)[-1]}" for template in templates)
-    problem = f"--strike {name}: this part is a different task in each template; name one or more of {choices} instead"
-    if is_new:
-        raise GradebookError(problem)
-    gainers = [hand_in for hand_in in hand_ins if with_strikes(hand_in, [name], False)[0]["points"] > hand_in["points"]]
-    return TableDoubt("ambiguous-strike", tuple(Target((hand_in["name"],)) for hand_in in gainers), f"{problem}.")
-
-
-def strike_notes(hand_ins: Sequence[Entry], names: Sequence[str], earlier: Collection[str] = ()) -> list[TableDoubt]:
-    """Doubts about struck-out questions that differ between students. The last export had the `earlier` names.
-
-    Raises:
-        GradebookError: nobody has one of these questions, or a new name is for a part that cannot be identified.
-    """
-    graded = [one for one in hand_ins if not one.get("problem")]
-    notes: list[TableDoubt] = []
-    for name in names:
-        had = [found for one in graded if (found := _struck_in(one, name))]
-        if not had and not any(_struck_in(one, name) for one in hand_ins if "on_paper" in one):
-            raise GradebookError(f"--strike {name}: no hand-in has such a question; specify its number, such as 3 or "
-                                 "3b, a template from questions.csv, or the id of a check")
-        struck, is_new = [piece for found in had for piece in found], key(name) not in map(key, earlier)
-        notes += _task_notes(name, struck, is_new)
-        templates = sorted({check.get("template", "") for check, _ in struck})
-        if len(templates) > 1 and any(part for _, part in struck):
-            notes.append(_ambiguous_part(name, graded, templates, is_new))
-        elif len(templates) > 1:
-            notes.append(information(f"--strike {name}: this question came from several templates ({some(templates)}), "
-                                     "and all are struck out; to strike out only one, specify its name."))
-        elif len(had) < len(graded):
-            notes.append(information(f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only "
-                                     "those are affected."))
-    return notes
-
-
-def with_strikes(hand_in: Entry, names: Sequence[str], average: bool) -> tuple[Entry, list[str]]:
-    """A hand-in with all points for what is struck out, or with the share that it has in the rest; and the sums.
-
-    Nobody gets less than they had.
-    """
-    chosen = {(check["id"], part): check for name in (names if was_run(hand_in) else [])
-              for check, part in _struck_in(hand_in, name)}
-    pieces = [(check, part, *(check["parts"][ord(part) - ord("a")] if part else (check["points"], check["max_points"])))
-              for (name, part), check in sorted(chosen.items()) if not part or (name, "") not in chosen]
-    if not pieces:
-        return hand_in, []
-    rest = sum(check["max_points"] for check in hand_in["checks"] if _can_be_struck(check))
-    rest -= sum(one[3] for one in pieces)
-    share = min(1, (hand_in["points"] - sum(one[2] for one in pieces)) / rest) if average and rest > 0.01 else 1
-    now: dict[str, float] = {}
-    points, struck, said = hand_in["points"], [], []
-    for check, part, before, most in pieces:
-        earlier = now.get(check["id"], check["points"])
-        after = max(before, number(round(most * share, 2)))
-        now[check["id"]] = min(check["max_points"], total([earlier, after, -before]))
-        change = round(now[check["id"]] - earlier, 9)
-        struck.append({"title": _title([check], part), "before": before, "points": after, "most": most})
-        said.append(f"{sum_text(points, change, points := total([points, change]))} "
-                    f"({visible(struck[-1]['title'], 80)} is struck out)")
-    if any(part and _is_unidentified(check) for check, part, *_ in pieces):
-        hand_in = hand_in | {"struck_by_position": True}
-    return hand_in | {"points": points, "struck": struck, "struck_points": now}, said
 
 
 def was_run(hand_in: Mapping[str, Any]) -> bool:
@@ -293,9 +185,9 @@ def _for_question(hand_in: Entry, mark: Mark, checks: list[Check]) -> tuple[Entr
                   for check in hand_in["checks"]]
         hand_in = hand_in | {"points": total([points, change]), "checks": marked}
     else:
-        hand_in = _with_entry(hand_in, {"points": change, "remark": mark.remark, "checks": ids, "title": _title(checks),
-                                        "before": before, "now": now, "given": mark.points})
-    title = checks[0]["id"] if "page" in checks[0] else _title(checks)  # a rubric's row is a whole sentence
+        hand_in = _with_entry(hand_in, {"points": change, "remark": mark.remark, "checks": ids, "before": before,
+                                        "title": title_of(checks), "now": now, "given": mark.points})
+    title = checks[0]["id"] if "page" in checks[0] else title_of(checks)  # a rubric's row is a whole sentence
     return hand_in, (f"{sum_text(points, change, hand_in['points'])} ({visible(title, 80)}: {points_text(now)} instead "
                      f"of {points_text(before)})")
 

@@ -14,8 +14,8 @@ from dslab.exams.folder import Folder
 from dslab.exams.templates import template_of, templates_of, topic_of, topics
 from dslab.exams.variants import variant
 from dslab.marks.exam_tasks import Tasks
-from dslab.marks.overrides import strike_notes, with_strikes
 from dslab.marks.platforms.tables import GradebookError
+from dslab.marks.steps.striking import strike_doubts, with_strikes
 
 pytestmark = pytest.mark.slow
 CONFIRMATIONS = "raft_commits/confirmations"
@@ -90,7 +90,7 @@ def test_a_stored_question_with_unknown_wording_is_refused():
     question = variant("retries/tickets", Random(1))
     question["parts"][0]["prompt"] = "How many tickets at most?"
     with pytest.raises(GradebookError, match="strike out the whole template"):
-        strike_notes([as_hand_in(question, Tasks([{"questions": [question]}]))], ["1b"])
+        strike_doubts([as_hand_in(question, Tasks([{"questions": [question]}]))], ["1b"])
 
 
 def test_a_part_of_several_templates_is_refused_unless_it_is_stored():
@@ -98,11 +98,11 @@ def test_a_part_of_several_templates_is_refused_unless_it_is_stored():
     tasks = Tasks([{"questions": list(questions.values())}])
     hand_ins = [as_hand_in(question, tasks) | {"name": name} for name, question in questions.items()]
     with pytest.raises(GradebookError, match="offsets/moment:b, retries/tickets:b"):
-        strike_notes(hand_ins, ["1b"])
-    assert {doubt.kind for doubt in strike_notes(hand_ins, ["1", "offsets/moment:b", "retries/tickets:b"])} == {"rule"}
+        strike_doubts(hand_ins, ["1b"])
+    assert {doubt.kind for doubt in strike_doubts(hand_ins, ["1", "offsets/moment:b", "retries/tickets:b"])} == {"rule"}
 
     hand_ins[1]["checks"][0]["parts"] = [[most, most] for _, most in hand_ins[1]["checks"][0]["parts"]]
-    (held,) = [doubt for doubt in strike_notes(hand_ins, ["1b"], earlier=["1b"]) if doubt.kind != "rule"]
+    (held,) = [doubt for doubt in strike_doubts(hand_ins, ["1b"], earlier=["1b"]) if doubt.kind != "rule"]
     assert held.kind == "ambiguous-strike" and [target.hand_ins for target in held.whom] == [("anna",)]
 
 

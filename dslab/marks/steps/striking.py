@@ -2,13 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from string import ascii_lowercase
 
-from dslab.marks.overrides import strike_notes, with_strikes
-from dslab.marks.results import Entry
+from dslab.marks.assignment import number, total
+from dslab.marks.exam_tasks import is_shuffled
+from dslab.marks.overrides import checks_named, sum_text, title_of, was_run
+from dslab.marks.platforms.headings import key
+from dslab.marks.platforms.lists import TableDoubt, Target, information
+from dslab.marks.platforms.tables import GradebookError
+from dslab.marks.results import Check, Entry, by_hand
 from dslab.marks.steps.log import Log
 from dslab.marks.steps.matching import Matching
 from dslab.marks.steps.rules import Rules
+from dslab.marks.text import some, visible
+
+_PART = re.compile(r"(.*\d|.+(?=:))[:. ]?([a-z])")  # "3b", "quorums.smallest:b"
 
 
 def strike_out(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, log: Log) -> dict[str, Entry]:
@@ -17,10 +27,144 @@ def strike_out(hand_ins: Mapping[str, Entry], matching: Matching, rules: Rules, 
     Raises:
         GradebookError: nobody has one of these questions, or a new strike can mean several things.
     """
-    doubts = strike_notes(list(hand_ins.values()), rules.strike, rules.earlier_strikes)
+    doubts = strike_doubts(list(hand_ins.values()), rules.strike, rules.earlier_strikes)
     log.doubts.extend(doubt.for_roster(matching.rows_of) for doubt in doubts)
     struck = {}
     for name, hand_in in hand_ins.items():
         struck[name], sums = with_strikes(hand_in, rules.strike, rules.average)
         log.lines.extend(f"{matching.called(name)}: {said}" for said in sums)
     return struck
+
+
+def _can_be_struck(check: Check) -> bool:
+    return not by_hand(check) or "written" in check
+
+
+def _struck_in(hand_in: Entry, name: str) -> list[tuple[Check, str]]:
+    """The checks that a name strikes out, each with its part's letter on this student's paper or ""."""
+    if found := checks_named(hand_in, name):
+        return [(check, "") for check in found if _can_be_struck(check)]
+    part = _PART.fullmatch(key(name))
+    checks = [check for check in checks_named(hand_in, part[1]) if "template" in check] if part else []
+    if checks and "parts" not in checks[0]:
+        raise GradebookError(
+            f"--strike {name}: these reports do not contain points for individual parts; grade the exams again"
+        )
+    return [
+        (check, printed)
+        for check in checks
+        for place, printed in enumerate(ascii_lowercase[: len(check["parts"])])
+        if part and part[2] == (check["tasks"][place]["letter"] if check.get("tasks") else printed)
+    ]
+
+
+def _is_unidentified(check: Check) -> bool:
+    """Returns whether a question's tasks are unknown. Only drawn questions are "predicted"; a quiz shares no tasks."""
+    return "predicted" in check and not check.get("tasks") and is_shuffled(check["template"], len(check["parts"]))
+
+
+def _task_doubts(name: str, struck: Sequence[tuple[Check, str]], is_new: bool) -> Iterator[TableDoubt]:
+    """Yields which task a struck-out part is, and refuses a new strike if that is unknown."""
+    if unknown := [check for check, part in struck if part and _is_unidentified(check)]:
+        way_out = (
+            "strike out the whole template instead, or give marks for the question"
+            if "tasks" in unknown[0]
+            else "grade the exams again, and take the task's letter from parts.csv"
+        )
+        problem = f"--strike {name}: {unknown[0]['template']} shuffles its parts, which these reports cannot identify"
+        if is_new:
+            raise GradebookError(f"{problem}; {way_out}")
+        yield TableDoubt("strike", (), f"{problem}, so the part is struck out by position; {way_out}.")
+    tasks = {
+        check["template"]: check["tasks"][ord(part) - ord("a")] for check, part in struck if part and check.get("tasks")
+    }
+    for template, task in sorted(tasks.items()):
+        tests = f', which tests "{task["tests"]}"' if task["tests"] else ""
+        yield information(
+            f'--strike {name}: in {template}, this is the task "{visible(task["prompt"], 400)}"{tests}; '
+            "parts.csv shows where each student had it, and whether other tasks share its wording."
+        )
+
+
+def _ambiguous_part(name: str, hand_ins: Sequence[Entry], templates: Sequence[str], is_new: bool) -> TableDoubt:
+    """Refuses a new strike of a part that is a different task in each template. A stored one holds whoever gains."""
+    choices = ", ".join(f"{template}:{key(name)[-1]}" for template in templates)
+    problem = f"--strike {name}: this part is a different task in each template; name one or more of {choices} instead"
+    if is_new:
+        raise GradebookError(problem)
+    gainers = [hand_in for hand_in in hand_ins if with_strikes(hand_in, [name], False)[0]["points"] > hand_in["points"]]
+    return TableDoubt("ambiguous-strike", tuple(Target((hand_in["name"],)) for hand_in in gainers), f"{problem}.")
+
+
+def strike_doubts(hand_ins: Sequence[Entry], names: Sequence[str], earlier: Collection[str] = ()) -> list[TableDoubt]:
+    """Doubts about struck-out questions that differ between students. The last export had the `earlier` names.
+
+    Raises:
+        GradebookError: nobody has one of these questions, or a new name is for a part that cannot be identified.
+    """
+    graded = [hand_in for hand_in in hand_ins if not hand_in.get("problem")]
+    doubts: list[TableDoubt] = []
+    for name in names:
+        had = [found for hand_in in graded if (found := _struck_in(hand_in, name))]
+        if not had and not any(_struck_in(hand_in, name) for hand_in in hand_ins if "on_paper" in hand_in):
+            raise GradebookError(
+                f"--strike {name}: no hand-in has such a question; specify its number, such as 3 or "
+                "3b, a template from questions.csv, or the id of a check"
+            )
+        struck, is_new = [piece for found in had for piece in found], key(name) not in map(key, earlier)
+        doubts += _task_doubts(name, struck, is_new)
+        templates = sorted({check.get("template", "") for check, _ in struck})
+        if len(templates) > 1 and any(part for _, part in struck):
+            doubts.append(_ambiguous_part(name, graded, templates, is_new))
+        elif len(templates) > 1:
+            doubts.append(
+                information(
+                    f"--strike {name}: this question came from several templates ({some(templates)}), "
+                    "and all are struck out; to strike out only one, specify its name."
+                )
+            )
+        elif len(had) < len(graded):
+            doubts.append(
+                information(
+                    f"--strike {name}: {len(had)} of {len(graded)} hand-ins contain it, and only those are affected."
+                )
+            )
+    return doubts
+
+
+def with_strikes(hand_in: Entry, names: Sequence[str], average: bool) -> tuple[Entry, list[str]]:
+    """A hand-in with all points for what is struck out, or with the share that it has in the rest; and the sums.
+
+    Nobody gets less than they had.
+    """
+    chosen = {
+        (check["id"], part): check
+        for name in (names if was_run(hand_in) else [])
+        for check, part in _struck_in(hand_in, name)
+    }
+    pieces = [
+        (check, part, *(check["parts"][ord(part) - ord("a")] if part else (check["points"], check["max_points"])))
+        for (name, part), check in sorted(chosen.items())
+        if not part or (name, "") not in chosen
+    ]
+    if not pieces:
+        return hand_in, []
+    rest = sum(check["max_points"] for check in hand_in["checks"] if _can_be_struck(check))
+    rest -= sum(most for _, _, _, most in pieces)
+    earned_in_rest = hand_in["points"] - sum(before for _, _, before, _ in pieces)
+    share = min(1, earned_in_rest / rest) if average and rest > 0.01 else 1
+    now: dict[str, float] = {}
+    points, struck, said = hand_in["points"], [], []
+    for check, part, before, most in pieces:
+        earlier = now.get(check["id"], check["points"])
+        after = max(before, number(round(most * share, 2)))
+        now[check["id"]] = min(check["max_points"], total([earlier, after, -before]))
+        change = round(now[check["id"]] - earlier, 9)
+        struck.append({"title": title_of([check], part), "before": before, "points": after, "most": most})
+        said.append(
+            f"{sum_text(points, change, points := total([points, change]))} "
+            f"({visible(struck[-1]['title'], 80)} is struck out)"
+        )
+    if any(part and _is_unidentified(check) for check, part, *_ in pieces):
+        hand_in = hand_in | {"struck_by_position": True}
+    return hand_in | {"points": points, "struck": struck, "struck_points": now}, said
