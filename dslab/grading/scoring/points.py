@@ -302,6 +302,11 @@ def _not_checked(ran: Ran, verdicts: dict[str, Verdict]) -> list[Flag]:
             or verdict.status == "not run" and "not_checked" in ran.feedback.get(check, {})]
 
 
+def _flags_of_run(assignment: Assignment, ran: Ran, verdicts: dict[str, Verdict]) -> list[Flag]:
+    return [*_refused(assignment, ran), *_odd_credit(assignment, ran), *_not_checked(ran, verdicts),
+            *_solution_flags(assignment, ran, verdicts)]
+
+
 def grade_notebook(
     assignment: Assignment,
     hand_in: HandIn,
@@ -357,9 +362,8 @@ def grade_notebook(
             checks[-1]["version"] = "v" + regions.fingerprint(to_read.get(check.exercise, ""))[:8]
         if "run" in checks[-1]:
             pages[check.id] = runs[check.id]
-    flags = [*merged.flags, *_refused(assignment, ran), *_odd_credit(assignment, ran), *_not_checked(ran, verdicts)]
-    flags += copied_server_flags(assignment, to_read, checks)
-    result = _result(assignment, name, checks, flags + _solution_flags(assignment, ran, verdicts))
+    flags = [*merged.flags, *_flags_of_run(assignment, ran, verdicts)]
+    result = _result(assignment, name, checks, flags + copied_server_flags(assignment, to_read, checks))
     if not assignment.trusted:
         hold_for_newer_python(result["json"], assignment, hand_in, merged, modules, ran)
     return with_sketches(result | {"answers": to_read, "runs": pages, "junit": ran.junit}, assignment, hand_in)
