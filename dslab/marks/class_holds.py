@@ -20,6 +20,7 @@ from dslab.marks.text import visible
 
 if TYPE_CHECKING:
     from dslab.marks.gradebook_rows import Settled
+    from dslab.marks.platforms.roster import Roster
 
 Found = Iterator[tuple[str, int]]  # kinds of hold, each with a student's row
 # A new total in a table of marks ends every hold except those on the owner and on the tables themselves.
@@ -68,6 +69,7 @@ def has_result(counted: HandIn | None) -> bool:
 def lacking_work(settled: Settled) -> set[int]:
     """Return the students who have neither a hand-in, nor a new total, nor an excuse."""
     rows = set(settled.roster.students) - hand_ins_by_row(settled).keys() - settled.excused
+    rows -= _test_students(settled.roster)
     return {row for row in rows if not has_result(settled.counted.get(row))}
 
 
@@ -80,14 +82,17 @@ def has_left(settled: Settled, name: str) -> bool:
 def to_identify(settled: Settled) -> list[str]:
     """Return the hand-ins whose owner dslab has to find: all but placeholders, Canvas's test student's and `owners`."""
     roster = settled.roster
-    testers = [
-        [row] for at, row in roster.own_rows.items() if roster.own_table and is_test_student(roster.own_table, at)
-    ]
+    testers = [[row] for row in _test_students(roster)]
     return [
         name
         for name, match in settled.matches.items()
         if name not in roster.owners and not is_placeholder(settled.hand_ins[name]) and match.rows not in testers
     ]
+
+
+def _test_students(roster: Roster) -> set[int]:
+    table = roster.own_table
+    return {row for at, row in roster.own_rows.items() if table and is_test_student(table, at)}
 
 
 def _causes(settled: Settled) -> Iterator[Doubt]:
