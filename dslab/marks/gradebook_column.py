@@ -18,7 +18,7 @@ from dslab.marks.platforms.roster import Roster, fit_of_headings, heading_row
 from dslab.marks.platforms.tables import GradebookError, Rows, no_formula, table_of
 from dslab.marks.platforms.upload_file import upload_text
 from dslab.marks.results import Entry
-from dslab.marks.row_doubts import row_doubts
+from dslab.marks.steps.row_doubts import row_doubts
 from dslab.marks.text import points_text, some, visible
 
 

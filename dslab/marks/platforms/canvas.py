@@ -1,19 +1,22 @@
 """Uses the gradebook to tell whose file a Canvas name stands for, where the name alone does not."""
 
 from collections.abc import Sequence
+from typing import Any, TypeVar
 
 from dslab.marks.platforms.canvas_names import parses
 from dslab.marks.platforms.headings import plain
 from dslab.marks.platforms.roster import Roster
-from dslab.marks.results import Entry, Submission
+from dslab.marks.results import Entry
+
+_HandIn = TypeVar("_HandIn", Entry, dict[str, Any])
 
 
-def with_canvas_users(hand_ins: Sequence[Entry], roster: Roster) -> list[Entry]:
+def with_canvas_users(hand_ins: Sequence[_HandIn], roster: Roster) -> list[_HandIn]:
     """Adds "canvas_user" to each hand-in whose name has several parses. It is "" if more than one student fits."""
     return [hand_in | _user(hand_in["name"], roster) for hand_in in hand_ins]
 
 
-def _user(name: str, roster: Roster) -> Submission:
+def _user(name: str, roster: Roster) -> Any:
     found = parses(name)
     rows = {match: listed[0] for match in found if (listed := roster.find([match["number"]], ["canvas", "id"]))}
     if len(found) < 2 or not rows:

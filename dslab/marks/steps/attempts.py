@@ -47,7 +47,8 @@ def choose_attempts(
         if waiting_for_python(hand_in) and "excused" not in hand_in
         for row in matching.matches[name].rows
     }
-    counted, replaced = {}, {}
+    counted: dict[int, Entry] = {}
+    replaced: dict[str, str] = {}
     for row, names in matching.claims.items():
         graded = [hand_ins[name] for name in names if has_points(hand_ins[name])]
         if graded and row not in waiting and _is_one_student(row, graded, matching, log):

@@ -35,7 +35,7 @@ def read_all_marks(
     log.lines.extend(combined.lines)
     log.routine.update(combined.routine)
     log.doubts.extend(combined.doubts)
-    return combined.hand_ins, sorted(combined.marks, key=lambda numbered: _order(*numbered, combined.hand_ins, rules))
+    return combined.hand_ins, sorted(combined.marks, key=lambda numbered: _order(numbered, combined.hand_ins, rules))
 
 
 def _checked(
@@ -59,8 +59,9 @@ def _checked(
         yield mark
 
 
-def _order(table: int, mark: Mark, hand_ins: Mapping[str, Entry], rules: Rules) -> tuple[int, float, str]:
+def _order(numbered: tuple[int, Mark], hand_ins: Mapping[str, Entry], rules: Rules) -> tuple[int, float, str]:
     """Marks for answers come first, then a new total, then bonuses, and deductions last."""
+    table, mark = numbered
     is_change = mark.kind in ("add", "deduct")
     if (mark.question and not is_change) or saved_marks(rules.marks[table][1]):
         sizes = [len(checks_named(hand_ins[name], mark.question)) for name in mark.target.hand_ins]
