@@ -105,7 +105,7 @@ def _causes(settled: Settled) -> Iterator[Doubt]:
         if _is_stray(settled, name):
             advice = 'name the student under `owners`, or use "" if they are not in the class'
             detail = f"{shown} is from somebody who could not be identified; {advice}."
-            yield Doubt("whose", (), ANONYMOUS_ADVICE if ANONYMOUS.search(name) else detail)
+            yield Doubt("outsider", (), ANONYMOUS_ADVICE) if ANONYMOUS.search(name) else Doubt("whose", (), detail)
         for kind in ("problem", "unjudged") if "problem" in hand_in else ():
             if rows := tuple(row for row in settled.matches[name].rows if kind in settled.doubts.holding(row)):
                 yield Doubt(kind, rows, f"{shown} could not be graded ({visible(hand_in['problem'], 200)}).")

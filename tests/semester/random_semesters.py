@@ -216,6 +216,7 @@ def write_semester(random, sittings, best):
                     heading, keys = forms[kind]
                     sections.append((heading, keys | {"student": student, "work": sitting.name, "reason": "Why."}))
     lines = ['class = "class.csv"', f"pass = {PASS}", "late_penalty = 10"]
+    lines += [f"confirm.{kind} = true" for kind in ("deadline", "twice", "regraded", "missing", "no-team")]
     for heading, keys in shuffled(random, sections):
         lines += [f"[[{heading}]]", *(f"{name} = {json.dumps(value)}" for name, value in keys.items())]
     Path("semester.toml").write_text("\n".join(lines), "utf-8")

@@ -78,23 +78,27 @@ def final_after_download(lecturer):
     return final(lecturer)
 
 
+def to_upload():
+    """Return the students whose cells the last export of hw1 fills."""
+    return [row["Full name"] for row in read_table("reports/hw1/gradebook.csv") if row["Grade"]]
+
+
 def attention(lecturer):
     return lecturer.last.said.partition("needs your attention")[2]
 
 
 def concerns(lecturer):
-    return events.alarms(attention(lecturer).partition("\n\n")[0])[1:]
+    return attention(lecturer).partition("\n\n")[0].splitlines()[1:]
 
 
 @in_both
 def test_a_week_without_events_gets_no_warning(lecturer, hw1):
     """Only with the download from before the upload, `semester` has to name the empty cells."""
     assert week(lecturer) == [10, 4, 9, 0, None] and not concerns(lecturer)
-    assert ("Student C: Canvas's download says" in attention(lecturer)) == (not lecturer.is_moodle)
     assert final(lecturer) == [100, 40, 90, 0, MISSING] and "not uploaded" in lecturer.last.warnings
     lecturer.download(hw1)
     assert week(lecturer) == [10, 4, 9, 0, None] and not concerns(lecturer)
-    assert final(lecturer) == [100, 40, 90, 0, MISSING] and not events.alarms(lecturer.last.warnings)
+    assert final(lecturer) == [100, 40, 90, 0, MISSING] and not lecturer.last.warnings
 
 
 @in_both
@@ -200,8 +204,11 @@ def test_appeal_then_repair(lecturer, hw1):
     lecturer.tables_by_flag, hw1.bonus[2] = True, 6
     week(lecturer, "--marks", "hw1 bonus.csv")
     hw1.is_repaired = True
-    assert week(lecturer, "--again", "majority")[1] == 10 and "Student B" in attention(lecturer)
-    assert final(lecturer)[1] == 160 and lines_on(lecturer, 2, 4, 10)
+    lecturer.policies.remove("regraded")
+    lecturer.run("week", "hw1", "hw1.zip", "--again", "majority")
+    assert "held: Student B" in attention(lecturer) and "Student B" not in to_upload()
+    lecturer.run("semester", "--out", "marks")
+    assert lecturer.final_rows()[2]["status"] == OPEN and lines_on(lecturer, 2, 4, 10)
     hw1.bonus.clear()
     assert week(lecturer, "--drop", "hw1 bonus.csv")[1] == 10 and final(lecturer)[1] == 100
 
@@ -211,7 +218,8 @@ def test_total_then_new_file(lecturer, hw1):
     week(lecturer, "--marks", "hw1 new total.csv")
     lecturer.hand_in(hw1, 4, RIGHT)
     lecturer.download(hw1)
-    assert week(lecturer)[3] == 3 and "Student D" in attention(lecturer) and lines_on(lecturer, 4, 10)
+    lecturer.policies.remove("regraded")
+    assert week(lecturer)[3] == 3 and "held: Student D" in attention(lecturer) and lines_on(lecturer, 4, 10)
 
 
 def test_another_weeks_worksheet(lecturer):
@@ -293,7 +301,8 @@ def test_edited_gradebook(lecturer):
 
 def test_out_of_100(lecturer, hw1):
     lecturer.download_table(hw1, most=100)
-    assert week(lecturer) == [10, 4, 9, 0, None] and "100" in attention(lecturer)
+    said = lecturer.run("week", "hw1", "hw1.zip").said
+    assert "out of 100" in said and "gradebook.csv" not in said and not Path("reports/hw1/gradebook.csv").exists()
 
 
 @in_canvas
@@ -322,7 +331,7 @@ def test_points_taken_back_and_cleared_by_hand(lecturer, hw1):
     assert not week(lecturer)[4]
     lecturer.platform.put("hw1", 5, None)
     lecturer.download(hw1)
-    assert final(lecturer)[4] == MISSING and not events.alarms(lecturer.last.warnings)
+    assert final(lecturer)[4] == MISSING and not lecturer.last.warnings
 
 
 @in_both
@@ -400,7 +409,10 @@ def test_appeal_after_accept(lecturer, hw1):
     assert lecturer.semester()[2]["hw1 (%)"] == "differs on the platform"
     lecturer.settle(hw1, 2, "accept")
     hw1.adjustment[2] = 2
+    lecturer.policies.remove("regraded")
     assert week(lecturer)[1] == 7 and "To count the 6, write `overrule." in attention(lecturer)
+    lecturer.policies.append("regraded")
+    week(lecturer)
     pages = "".join(page.read_text("utf-8") for page in Path("reports/hw1/students").iterdir())
     assert "set by hand: 7" in pages and "Points added" not in pages
 

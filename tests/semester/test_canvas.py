@@ -44,6 +44,7 @@ def export(rows, delimiter=","):
 
 PLAN = """class = "class.csv"
 late_penalty = 10
+confirm.canvas-late = true
 [[work]]
 name = "hw1"
 weight = 100
@@ -118,13 +119,13 @@ def test_groups_zips_and_the_test_student(week):
         "team_12_11_701_hw1.zip": zipped({"hw1.ipynb": RIGHT, "notes.txt": "x"}),
         "red_team_LATE_13_702_20261234_hw1.ipynb": RIGHT,
     }
-    assert "2 graded (1 late), 2 without a hand-in" in week(files, gradebook())
+    assert "2 final, 2 held; 1 late" in week(files, gradebook())
     with ZipFile("reports/canvas-feedback.zip") as feedback:
         assert feedback.namelist() == ["team-12_11_701_feedback.zip", "red-team_LATE_13_702_feedback.ipynb"]
         with ZipFile(feedback.open("team-12_11_701_feedback.zip")) as inner:
             assert b"<html" in inner.read("feedback.html")
     said = week(files | {"studenttest_99_703_hw1.ipynb": WRONG}, gradebook())
-    assert "2 graded (1 late), 2 without a hand-in" in said and "update the list" not in said
+    assert "2 final, 2 held; 1 late" in said and "update the list" not in said
     assert final_marks() == [100, None, 90, None]
     assert final_marks("teams = {}") == [100, 0, 90, 0]
     Path("teams.csv").write_text("login,team\nsa,Blue\nsb,Blue\nsc,Red\n")
@@ -172,7 +173,7 @@ def test_unassigned_work_waits_for_a_decision(week):
 def test_anonymous_grading_is_named_and_can_be_ended(week):
     files = {"anon_x7Kq2_701_hw1.ipynb": RIGHT, "LATE_anon_Pm3Zs_702_hw1.ipynb": RIGHT}
     said = week(files, gradebook(["N/A"] * 4))
-    assert said.count("turn off anonymous grading") == 1 and "name each file" not in said
+    assert said.count("Canvas has anonymised") == 1 and "name each file" not in said
     assert final_marks() == [None] * 4
     assert "Canvas has anonymised" in read("marks/summary.html")
     week({"astudent_11_701_hw1.ipynb": RIGHT, "bstudent_LATE_12_702_hw1.ipynb": RIGHT}, gradebook())

@@ -48,7 +48,7 @@ def all_files():
 
 @pytest.fixture
 def again(week):
-    """Repeats a week in which both students have 6 points, of which lateness costs the second 3."""
+    """Repeats a week in which the checks give both students 6 points, of which lateness costs the second 3."""
     write("semester.toml", SEMESTER + 'worksheet = "worksheet.csv"\n')
     write("worksheet.csv", WORKSHEET)
     download(ONE, TWO)
@@ -66,7 +66,7 @@ def test_marks_follow_a_new_name_and_a_former_student_stops_nobody(again, on_pag
         mark_sheet(REPORTS / "by-hand.csv", 4)
     write("appeals.csv", "student,bonus\nStudent Two,-1\n")
     said = again("--marks appeals.csv")
-    assert "Student Two: 3 before, 6 now" in said
+    assert "Student Two: held before, 6 now" in said
     assert not any(text in said for text in ("attention", "assignsubmission", "s2", "u2"))
     replace_in_lists("Student Two", "Student New")
     for students in ([ONE], [ONE, RENAMED], [ONE, RENAMED]):
@@ -86,6 +86,8 @@ def test_marks_follow_a_new_name_and_a_former_student_stops_nobody(again, on_pag
 
 @pytest.mark.slow
 def test_wrong_partial_and_interrupted_downloads_destroy_nothing(again, monkeypatch):
+    mark_sheet(REPORTS / "by-hand.csv", 0)
+    again()
     before = all_files()
     for text in (OTHER_WORK, "{broken"):
         download(ONE, TWO, text=text)
@@ -124,7 +126,7 @@ def test_a_changed_file_is_named_until_its_time_changes_too(again):
     replace_in_lists("Monday, 2", "Tuesday, 3")
     assert "time" not in again()
     replace_in_lists("Tuesday, 3", "Wednesday, 4")
-    assert "make sure that the newer file was graded" in again()
+    assert "but the file is the same" in again()
     download(TWO)
     assert "time" not in again()
 

@@ -49,7 +49,9 @@ def test_only_the_chosen_exercises_are_uploaded():
     reports("a", hand_in("anna", 5, 9, written=4), hand_in("ben", 0, 0, written=4, problem="it is empty"))
     exported = fill(text := work("a", 1, 'exercises = "e1"'))
     assert cells() == ["5", "", "", ""] and totals(text) == [50, None, 0, 0]
-    assert 'big">5 of 10 points' in feedback(exported, "anna") and "needs to be marked" not in str(exported.settled.notes)
+    assert 'big">5 of 10 points' in feedback(exported, "anna") and "needs to be marked" not in str(
+        exported.settled.notes
+    )
 
 
 def test_a_shared_folder_gets_the_sum_of_its_pieces_each_with_its_own_deadline():
@@ -85,12 +87,13 @@ def test_a_deleted_rule_is_gone_and_one_by_flag_stays(was_stored):
     from_moodle()
     write("file.csv", "student,bonus\nanna,1\n")
     write("flag.csv", "student,bonus\nben,1\n")
+    stays = work("a", 1, "confirm.regraded = true")  # Ben's bonus is older than the end of the strike
     if was_stored:
         export("a", "a.csv", "--strike=e2", "--marks=file.csv", "--due=2026-10-16", "--late-penalty=10")
     fill(work("a", 1, LATE + 'strike = "e2"\nmarks = "file.csv"'), "--marks=flag.csv", book="a.csv")
     assert cells() == ["15", "13", "18", "20"]
-    assert totals(work("a", 1)) == [50, 65, 70, 80]
-    fill(work("a", 1), book="a.csv")
+    assert totals(stays) == [50, 65, 70, 80]
+    fill(stays, book="a.csv")
     assert cells() == ["10", "13", "14", "16"] and "--marks flag.csv" in Path("a/index.html").read_text("utf-8")
     for _ in range(2):
         fill(text := work("a", 1, 'drop = "flag.csv"'), book="a.csv")

@@ -211,7 +211,7 @@ def test_an_upload_leaves_the_tutors_comments(lecturer, moodle, hw1):
 def test_a_deadline_that_moved_only_in_moodle_is_named(lecturer, moodle, hw1):
     moodle.days_moved["hw1"] = 3
     lecturer.hand_in(hw1, 3, RIGHT, days_late=3)
-    assert week(lecturer) == [10, 4, 7] and is_lateness_named(lecturer, 3) and not lines_on(lecturer, 1)
+    assert week(lecturer) == [10, 4, None] and is_lateness_named(lecturer, 3) and not lines_on(lecturer, 1)
     hw1.days_moved = 3
     assert week(lecturer) == [10, 4, 10] and not is_lateness_named(lecturer, 3)
 
@@ -219,7 +219,7 @@ def test_a_deadline_that_moved_only_in_moodle_is_named(lecturer, moodle, hw1):
 def test_lateness_in_moodle_is_named_if_the_semester_file_has_no_deadline(lecturer, hw1):
     lecturer.top_lines, hw1.days_moved = ["late_penalty = 10"], None
     lecturer.hand_in(hw1, 3, RIGHT, days_late=7)
-    assert week(lecturer) == [10, 4, 10] and is_lateness_named(lecturer, 3) and not lines_on(lecturer, 1)
+    assert week(lecturer) == [10, 4, None] and is_lateness_named(lecturer, 3) and not lines_on(lecturer, 1)
 
 
 def test_a_later_cut_off_is_no_extension(lecturer, moodle, hw1):

@@ -106,13 +106,13 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
         "upload: graded/sums/gradebook.csv",
         "upload: graded/sums/moodle-feedback.zip",
     ]
-    assert points("Grade") == ["6", ""]
+    assert points("Grade") == ["", ""]
 
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     write("semester.toml", SEMESTER + EXTENSION)
     said = week("sums all.zip")
-    assert "gradebook again" not in said and said.count("no points before, 5 now") == 1
-    assert points("Grade") == ["6", "5"]
+    assert "gradebook again" not in said and said.count("no points before, held now") == 1
+    assert points("Grade") == ["", ""]
 
     write("semester.toml", SEMESTER)  # the extension is taken back, which both commands must notice
     write("not-yet.csv", "student,points\nu1,0\nu2,0\n")
@@ -139,11 +139,11 @@ def test_marks_count_without_a_semester_file_or_a_gradebook(week):
     assert "move it elsewhere" in week(f"{command} --drop marks-sums-A.json", 2)
     Path("reports/sums/marks-sums-A.json").unlink()
     week(f"{command} --drop marks-sums-A.json")
-    assert list(map(float, points("score", "reports/sums/grades.csv"))) == [6]
+    assert points("score", "reports/sums/grades.csv") == [""]
 
     write("semester.toml", SEMESTER + EXTENSION)
     write("class.csv", "u1\nu2\n")  # a list without headings is no gradebook
-    assert "1 graded, 1 without a hand-in" in week("sums in --out reports/sums")
+    assert "1 held, 1 without a hand-in" in week("sums in --out reports/sums")
 
 
 @pytest.mark.slow

@@ -156,9 +156,10 @@ def test_no_wrong_file_becomes_a_final_mark(course, platform):
         expected = ("provisional", "not graded yet") if login in listed else ("final", "not handed in")
         assert course.marks[login] == expected, login
     ungraded = len(listed) - 1 - platform.startswith("moodle")
-    assert f"{ungraded} not graded" in weekly
-    assert final.count("could not be graded (") == ungraded
-    assert ("Blackboard's receipt, but no file" in final) == (platform == "blackboard")
+    assert f"1 final, {len(listed) - 1} held" in weekly
+    summary = page("marks/summary.html")
+    assert summary.count("could not be graded (") == ungraded
+    assert ("Blackboard's receipt, but no file" in summary) == (platform == "blackboard")
     assert ("Moodle lists a submission" in final) == platform.startswith("moodle")
 
 
@@ -191,10 +192,14 @@ def test_canvas_gives_no_days_and_returns_only_notebooks(course):
         f"studenttext_{number('text')}_link.html": "<a>",
     }
     weekly, final = course.week(files), course.semester()
+    assert course.marks["script"] == ("provisional", "not graded yet")
+    for said in (weekly, final, page("reports/index.html")):
+        assert 'confirm.canvas-late = ["script"]' in said
+    with Path("semester.toml").open("a") as file:
+        file.write('confirm.canvas-late = ["script"]\n')
+    weekly, _ = course.week(files), course.semester()
     assert course.marks["script"] == ("final", "90.00")
     front_page = page("reports/index.html")
-    for said in (weekly, final, front_page):
-        assert "script: Canvas's download says that the work was late, but not by how much" in said
     assert "1 day late" not in front_page and "The deadline was" not in front_page
     for path in ("marks/students/script.html", f"reports/students/{canvas('script', 'hw1', 'LATE_')}.html"):
         assert "marked as late in Canvas, which counts as one day" in page(path) and "1 day late" not in page(path)
@@ -208,11 +213,11 @@ def test_canvas_gives_no_days_and_returns_only_notebooks(course):
 @pytest.mark.slow
 def test_a_notebook_by_e_mail_ends_the_warning(course):
     files = {canvas("good", "hw1.ipynb"): RIGHT, canvas("document", "hw1.pdf"): "%PDF-1.7"}
-    assert "Student document: not graded, because this is not a notebook" in course.week(files)
+    assert "could not be graded (this is not a notebook" in course.week(files)
     Path("mail").mkdir()
     Path("mail/document.ipynb").write_text(RIGHT)
     said = course.week(files, "mail")
-    assert "2 graded" in said and "not graded" not in said and "could not be graded" not in said
+    assert "confirm.problem" not in said and "could not be graded" not in said
     assert "could not be graded" not in page("reports/index.html")
     with Path("semester.toml").open("a") as file:
         file.write('[[adjustment]]\nstudent = "document"\nwork = "hw1"\npoints = 0\nreason = "On time."\n')
@@ -221,7 +226,7 @@ def test_a_notebook_by_e_mail_ends_the_warning(course):
 
 
 @pytest.mark.slow
-def test_a_worthless_later_attempt_is_named_and_the_rule_stays(course):
+def test_a_blank_later_attempt_replaces_nothing_and_a_broken_one_is_held(course):
     attempts = {
         "good": [("hw1.ipynb", BLANK), ("hw1.ipynb", RIGHT)],
         "bare": [("hw1.ipynb", RIGHT), ("hw1.ipynb", BLANK)],
@@ -234,10 +239,8 @@ def test_a_worthless_later_attempt_is_named_and_the_rule_stays(course):
         for time, (file, data) in zip((EARLY, LATER), uploads, strict=True)
     }
     for said in (course.week(files), course.semester()):
-        (blank,) = [line for line in said.splitlines() if "may be blank" in line]
-        (wrong,) = [line for line in said.splitlines() if "may be an older version" in line]
-        assert "bare" in blank and "has 2 points" in blank and "document" in wrong
-    assert [course.marks[login][1] for login in attempts] == ["100.00", "0.00", "100.00", "100.00"]
+        assert 'confirm.attempt = ["document"]' in said
+    assert [course.marks[login][1] for login in attempts] == ["100.00", "100.00", "not graded yet", "100.00"]
 
 
 @pytest.mark.slow
@@ -281,9 +284,9 @@ def test_a_student_fetches_the_feedback_through_nbgrader(course, tmp_path):
 
 @pytest.mark.slow
 def test_a_document_in_a_plain_folder_is_no_final_zero(course):
-    Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0"))
+    Path("semester.toml").write_text(PLAN.replace("late_penalty = 10", "late_penalty = 0") + "confirm.missing = true")
     files = {"good.ipynb": RIGHT, "Good.pdf": "%PDF-1.7", "good.ipynb.pdf": "%PDF-1.7", "document.pdf": "%PDF-1.7"}
-    assert "1 not graded" in course.week(files)
+    assert "1 final, 1 held" in course.week(files)
     course.semester()
     assert course.marks["document"] == ("provisional", "not graded yet")
     assert course.marks["absent"] == ("final", "not handed in")

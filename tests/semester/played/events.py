@@ -287,11 +287,6 @@ def choose_conventions(lecturer, seed):
         lecturer.platform.groups = GROUPS
 
 
-def alarms(said):
-    """Return the lines of a message, except the note that every late hand-in gets on Canvas."""
-    return [line for line in said.splitlines() if "Canvas's download says that the work was late" not in line]
-
-
 def play(seed, events=None, keep=None):
     """Play a semester, on Moodle if the seed is even. Return its lecturer, and its first failure or None."""
     random, events = Random(f"class {seed}"), draw(seed) if events is None else events
@@ -314,7 +309,7 @@ def play(seed, events=None, keep=None):
             lecturer.log.append("== finish")
             finish(lecturer, random)
             if is_routine(seed):
-                require(not alarms(lecturer.last.warnings), "false alarm", lecturer.last.warnings)
+                require(not lecturer.last.warnings, "false alarm", lecturer.last.warnings)
             for work in lecturer.works:
                 platform_events.unassign(lecturer, work)
             platform_events.type_before_totals(lecturer)

@@ -17,6 +17,8 @@ from tests.semester.played.oracle import require
 from tests.semester.played.platforms import DUE, TOTAL, notebook, read_table, write_table
 
 SEMESTER = ("semester", "semester.toml", "--out", "marks")
+# She lets marks with these doubts count as they stand, and so does the ledger.
+POLICIES = ("canvas-late", "regraded", "twice", "missing", "joined-late", "no-team", "deadline")
 
 
 class Lecturer:
@@ -25,6 +27,7 @@ class Lecturer:
         self.works = []  # those in the semester file
         self.tables_by_flag = False
         self.pasted = defaultdict(dict)  # by work and student, the lines that settle differences
+        self.policies = list(POLICIES)
         self.top_lines = []  # of the semester file
         self.zone, self.is_zone_set = "UTC", False  # the platform's, and whether the semester file has it
         self.due_format = "{local:%Y-%m-%d %H:%M}"
@@ -97,7 +100,7 @@ class Lecturer:
         self.download_table(work)
 
     def write_files(self):
-        lines = ['class = "class.csv"', *self.top_lines]
+        lines = ['class = "class.csv"', *(f"confirm.{kind} = true" for kind in self.policies), *self.top_lines]
         if self.is_zone_set:
             lines.insert(0, f'time_zone = "{self.zone}"')
         for work in self.works:
@@ -170,6 +173,8 @@ class Lecturer:
         oracle.check_differences(self, [work])
         work.is_download_newer = False
         for student, cell in self.downloaded[work.name].items():
+            if work.is_held(student):
+                continue
             ours = self.platform.shown(work, work.mark(student))
             if cell == work.exported.get(student) == ours == self.platform.cells[work.name].get(student):
                 work.maybe_ours[student].clear()  # the download has confirmed the last upload

@@ -69,6 +69,13 @@ class Work:
             return max(0, (points or 0) + self.adjustment[student])
         return points
 
+    def is_held(self, student):
+        """Tell whether the student's mark waits for a written answer."""
+        hand_in = self.graded.get(self.partner.get(student, student))
+        is_typed = student in self.seen and self._counts_unasked(self.seen[student], student)
+        is_decided = is_typed or student in self.accept | self.excused | self.new_total
+        return bool(hand_in) and hand_in.text in self.unmarked() and not is_decided
+
     def _counts_unasked(self, typed, student):
         """In these semesters, a 0 that is not ours is the platform's own, from before the first upload."""
         if typed == self.overrule.get(student):

@@ -10,7 +10,7 @@ from statistics import mean
 
 from tests.semester.played.ledger import EXCUSED
 
-DIFFERENCE = re.compile(r"on the platform, |in the last export, |not uploaded|`accept\.")
+DIFFERENCE = re.compile(r"on the platform, (?!and it stays)|in the last export, |not uploaded|`accept\.")
 
 
 class BrokenPromiseError(AssertionError):
@@ -127,7 +127,9 @@ def check_upload(lecturer, work, before):
         details = f"s{student} in {work.name}: {before.get(student)} became {cell}, and ours is {ours}"
         if lecturer.platform.is_locked(work, student):
             continue  # no import changes it
-        if typed is not None and typed != work.seen.get(student):
+        if work.is_held(student):
+            require(cell == before.get(student), "a held mark is uploaded", details)
+        elif typed is not None and typed != work.seen.get(student):
             must_change = work.maybe_ours[student] != {downloaded[student]} and not is_disputed(lecturer, work, student)
             require(cell == typed or (must_change and (cell or 0) == (ours or 0)), "typed mark is lost", details)
             lecturer.counts["typed after the download, and overwritten"] += cell != typed
