@@ -25,7 +25,7 @@ from dslab.marks.uploads.download import Newest
 from dslab.marks.uploads.questions import Questions
 from dslab.marks.uploads.record import Cell
 from dslab.outputs import Output
-from dslab.semester import rules, scores, sources, totals
+from dslab.semester import folders, rules, scores, sittings, sources, totals
 from dslab.semester.people import People
 from dslab.week import absent
 from tests.semester.played.events import play
@@ -77,12 +77,12 @@ BUGS = [
     Bug(deadline_doubts.zone_doubt, "not lateness.times or", "True or", "final in a guessed zone", 0),
     Bug(Newest.take_in, '== "N/A"', '== "?"', "final despite N/A", 1),
     Bug(Output.writing, "        self.remember(", "    self.remember(", "the class is stopped", 1),  # only after a kill
-    Bug(scores._settles, "if not adjustment.amount", "if True"),
-    Bug(scores._score, "else points + one.amount", "else max(0, points + one.amount)"),
+    Bug(folders.enter_decisions, "-decision.amount", "decision.amount"),
+    Bug(scores._score, "state = OPEN if waits", "state = GRADED if waits"),
     Bug(scores._with_resit, "min(later.low, cap)", "later.low"),
     Bug(scores._with_resit, "OPEN if waits else GRADED", "counted.state"),
     Bug(scores._with_resit, "earlier.state == EXCUSED", "False"),
-    Bug(scores._may_have_sat, 'bool(waits - {"cell", "unassigned"})', "True"),
+    Bug(sittings._may_have_sat, 'bool(reasons - {"cell", "unassigned"})', "True"),
     Bug(sources._sum_of, " + sum(changes)", ""),
     Bug(sources._from_table, "mark.target.row is not None", "mark.target.row is None"),
     Bug(sources._from_table, "took_part = True", "took_part = False"),
