@@ -26,7 +26,7 @@ def _students(settled: Settled, questions: Questions) -> Rows:
     yield ["student", "name", "total", *questions, "other changes", "lateness"]
     for row in settled.roster.students:
         who, mark = [settled.roster.called(row), settled.roster.person(row)[3]], settled.mark(row)
-        hand_in = settled.counted.get(row, {})
+        hand_in: dict[str, Any] = dict(settled.counted.get(row, ()))
         points = {name: item.counted for name, item in items_of(hand_in).items()}
         lacking = "open" if isinstance(mark, Held) else "not marked"
         cells = [lacking if points.get(name, "") is None else points.get(name, "") for name in questions]

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol, cast
 
 from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
@@ -87,7 +87,7 @@ def fill_gradebook(csv_text: str, results: Sequence[Data], column: str) -> tuple
     Raises:
         GradebookError: the text is no table, or no column of it says who somebody is.
     """
-    text, settled = filled(csv_text, results, column, Rules())
+    text, settled = filled(csv_text, cast("Sequence[Entry]", results), column, Rules())
     return text, settled.notes
 
 
@@ -98,7 +98,7 @@ def add_marks(results: Sequence[Data], csv_text: str) -> list[Data]:
         GradebookError: a name that no hand-in has, a name twice, or points that are no number.
     """
     rules = Rules([("the marks", rows_in(csv_text.encode("utf-8", "replace"), "the marks"))])
-    marked = settle(results, Roster([["name"]], 0), rules).hand_ins
+    marked = settle(cast("Sequence[Entry]", results), Roster([["name"]], 0), rules).hand_ins
     return [dict(marked[hand_in["name"]]) for hand_in in results]
 
 
@@ -279,15 +279,16 @@ def _upload(options: argparse.Namespace, export: Export, book: Book,
         settled, comparison, rows = options.semester.settle(export, options.column, download)
     else:
         assignment, results, waiting = read_results(out.path)
+        hand_ins = cast("list[Entry]", results)
         comparison = Comparison(uploads_of(export, book.roster), Rulings())
         comparison.uploads.is_foreign = is_other_worksheet(book.roster, results)
         comparison.uploads.read([], download)
-        settled = settle(results, book.roster, export.to_apply(assignment, options.column), comparison.excused)
+        settled = settle(hand_ins, book.roster, export.to_apply(assignment, options.column), comparison.excused)
         hold_waiting(settled, waiting)
         for name, note in ({} if export.last else unrecorded(out.path, list(settled.entries.values()))).items():
             settled.doubts.raise_doubt("lost", settled.matches[name].rows, note)
         raise_unassigned(settled, comparison.uploads.newest.unassigned)
-        export.raise_doubts(settled, results)
+        export.raise_doubts(settled, hand_ins)
         comparison.settle(settled)
     uploaded = {at for at, row in rows.items() if row in comparison.to_upload}
     place = fill(book, column, settled, uploaded if export.last or comparison.uploads.platform else None)
@@ -321,8 +322,8 @@ def _export(options: argparse.Namespace, out: Output, inputs: Sequence[Path]) ->
     export.save(out, assignment, options.column, book, settled, upload)
     if upload:
         write_file(upload, content, inputs=inputs, receipt=True, private=True)
-    else:
-        options.out.unlink(missing_ok=True)  # an earlier export's, which somebody would take for this one's
+    elif options.out.is_file():
+        options.out.unlink()  # an earlier export's, which somebody would take for this one's
     if waiting or any(hand_in.get("checks") for hand_in in results):
         settled.doubts.extend(write_after_marking(out, assignment, settled))
         try:

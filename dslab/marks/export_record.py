@@ -18,7 +18,7 @@ from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
 from fnmatch import fnmatch
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.marks.after_marking import write_after_marking
@@ -320,7 +320,7 @@ class Export:
         return {row: {mark: earlier.get(row, {}).get(mark, now) for mark, now in grounds(hand_in).items()}
                 for row, hand_in in settled.counted.items() if "added" in hand_in}
 
-    def raise_doubts(self, settled: Settled, results: Sequence[Data] | None = None) -> None:
+    def raise_doubts(self, settled: Settled, results: Sequence[Entry] | None = None) -> None:
         """Gives a class the doubts that only the last export can tell. `results` default to those of results.json."""
         settled.doubts.extend(self.doubts)
         for table, note in self._edited:
@@ -329,8 +329,7 @@ class Export:
         if self.last and self.rules.options() == Kept(**self.last["rules"]).options():  # so nothing has been restored
             for student in (student for student in self.last["students"] if "lost" in student.get("held", ())):
                 rows = settled.roster.find(student[part] for part in _KNOWN_BY)
-                settled.doubts.raise_doubt("lost", [row for row in rows
-                                                    if not settled.counted.get(row, {}).get("total_by_hand")])
+                settled.doubts.raise_doubt("lost", _without_total(settled, rows))
         # A total or a bonus may be older than a new hand-in, a repaired check or a struck-out one.
         for row, then in self._grounds(settled).items():
             for mark, now in grounds(settled.counted[row]).items():
@@ -340,7 +339,7 @@ class Export:
                         f"the checks awarded {then[mark]}, but they now award {now}; delete it, or change its reason "
                         "to confirm it."))
 
-    def _affected(self, table: dict[str, str], settled: Settled, results: Sequence[Data]) -> list[int]:
+    def _affected(self, table: dict[str, str], settled: Settled, results: Sequence[Entry]) -> list[int]:
         """The rows whose marks would differ with an edited table. If it is unusable, those that rely on its copy."""
         def marks(*instead: Rows) -> dict[int, object]:
             def swapped(tables: Sequence[tuple[str, Rows]]) -> list[tuple[str, Rows]]:
@@ -351,7 +350,8 @@ class Export:
             rules = replace(settled.rules, marks=swapped(settled.rules.marks),
                             deadline=deadline and replace(deadline, extensions=swapped(deadline.extensions)))
             other = settle(results, settled.roster, rules)
-            return {row: (other.mark(row), other.counted.get(row, {}).get("points")) for row in other.roster.students}
+            so_far = {row: hand_in["points"] for row, hand_in in other.counted.items()}
+            return {row: (other.mark(row), so_far.get(row)) for row in other.roster.students}
 
         try:
             edited = marks(read_rows(self.folder / table["source"]))
@@ -422,7 +422,8 @@ def _copy_name(name: str, data: bytes) -> str:
 def _students(settled: Settled) -> list[Data]:
     students = []
     for row in settled.roster.students:
-        one, mark = settled.counted.get(row, {}), settled.mark(row)
+        one: Data = dict(settled.counted.get(row, ()))
+        mark = settled.mark(row)
         students.append(dict(zip(("id", "login", "mail", "name"), settled.roster.person(row), strict=False)) | {
             "points": mark.points if isinstance(mark, Final) else None, "excused": isinstance(mark, Excused),
             "held": list(mark.reasons) if isinstance(mark, Held) else [], "hand_in": one.get("name") or None,
@@ -480,8 +481,12 @@ def hold_waiting(settled: Settled, waiting: Sequence[Data]) -> None:
     sources = origins([*settled.hand_ins.values(), *waiting])
     for hand_in in waiting:
         rows = settled.roster.match(hand_in, sources[hand_in["name"]]).rows
-        rows = [row for row in rows if not settled.counted.get(row, {}).get("total_by_hand")]
-        settled.doubts.raise_doubt("machine", rows, "" if rows else f"{visible(hand_in['name'], 120)}: not graded yet.")
+        stray = "" if rows else f"{visible(hand_in['name'], 120)}: not graded yet."
+        settled.doubts.raise_doubt("machine", _without_total(settled, rows), stray)
+
+
+def _without_total(settled: Settled, rows: Sequence[int]) -> list[int]:
+    return [row for row in rows if not (row in settled.counted and settled.counted[row].get("total_by_hand"))]
 
 
 def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
@@ -507,16 +512,16 @@ def as_exported(out: Output, assignment: str, hand_ins: Sequence[Entry], waiting
             f"last export ({error}). Run gradebook again before you upload."]
     for line in lines:
         print(line, file=sys.stderr)
-    return None, entries | {name: cast("Entry", entries[name] | {"held": (kind,)}) for name, kind in held.items()}
+    return None, entries | {name: entries[name] | {"held": (kind,)} for name, kind in held.items()}
 
 
 def _replayed(out: Output, export: Export, assignment: str, hand_ins: Sequence[Entry], waiting: Sequence[Data],
               is_quiet: bool) -> Settled:
-    book, column, results = export.last["gradebook"], export.last["column"], [*map(dict, hand_ins)]
+    book, column = export.last["gradebook"], export.last["column"]
     text, _ = text_in(read_bytes(out.path / book["copy"]), book["name"])
-    _, settled = filled(text, results, column, export.to_apply(assignment, column), book["name"])
+    _, settled = filled(text, hand_ins, column, export.to_apply(assignment, column), book["name"])
     hold_waiting(settled, waiting)
-    export.raise_doubts(settled, results)
+    export.raise_doubts(settled, hand_ins)
     export.keep_holds(settled)
     settled.doubts.extend(write_after_marking(out, assignment, settled))
     if not is_quiet:

@@ -65,7 +65,7 @@ def front_page_in(reports: Path) -> Path:
     return next(path for path in paths if (record and path.name in record.files) or not os.path.lexists(path))
 
 
-def count_unmarked(hand_in: Data) -> int:
+def count_unmarked(hand_in: Mapping[str, Any]) -> int:
     """Returns how many written answers lack a mark. An answer with several rows in its scheme counts once."""
     if "no_paper" in hand_in or not (open_ids := set(unmarked(hand_in))):
         return 0

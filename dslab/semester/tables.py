@@ -91,8 +91,8 @@ def gradebook(plan: Plan, course: Class, marks: dict[int, Mark],
     return None if filled is None else filled.encode(encoding, "replace"), named
 
 
-def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: Path,
-            upload: FinalUpload) -> tuple[str | None, list[Doubt]]:
+def _with_columns(plan: Plan, text: str, path: Path) -> tuple[Book, str, list[Doubt]]:
+    """The gradebook with columns for totals and grades, the name of the first, and what to know about new ones."""
     column, grades = plan.section.text("column") or COLUMN, plan.section.text("grade_column")
     notes: list[Doubt] = []
     book = Book(text, path.name)
@@ -108,6 +108,12 @@ def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: 
             book = Book(book.table.text, path.name)
             if (platform == "canvas" and not book.ignored(added)) or (platform == "blackboard" and one == COLUMN):
                 notes.append(Doubt("column", (), _ON_NEW_COLUMN[platform].format(visible(one, 80))))
+    return book, column, notes
+
+
+def _filled(plan: Plan, course: Class, marks: dict[int, Mark], text: str, path: Path,
+            upload: FinalUpload) -> tuple[str | None, list[Doubt]]:
+    (book, column, notes), grades = _with_columns(plan, text, path), plan.section.text("grade_column")
     place, for_grades = book.place_of(column), book.place_of(grades) if grades else None
     if place is None or place == for_grades:
         raise GradebookError("`column` and `grade_column` must be separate columns; specify their full headings")
