@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 
 from dslab.marks.doubt_kinds import KINDS
 from dslab.marks.doubts import Doubt
-from dslab.marks.holds import HandIn, holding_flags, reasons_in
+from dslab.marks.holds import holding_flags, reasons_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
-from dslab.marks.results import MACHINE, has_no_full_sheet, unmarked
+from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, unmarked
 from dslab.marks.text import visible
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def raise_unassigned(settled: Settled, shown_as_na: Collection[int]) -> None:
         settled.doubts.raise_doubt("unassigned", rows)
 
 
-def is_placeholder(hand_in: HandIn) -> bool:
+def is_placeholder(hand_in: Entry) -> bool:
     """Tell whether this is only the entry that an exam has for each student, in case the answers are on paper."""
     return "on_paper" in hand_in and "problem" in hand_in and "added" not in hand_in
 
@@ -61,7 +61,7 @@ def hand_ins_by_row(settled: Settled) -> dict[int, list[str]]:
     return dict(names)
 
 
-def has_result(counted: HandIn | None) -> bool:
+def has_result(counted: Entry | None) -> bool:
     """Tell whether a hand-in or a new total counts for a student. A bonus alone is no result."""
     return bool(counted and (counted["name"] or counted.get("total_by_hand")))
 
@@ -125,7 +125,7 @@ def _in_own_hand_ins(settled: Settled) -> Found:
             yield from ((reason, row) for reason in _why_none_counts(theirs))
 
 
-def _why_none_counts(hand_ins: list[HandIn]) -> list[str]:
+def _why_none_counts(hand_ins: list[Entry]) -> list[str]:
     reasons = [reason for hand_in in hand_ins for reason in reasons_in(hand_in)]
     if "python" in reasons:
         return ["python"]

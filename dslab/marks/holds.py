@@ -7,13 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, cast
 
 from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
 from dslab.marks.overrides import has_points, lacks_short_answers, was_run
-from dslab.marks.results import MACHINE, by_hand, has_no_full_sheet, unmarked, waiting_for_python
+from dslab.marks.results import MACHINE, Entry, by_hand, has_no_full_sheet, unmarked, waiting_for_python
 
-HandIn = dict[str, Any]
 _ONLY_GAINS = ("unchecked", "unreadable", "version")  # after these flags, a second look can only add points
 
 
@@ -55,13 +54,13 @@ def mark_of(counted: Mapping[str, Any] | None, reasons: Sequence[str], is_excuse
 
 def mark_in(hand_in: Mapping[str, Any]) -> Outcome:
     """Return the mark of an entry of results.json, or of one to which `Settled` has added its reasons as "held"."""
-    reasons = hand_in["held"] if "held" in hand_in else reasons_in(dict(hand_in))
+    reasons = hand_in["held"] if "held" in hand_in else reasons_in(cast("Entry", hand_in))
     mark = mark_of(hand_in, reasons, bool(hand_in.get("excused")))
     assert mark
     return mark
 
 
-def reasons_in(hand_in: HandIn) -> tuple[str, ...]:
+def reasons_in(hand_in: Entry) -> tuple[str, ...]:
     """Return the reasons for a hold that a hand-in shows by itself, with the marks that it has been given."""
     if hand_in.get("total_by_hand"):
         return ()
@@ -71,7 +70,7 @@ def reasons_in(hand_in: HandIn) -> tuple[str, ...]:
     return tuple(dict.fromkeys([*_ungraded(hand_in), *_unfinished(hand_in), *flagged]))
 
 
-def _ungraded(hand_in: HandIn) -> Iterator[str]:
+def _ungraded(hand_in: Entry) -> Iterator[str]:
     if was_run(hand_in):
         return
     if hand_in["problem"].startswith(MACHINE):
@@ -86,7 +85,7 @@ def _ungraded(hand_in: HandIn) -> Iterator[str]:
         yield "unjudged" if has_text else "problem"
 
 
-def _is_marked_instead(hand_in: HandIn) -> bool:
+def _is_marked_instead(hand_in: Entry) -> bool:
     """Tell whether a person has given the points that the grader could not. A mark for a project's text is not that."""
     if "marking" not in hand_in and any("checks" not in mark for mark in hand_in.get("added", ())):
         return True
@@ -94,7 +93,7 @@ def _is_marked_instead(hand_in: HandIn) -> bool:
     return bool(ids) and ids <= {*hand_in.get("entered", ())}
 
 
-def _unfinished(hand_in: HandIn) -> Iterator[str]:
+def _unfinished(hand_in: Entry) -> Iterator[str]:
     if not has_points(hand_in) and "marking" not in hand_in:  # only a project's text can be marked without its code
         return
     if lacks_short_answers(hand_in):
@@ -106,7 +105,7 @@ def _unfinished(hand_in: HandIn) -> Iterator[str]:
         yield "strike"
 
 
-def holding_flags(hand_in: HandIn) -> Iterator[tuple[str, str]]:
+def holding_flags(hand_in: Entry) -> Iterator[tuple[str, str]]:
     """Yield the kind of hold and the grader's words for each flag that could change a hand-in's points."""
     for flag in hand_in.get("flags", ()) if was_run(hand_in) else ():
         kind = FLAGS.get(flag["kind"], "flag")
@@ -114,7 +113,7 @@ def holding_flags(hand_in: HandIn) -> Iterator[tuple[str, str]]:
             yield kind, flag["text"]
 
 
-def _could_gain(hand_in: HandIn, check_id: str) -> bool:
+def _could_gain(hand_in: Entry, check_id: str) -> bool:
     """Tell whether a check lacks points on which no person has decided. An unknown id stands for all checks."""
     checks = [check for check in hand_in.get("checks", ()) if not by_hand(check)]
     decided = {*hand_in.get("entered", ()), *hand_in.get("struck_points", ())}

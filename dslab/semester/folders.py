@@ -6,10 +6,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from copy import copy, deepcopy
 from fractions import Fraction
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from dslab.marks.assignment import total
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.results import Entry
 from dslab.marks.text import visible
 from dslab.marks.uploads.comparison import ACCEPTED
 from dslab.semester.plan import Decision
@@ -102,11 +103,11 @@ def join_pieces(pieces: Sequence[Settled]) -> Settled:
     return whole
 
 
-def _sum(shares: Sequence[Data]) -> Data:
+def _sum(shares: Sequence[Mapping[str, Any]]) -> Entry:
     """Join the shares of one hand-in. In each share, the exercises of the others are elective."""
     shares = [share for share in shares if "excused" not in share] or shares
     counted = {check["id"]: check for share in shares for check in share.get("checks", ()) if not check.get("elective")}
-    whole = shares[0] | {"checks": [counted.get(check["id"], check) for check in shares[0].get("checks", ())]}
+    whole = dict(shares[0]) | {"checks": [counted.get(check["id"], check) for check in shares[0].get("checks", ())]}
     whole |= {name: total(share.get(name, 0) for share in shares) for name in ("points", "max_points")}
     whole["total_by_hand"] = all(share.get("total_by_hand") for share in shares)
     whole["struck_points"] = {name: now for share in shares for name, now in share.get("struck_points", {}).items()}
@@ -118,4 +119,4 @@ def _sum(shares: Sequence[Data]) -> Data:
             mark.pop("now", None)  # the total of one piece is not that of the hand-in
     if late := [share["late"] for share in shares if "late" in share]:
         whole["late"] = {"days": max(part["days"] for part in late), "penalty": total(part["penalty"] for part in late)}
-    return whole
+    return cast("Entry", whole)

@@ -24,7 +24,7 @@ from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN, Filling, Read,
 __all__ = ["DIFFERS", "Score", "Scores", "read_scores", "settle_folder", "text_of"]
 
 DIFFERS = "differs on the platform"
-_TOLD_IN_ORDER = ("until", "days", "new_total", "points")
+_TOLD_IN_ORDER = ("excused", "until", "days", "new_total", "points")
 
 
 @dataclass(slots=True)
@@ -208,7 +208,7 @@ def _sentences(sitting: Sitting, row: int) -> list[str]:
         elif decision.kind == "points":
             change = "deducted" if decision.amount < 0 else "added"
             said.append(f"Points {change}: {text_of(abs(decision.amount))}. {decision.reason}")
-        elif decision.reason:
+        elif decision.kind != "excused" and decision.reason:
             said.append(f"Extension: {decision.reason}")
     return said + accepted
 

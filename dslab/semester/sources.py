@@ -35,7 +35,7 @@ from dslab.marks.platforms.roster import Roster, fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.platforms.times import time_text
 from dslab.marks.reports import read_results
-from dslab.marks.results import MACHINE, Entry, by_hand, unmarked
+from dslab.marks.results import MACHINE, Entry, by_hand, unmarked, without_hand_in
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
@@ -80,11 +80,15 @@ class Points:
     took_part: bool = False
 
 
+def _only(points: float) -> Entry:
+    return without_hand_in(0) | {"points": points}
+
+
 @dataclass
 class Tally:
     """The marks of a source without hand-ins, such as a table of points. Its attributes are those of `Settled`."""
 
-    counted: dict[int, Data] = field(default_factory=dict)
+    counted: dict[int, Entry] = field(default_factory=dict)
     excused: set[int] = field(default_factory=set)
     doubts: Doubts = field(default_factory=Doubts)
 
@@ -96,7 +100,7 @@ class Tally:
         """As `Settled.amend`."""
         self.excused.update(excused)
         for row, entries in marks.items():
-            self.counted[row] = with_entries(self.counted.get(row, {"points": 0}), entries)
+            self.counted[row] = with_entries(self.counted.get(row, without_hand_in(0)), entries)
         self.doubts.lift({*excused, *(row for row in marks if self.counted[row].get("total_by_hand"))})
 
 
@@ -130,11 +134,11 @@ class Read:
 
     def points_so_far(self, row: int) -> Fraction:
         """Return a student's points, even if they are held."""
-        return exact(self.marks.counted.get(row, {}).get("points", 0))
+        return exact(self.marks.counted.get(row, without_hand_in(0))["points"])
 
     def forget_hand_ins(self) -> None:
         """Keep only the marks, so that a semester has one folder in memory at a time."""
-        counted = {row: {"points": hand_in["points"]} for row, hand_in in self.marks.counted.items()}
+        counted = {row: _only(hand_in["points"]) for row, hand_in in self.marks.counted.items()}
         self.marks, self.export = Tally(counted, self.marks.excused, self.marks.doubts), None
 
 
@@ -208,7 +212,7 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
                     points[row].took_part = True
             except GradebookError as error:
                 tally.doubts.raise_doubt("outsider", (), f"{error}.")
-    tally.counted = {row: {"points": float(part.points)} for row, part in points.items() if part.state == GRADED}
+    tally.counted = {row: _only(float(part.points)) for row, part in points.items() if part.state == GRADED}
     if empty := [row for row, part in points.items() if part.state == OPEN]:
         tally.doubts.raise_doubt("cell", empty)
     tally.excused = {row for row, part in points.items() if part.state == EXCUSED}
@@ -273,7 +277,7 @@ class _Reports:
             rules = replace(rules, deadline=replace(rules.deadline, doubts=source.due_doubts))
         self.deadline = rules.deadline
         with told_at(self.section):
-            self.settled = settle(results, self.people, rules, excused)
+            self.settled = settle(cast("list[Entry]", results), self.people, rules, excused)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
         made_up = tuple(f'{decision.section.where}: read "' for decision in decisions)  # the tables of `_extended`
@@ -454,11 +458,11 @@ class _Reports:
             return False
         return origin.platform == "canvas" and not book.find([origin.number], ["canvas"])
 
-    def _counted(self, one: Data, most: Fraction) -> Points:
+    def _counted(self, one: Entry, most: Fraction) -> Points:
         """The points of a hand-in with its marks; `one` has no name if they were given without a hand-in."""
         name, ids = one["name"], unmarked(one)
         unread = [check["max_points"] for check in one.get("checks", ()) if check["id"] in ids]
-        own = {part: one[part] for part in ("struck", "added", "late", "marked_late") if part in one}
+        own = {part: value for part, value in one.items() if part in ("struck", "added", "late", "marked_late")}
         said = adjustments(cast("Entry", own))
         if name in self.settled.extended:
             said.insert(0, f"Your deadline was {time_text(self.settled.extended[name])}.")
@@ -487,7 +491,7 @@ class _Reports:
         """Whether a mark is both for exercises that count and for others."""
         return "checks" not in mark or bool({*mark["checks"]} & self.chosen and {*mark["checks"]} - self.chosen)
 
-    def _only_chosen(self, one: Data, most: Fraction) -> Data:
+    def _only_chosen(self, one: Mapping[str, Any], most: Fraction) -> Entry:
         """A hand-in whose other exercises are elective. The late penalty is a share of the chosen ones' points."""
         checks = [check for check in one.get("checks", ()) if check["id"] in self.chosen]
         added = [mark for mark in one.get("added", ()) if "checks" in mark and {*mark["checks"]} <= self.chosen]
@@ -501,4 +505,5 @@ class _Reports:
                        if any(struck["title"] == f'"{check["title"]}"' for check in checks)]}
         if "added" in one:
             part["added"] = added
-        return with_penalty(part, one.get("late", {}).get("days", 0), self.deadline.penalty if self.deadline else 0)
+        days = one.get("late", {}).get("days", 0)
+        return with_penalty(cast("Entry", part), days, self.deadline.penalty if self.deadline else 0)

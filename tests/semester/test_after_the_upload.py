@@ -375,7 +375,7 @@ def test_a_blank_sheet_of_an_earlier_edition_takes_no_marks_back(lecturer, hw1, 
     path.write_text(json.dumps(record), "utf-8")
     for _ in ("with the old record", "with the new one"):
         said = lecturer.run("week", "hw1", "hw1.zip").said
-        assert "nobody's points have changed" in said
+        assert "4 held" in said and "confirm.edited" in said
     copy, flag = re.search(r"Copy (\S+) over it .* with (.*)\.", said).groups()
     if is_restored:
         shutil.copy(copy, sheet)
