@@ -51,6 +51,7 @@ CASES = {
     ),
     "the last is broken": ([attempt(10, 10, 0), broken(11)], 10, True),
     "the last is broken, after full points": ([attempt(10, 10, 10), broken(11)], 20, False),
+    "the last is broken, and a bonus fills the gap": ([attempt(10, 10, 9) | {"points": 20}, broken(11)], 20, True),
     "a broken one was corrected": ([broken(10), attempt(11, 10, 0)], 10, False),
     "a broken one was followed by a blank one": ([broken(10), blank(11)], 0, True),
     "a PDF came with the notebook": ([attempt(10, 10, 0), broken(10, NOT_A_NOTEBOOK)], 10, False),

@@ -156,4 +156,10 @@ def _is_corrected(failed: Entry, chosen: Entry, matching: Matching) -> bool:
 def _could_gain(failed: Entry, chosen: Entry, matching: Matching) -> bool:
     """Full points can't be bettered, and a PDF beside a notebook with answers is no other version of it."""
     is_attachment = failed["problem"].startswith(NOT_A_NOTEBOOK) and _when(failed, matching) == _when(chosen, matching)
-    return is_blank(chosen) or not (is_attachment or chosen["points"] == chosen.get("max_points"))
+    return is_blank(chosen) or not (is_attachment or _has_all_points(chosen))
+
+
+def _has_all_points(hand_in: Entry) -> bool:
+    """Only the checks tell, since a bonus would come on top of any attempt."""
+    struck, checks = hand_in.get("struck_points", {}), hand_in.get("checks", [])
+    return bool(checks) and all(struck.get(check["id"], check["points"]) >= check["max_points"] for check in checks)
