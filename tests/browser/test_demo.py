@@ -66,24 +66,29 @@ def follow(page, link):
     page.locator("nav").get_by_role("link", name=link, exact=True).click()
 
 
-def test_each_mutant_costs_its_exercise_and_a_late_day_a_tenth(sample):
-    """The exercises are worth 4, 5 and 10 points, and the unmarked question 6."""
-    assert grades(sample) == {"A": "19", "B": "9", "C": "4", "D": "10", "E": "6.5", "F": "0", "G": "", "H": ""}
+def test_each_mutant_costs_its_exercise_and_a_late_day_a_tenth(page, own_sample, tmp_path):
+    """The exercises are worth 4, 5 and 10 points. Marks are held until the written question has its points, here 0."""
+    assert grades(own_sample) == dict.fromkeys("ABCDEGH", "") | {"F": "0"}
+    marker = Marker(page, own_sample.folder / REPORTS / "by-hand.html", "lecturer")
+    marker.press(" ".join(["z Enter"] * 5))
+    marker.save(own_sample.folder / REPORTS)
+    run_as_written(WEEK_AGAIN, tmp_path)
+    assert grades(own_sample) == {"A": "19", "B": "9", "C": "4", "D": "10", "E": "6.5", "F": "0", "G": "", "H": ""}
 
 
 def test_the_page_that_opens_leads_to_marks_mistakes_and_feedback(page, sample):
     (address,) = re.findall(r"(?m)^opened (\S+)$", sample.printed)
     page.goto(address)
-    for concern, student in {"late": "E", "not-graded": "G", "missing": "H"}.items():
-        expect(page.locator(f"#attention #{concern}")).to_contain_text(f"Student {student}")
+    for concern, student in {"late hand-in": "E", "could not be graded": "G", "without a hand-in": "H"}.items():
+        expect(page.locator("#attention .concern").filter(has_text=concern)).to_contain_text(f"Student {student}")
     follow(page, "Marks")
-    expect(page.locator("body")).to_contain_text("6.5")
+    expect(page.locator("body")).to_contain_text("Student E")
     page.goto(address)
     follow(page, "Common mistakes")
     expect(page.get_by_role("row").filter(has_text="Leader Completeness")).to_contain_text("3 of 6")
     page.goto(address)
     page.locator("#students").get_by_role("link", name="Student B").click()
-    expect(page.locator("body")).to_contain_text("9 of 25 points")
+    expect(page.locator("body")).to_contain_text("No mark yet")
     page.get_by_text("Play the failing run").click()
     expect(page.frame_locator("iframe").locator(".dslab-lab")).to_be_visible()
 
@@ -114,7 +119,7 @@ def assert_shown(excerpt, printed):
 
 
 def test_the_tutorial_leads_from_the_hand_ins_to_the_upload(page, own_sample, tmp_path):
-    reports, before = own_sample.folder / REPORTS, grades(own_sample)
+    reports = own_sample.folder / REPORTS
     first_output, second_output = blocks(PAGES[TUTORIAL], "text")
     printed = run_as_written(WEEK, tmp_path)
     assert_shown(first_output, printed)
@@ -127,7 +132,7 @@ def test_the_tutorial_leads_from_the_hand_ins_to_the_upload(page, own_sample, tm
     printed = run_as_written(WEEK_AGAIN, tmp_path)
     assert_shown(second_output, printed)
     assert "mark the written answers" not in printed and "assignsubmission" not in printed
-    assert grades(own_sample) == before | {"A": "25"}
+    assert grades(own_sample) == {"A": "25", "B": "9", "C": "4", "D": "10", "E": "6.5", "F": "0", "G": "", "H": ""}
 
 
 def test_the_tutorial_gives_out_the_course_without_its_sources(tmp_path):

@@ -252,16 +252,17 @@ def test_an_absent_student_is_left_out_once(page: Page, tmp_path: Path):
 
 def test_an_absence_is_saved_and_settles_the_student(browser: Browser, page: Page, exam: Path, tmp_path: Path):
     ada, code = Marker(page, exam, "Ada"), Folder(tmp_path / "exams").entries[-1]["code"]
-    for _ in range(4):
-        ada.press("Delete" if page.locator("#absent").is_visible() else "1 Enter")
+    while not page.locator("#absent").is_visible():
+        ada.press("ArrowRight")
+    ada.press("Delete", progress="1 of 4 marked or absent")
     file = ada.save(tmp_path)
     assert json.loads(file.read_text("utf-8"))["absent"][code]["on"]
     assert final_marks(tmp_path, file)["dana"] == ("0.00", "final")
-    assert "to mark" not in (tmp_path / "out" / "index.html").read_text("utf-8")
+    assert "3 written answers to mark" in (tmp_path / "out" / "index.html").read_text("utf-8")
     with browser.new_context() as context:
         ben = Marker(context.new_page(), exam, "Ben")
         ben.load(file)
-        ben.press("", progress="4 of 4 marked or absent")
+        ben.press("", progress="1 of 4 marked or absent")
 
 
 def test_an_absence_from_an_earlier_page_reaches_the_file(page: Page, tmp_path: Path):

@@ -103,7 +103,9 @@ def test_struck_out_questions_and_a_mark_for_one_question(tmp_path, capsys):
     page = next(page for file in (out / "students").iterdir() if PERSIAN in (page := file.read_text("utf-8")))
     assert "is struck out. You get 6 of 6 points for it instead of 0." in page and "U+200C" not in page
     part = [round(6 / len(exam["questions"][2]["parts"]), 2) for exam in (first, second)]
-    assert fill("--drop", "strike", "--strike", "3a") == part
+    assert fill("--drop", "strike", "--strike", "3a") == 2 and "a different task" in capsys.readouterr().err
+    tasks = [f"--strike={exam['questions'][2]['template']}:a" for exam in (first, second)]
+    assert fill("--drop", "strike", *tasks) == part
     assert fill("--strike", "question-3") == [6, 6] and fill("--struck", "average") == [0, 0]
     assert fill("--strike", "15") == 2 and "no hand-in has such a question" in capsys.readouterr().err
     (tmp_path / "appeal.csv").write_text("student,question,points\nPlain Person,question-4,5\n")

@@ -181,7 +181,7 @@ def test_typed_answers_reach_the_gradebook_after_a_spreadsheet(home, tmp_path, d
     results = grade(home, tmp_path, [["Midterm"], headings, *rows], delimiter=delimiter, encoding=encoding)
     assert points(results) == {"ae1": 24, "bl": 22, "ae2": 20, "007": 18}
     assert not any(one["flags"] for one in results.values())
-    (tmp_path / "marks.csv").write_text("student,question,points\nae2,question-5,4\n")
+    (tmp_path / "marks.csv").write_text("student,Q5,Q6\nae1,0,0\nbl,0,0\nae2,4,0\n007,0,0\n")
     assert run("gradebook", tmp_path / "R", home / "class.csv", "--column", "Exam", "--marks", tmp_path / "marks.csv",
                "--out", tmp_path / "filled.csv") == 0
     assert [row[-1] for row in table(tmp_path / "filled.csv")[1:]] == ["24", "22", "24", "18"]
@@ -223,7 +223,7 @@ def test_an_untyped_row_gets_no_mark_and_an_empty_sheet_gets_zero(home, tmp_path
     assert points(results) == {"ae1": 24, "bl": 0} and "not been typed" in results["ae2"]["problem"]
     assert "007" not in results
     assert re.search("ae2: .*not been typed", capsys.readouterr().out)
-    (tmp_path / "marks.csv").write_text("student,question,points\nae2,question-5,4\n")
+    (tmp_path / "marks.csv").write_text("student,Q5,Q6\nae1,0,0\nbl,0,0\nae2,4,0\n")
     run("gradebook", tmp_path / "R", home / "class.csv", "--column", "Exam", "--marks", tmp_path / "marks.csv",
         "--out", tmp_path / "filled.csv")
     assert [row[-1] for row in table(tmp_path / "filled.csv")[1:]] == ["24", "0", "", ""]

@@ -76,6 +76,13 @@ def export(home, marks, *options):
     return {one["name"][:3]: (one["points"], [int(name[9:]) for name in one["unmarked"]]) for one in students}
 
 
+def completed(home, marks):
+    """Returns `export`'s arguments with 0 for all other answers of those who sat, and for Cleo's short ones."""
+    (home / "short.csv").write_text("student,question,points\n" + "".join(f"Cleo Ng,{at},0\n" for at in range(1, 8)))
+    zeros = {f"{name} {question}": 0 for name in ("ann", "ben", "cle") for question in range(8, 12)}
+    return home, zeros | marks, "--marks", home / "short.csv"
+
+
 def pages(home, name):
     return [next((home / "out" / folder).glob(f"{name}*")).read_text("utf-8") for folder in ("students", "appeals")]
 
@@ -102,25 +109,28 @@ def test_answers_reach_the_marker_as_they_were_typed(graded):
 
 def test_marks_reach_pages_and_gradebook_also_from_paper(home, capsys):
     marks = {"ann 8": 7.5, "ann 9": 0, "ann 10": 0, "ann 11": 12, "ben 9": 4, "cle 8": 10, "cle 11": 3}
-    expected = {"Ann": (42 + 19.5, []), "Ben": (4, [8, 10, 11]), "Cle": (13, [9, 10]), "Dan": (None, [])}
+    expected = {"Ann": (42 + 19.5, []), "Ben": (None, [8, 10, 11]), "Cle": (None, [9, 10]), "Dan": (None, [])}
     assert export(home, marks) == expected
-    notes = capsys.readouterr().err
-    assert "still needs to be marked" in notes and "dan@u.org: there is no hand-in" in notes
+    assert "a written answer has no mark" in capsys.readouterr().err
     assert run("grade", home / "in", "--assignment", home / "exams", "--out", home / "out") == 0
     for page in pages(home, "Anna"):
         assert "61.5 of 84 points" in page and "7.5 of 10 points" in page and "&lt;i&gt;Why?" in page
         assert "not marked" not in page.lower()
-    assert all("13 of 84 points" in page and "not marked yet, 10 points" in page for page in pages(home, "cleo"))
+    assert all("of 84 points" not in page and "not marked yet, 10 points" in page for page in pages(home, "cleo"))
+    expected |= {"Ben": (4, []), "Cle": (13, [])}
+    assert export(*completed(home, marks)) == expected
+    assert all("13 of 84 points" in page for page in pages(home, "cleo"))
     (home / "appeal.csv").write_text("student,question,bonus\nAnna Ek,8,1\nCleo Ng,11,2\n")
-    assert export(home, marks, "--marks", home / "appeal.csv") == expected | {"Ann": (62.5, []), "Cle": (15, [9, 10])}
+    expected |= {"Ann": (62.5, []), "Cle": (15, [])}
+    assert export(*completed(home, marks), "--marks", home / "appeal.csv") == expected
 
 
 def test_a_problem_is_struck_out_for_all_who_sat(home):
     marks = {"ann 8": 5, "ann 9": 10, "ann 10": 3, "ben 8": 9, "cle 9": 7.4}
-    assert export(home, marks, "--strike", "8") == {
-        "Ann": (65, [11]), "Ben": (10, [9, 10, 11]), "Cle": (17.4, [10, 11]), "Dan": (None, [])}
+    assert export(*completed(home, marks), "--strike", "8") == {
+        "Ann": (65, []), "Ben": (10, []), "Cle": (17.4, []), "Dan": (None, [])}
     assert all("10 of 10 points, struck out" in page for page in pages(home, "cleo"))
-    points = [one[0] for one in export(home, marks, "--struck", "average").values()]
+    points = [one[0] for one in export(*completed(home, marks), "--struck", "average").values()]
     assert points == [55 + round(10 * 55 / 74, 2), 9, 7.4 + 1, None]
 
 
@@ -155,4 +165,4 @@ def test_a_class_on_paper_needs_no_hand_in(home):
     shutil.rmtree(home / "out")
     (home / "none").mkdir()
     assert run("grade", home / "none", "--assignment", home / "exams", "--out", home / "out") == 0
-    assert export(home, {"ben 10": 6})["Ben"] == (6, [8, 9, 11])
+    assert export(home, {"ben 10": 6})["Ben"] == (None, [8, 9, 11])
