@@ -1,6 +1,7 @@
 """Finds builds that are much like the course's code or like each other. A person judges what that means.
 
 A text is the set of its runs of a few tokens. A run keeps of its names only which of them are the same.
+An answer's text is its cells, modules and program folder, without vendored libraries and the code that everybody got.
 """
 
 from __future__ import annotations

@@ -14,8 +14,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = (ROOT / "dslab" / "docs" / "grading.md").read_text("utf-8")
-COMMANDS = re.findall(r"^    (python -m dslab .*)$", PAGE, re.MULTILINE)
+PAGE = (ROOT / "dslab" / "docs" / "own-assignments.md").read_text("utf-8")
+STEPS = PAGE.partition("## Step by step")[2].partition("\n## ")[0]
+COMMANDS = re.findall(r"^    (python -m dslab .*)$", STEPS, re.MULTILINE)
 ASSIGNMENT = "02-consensus.ipynb"
 
 pytestmark = [
@@ -52,6 +53,8 @@ def test_every_command_works_as_it_is_written(tmp_path):
     """On the course's own notebooks, from the build to the gradebook, with a class of two."""
     (tmp_path / "EXPORTED.csv").write_text("Student,ID,SIS Login ID,Assignment 2\nAnna,1,anna,\nBen,2,ben,\n")
     (tmp_path / "MARKS.csv").write_text("name,points\nanna,3\n")
+    work = 'name = "Assignment 2"\nreports = "REPORTS"\nweight = 1\nmarks = "MARKS.csv"\n'
+    (tmp_path / "semester.toml").write_text(f'class = "EXPORTED.csv"\n[[work]]\n{work}')
     for command in COMMANDS:
         run(tmp_path, command)
         if " release " in command:

@@ -1,6 +1,7 @@
 """Finds answers that need a newer Python than the grader's, and lets their marks wait. It never gives a point.
 
 Most students have a newer Python, so their version alone means nothing: the code must use something new.
+If the student's own Python also lacked the feature, the answer counts as wrong.
 `python -m tests.grading.new_names` makes new_names.txt from the stubs of typeshed (Apache-2.0).
 """
 

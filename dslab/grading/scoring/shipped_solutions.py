@@ -1,5 +1,9 @@
 """Where the solution of each exercise ships. An answer that runs the solution of its own exercise earns nothing.
 
+It loses its points when that solution runs during a check, even under another name. Importing it costs nothing, and
+neither does a call at the top level of the answer cell, which the grader skips. The detection runs in the answer's
+process, so an answer can disable it.
+
 A place is "module:name": a function, method or property, or a field of one named tuple or of all of its class. Name
 what does a whole task, and leave out small helpers and whatever the task offers. `build --check` proves each place.
 """
