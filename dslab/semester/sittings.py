@@ -11,7 +11,7 @@ from dslab.marks.platforms.headings import key
 from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions
 from dslab.semester.people import Class
-from dslab.semester.plan import Decision, Plan, Source, Work, quoted
+from dslab.semester.plan import Decision, Plan, Work, quoted
 from dslab.semester.sources import ABSENT, Filling, Points, Read, read_source
 
 ENOUGH = 5  # students, for their results to say something about the file
@@ -52,7 +52,8 @@ def read_sitting(plan: Plan, work: Work, course: Class, filling: Filling | None 
     for source in work.sources:
         is_filled = filling and is_same(filling.export.folder, source.path)
         reads.append(read_source(source, work, course, teams, decisions, filling if is_filled else None))
-        _confirm(source, reads[-1], course)
+        for confirmation in source.confirmations:
+            reads[-1].marks.doubts.confirm(confirmation.kind, course.confirmed(confirmation, reads[-1].people))
     registered = set(course.named(work.section.texts("students"), work.section))
     sitting = Sitting(work, reads, by_student(decisions, course, reads), registered, set())
     if "resit_of" in work.section:
@@ -94,16 +95,6 @@ def _students_in(decision: Decision, course: Class, reads: Sequence[Read]) -> li
             raise section.error(f"this work has no team {quoted(team)}; write its name as it appears in `teams`")
         rows += members
     return rows
-
-
-def _confirm(source: Source, read: Read, course: Class) -> None:
-    """Apply the `confirm` lines. A file that could not be graded then counts as a hand-in with no points."""
-    for confirmation in source.confirmations:
-        rows = course.confirmed(confirmation, read.people)
-        broken = [row for row in rows if "problem" in read.marks.doubts.holding(row) and row not in read.marks.counted]
-        read.marks.doubts.confirm(confirmation.kind, rows)
-        if confirmation.kind == "problem":
-            read.marks.amend(dict.fromkeys(broken, ()))
 
 
 def _may_have_sat(resit: Sitting, row: int) -> bool:

@@ -40,7 +40,7 @@ from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.marks.uploads.record import is_other_worksheet, uploads_of
-from dslab.semester.people import Class, People, roster_in, told_at
+from dslab.semester.people import Class, People, in_our_words, roster_in, told_at
 from dslab.semester.plan import Decision, Source, Work, nearest, quoted
 from dslab.semester.platform import downloads, read_rulings
 from dslab.semester.rules import join_rules
@@ -277,11 +277,24 @@ class _Reports:
             rules = replace(rules, deadline=replace(rules.deadline, doubts=source.due_doubts))
         self.deadline = rules.deadline
         with told_at(self.section):
-            self.settled = settle(cast("list[Entry]", results), self.people, rules, excused)
+            self.settled = self._settle(cast("list[Entry]", results), rules, excused)
+        self.settled.doubts.reword(in_our_words)
         self.settled.doubts.extend(self.doubts)
         self._hold_unclear_extensions(decisions)
         made_up = tuple(f'{decision.section.where}: read "' for decision in decisions)  # the tables of `_extended`
         self.settled.lines = [line for line in self.settled.lines if not line.startswith(made_up)]
+
+    def _settle(self, results: Sequence[Entry], rules: Rules, excused: Collection[int]) -> Settled:
+        """A broken file that is confirmed counts as 0 points, which the bonuses in a table of marks then add to."""
+        settled = settle(results, self.people, rules, excused)
+        confirmed = {row for confirmation in self.source.confirmations if confirmation.kind == "problem"
+                     for row in self.course.confirmed(confirmation, self.people)
+                     if "problem" in settled.doubts.holding(row)}
+        broken = {name for name, match in settled.matches.items() if match.rows and confirmed.issuperset(match.rows)}
+        if not broken:
+            return settled
+        results = [hand_in | {"added": []} if hand_in["name"] in broken else hand_in for hand_in in results]
+        return settle(results, self.people, rules, excused)
 
     def _inform(self, detail: str) -> None:
         self.doubts.append(Doubt("rule", (), detail))

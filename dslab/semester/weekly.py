@@ -19,7 +19,7 @@ from dslab.marks.text import some
 from dslab.marks.uploads.comparison import Comparison
 from dslab.marks.uploads.download import Download
 from dslab.outputs import is_same, record_of
-from dslab.semester.people import Class, People, in_our_words, told_at
+from dslab.semester.people import Class, People, told_at
 from dslab.semester.plan import Plan, Source, Work, read_plan
 from dslab.semester.rules import join_rules, not_in_file
 from dslab.semester.scores import settle_folder
@@ -123,7 +123,6 @@ class SemesterColumn:
                     places[row] = min(free)
         for waiting in read_results(export.folder)[2]:
             del settled.hand_ins[waiting["name"]]
-        settled.doubts.reword(in_our_words)
         settled.doubts.extend(self.course.doubts.values())
         settled.move_to(book, places)
         self._record(export, settled)

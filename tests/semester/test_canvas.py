@@ -129,7 +129,7 @@ def test_groups_zips_and_the_test_student(week):
     assert final_marks() == [100, None, 90, None]
     assert final_marks("teams = {}") == [100, 0, 90, 0]
     Path("teams.csv").write_text("login,team\nsa,Blue\nsb,Blue\nsc,Red\n")
-    assert final_marks('teams = "teams.csv"') == [100, 100, 90, 0]
+    assert final_marks('teams = "teams.csv"') == [100, 100, 90, None]  # the fourth student is in no team
 
 
 @pytest.mark.slow

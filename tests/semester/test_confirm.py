@@ -46,6 +46,12 @@ def test_the_upload_and_the_final_marks_are_settled_alike(text, expected):
     assert [100 * float(cell) / most if cell else None for cell in cells()] == totals(text) == expected
 
 
+def test_a_bonus_in_a_table_counts_once_the_broken_file_is_confirmed():
+    write("bonus.csv", "student,bonus\nli1,3\n")
+    text = A + 'marks = "bonus.csv"\n'
+    assert totals(text)[2] is None and totals(text + 'confirm.problem = "li1"')[2] == 15
+
+
 def test_the_offered_lines_settle_every_hold(capsys):
     totals(A)
     lines = re.findall(r"(?m)^ *(confirm\..*)", capsys.readouterr().err)

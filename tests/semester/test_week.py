@@ -111,7 +111,7 @@ def test_a_week_in_moodle_with_a_late_hand_in_an_extension_and_marks(week):
     add_to_zip("Student Two_2_assignsubmission_file/sums.ipynb", notebook(RIGHT))
     write("semester.toml", SEMESTER + EXTENSION)
     said = week("sums all.zip")
-    assert "gradebook again" not in said and said.count("no points before, held now") == 1
+    assert "gradebook again" not in said and "2 held" in said
     assert points("Grade") == ["", ""]
 
     write("semester.toml", SEMESTER)  # the extension is taken back, which both commands must notice
