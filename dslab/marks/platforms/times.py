@@ -43,6 +43,7 @@ _LABELS = re.compile(  # besides weekdays and months, the only words of a deadli
     r"|[年月日년월일])(?![^\W\d])"
 )
 _LOOKALIKE = re.compile(r"(?![AP]M|HW)[A-Z]{2}|[Pp]re")  # LA and NY are places, and not an article and a weekday
+_ISO = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.,]* ?(Z|UTC|[+-](0\d|1[0-4])[\d:]*)?")
 _WORD = re.compile(r"[^\W\d]+|[<>~?]")
 _LARGEST_SHIFT = timedelta(days=8)  # how much earlier unknown words can make a deadline, as in "week before"
 _VAGUE_HOUR = re.compile(r"(?i)\b(morning|afternoon|evening|lunch\w*|o.clock|[ap]\.m|pm|(?-i:AM)|cob|business)\b")
@@ -116,7 +117,7 @@ def read_time(text: str) -> datetime:
     text = _normalized(text)
     if len(text) > _LONGEST or not re.search(r"(?<!\d)20\d\d(?!\d)", text):
         raise ValueError(f"it is not a single date with a four-digit year; {_EXAMPLE}")
-    if re.match(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.,]* ?(Z|UTC|[+-](0\d|1[0-4])[\d:]*)?$", text):
+    if _ISO.fullmatch(text):
         with suppress(ValueError):
             return datetime.fromisoformat(re.sub(r" (?=[Z+-])", "", text.replace("UTC", "Z")))
     text, zone = _split_zone(text)
@@ -163,6 +164,8 @@ def _unknown_words(text: str, time: datetime) -> list[str]:
 
     It looks at the whole text, because dateparser also skips words, such as "about" and "day".
     """
+    if _ISO.fullmatch(_normalized(text)):
+        return []
     text = _with_plain_clocks(_split_zone(_normalized(text))[0])
     text = _LABELS.sub(lambda label: label[0] if _LOOKALIKE.fullmatch(label[0]) else " ", _NUMBERED_WORK.sub(" ", text))
     words = [word for word in _WORD.findall(text) if _LOOKALIKE.fullmatch(word) or not _is_part_of(word, time)]
