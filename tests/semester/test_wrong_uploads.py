@@ -226,7 +226,7 @@ def test_a_notebook_by_e_mail_ends_the_warning(course):
 
 
 @pytest.mark.slow
-def test_a_blank_later_attempt_replaces_nothing_and_a_broken_one_is_held(course):
+def test_a_worthless_later_attempt_is_held_and_a_broken_one_cannot_better_full_points(course):
     attempts = {
         "good": [("hw1.ipynb", BLANK), ("hw1.ipynb", RIGHT)],
         "bare": [("hw1.ipynb", RIGHT), ("hw1.ipynb", BLANK)],
@@ -239,8 +239,8 @@ def test_a_blank_later_attempt_replaces_nothing_and_a_broken_one_is_held(course)
         for time, (file, data) in zip((EARLY, LATER), uploads, strict=True)
     }
     for said in (course.week(files), course.semester()):
-        assert 'confirm.attempt = ["document"]' in said
-    assert [course.marks[login][1] for login in attempts] == ["100.00", "100.00", "not graded yet", "100.00"]
+        assert 'confirm.attempt = ["bare"]' in said and "has 2 points" in said
+    assert [course.marks[login][1] for login in attempts] == ["100.00", "not graded yet", "100.00", "100.00"]
 
 
 @pytest.mark.slow
