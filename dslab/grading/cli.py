@@ -96,7 +96,8 @@ def _parser() -> Parser:
         "--assignment", type=Path, metavar="INSTRUCTOR.ipynb",
         help="the notebook from build --instructor, or an nbgrader source notebook"
     )
-    parser.add_argument("--out", type=Path, metavar="FOLDER", help="the folder for the reports")
+    parser.add_argument("--out", type=Path, metavar="FOLDER",
+                        help="the folder for the reports, which keeps results only for the hand-ins that you pass")
     add_grading_options(parser)
     return parser
 
@@ -117,7 +118,9 @@ def add_grading_options(parser: Parser) -> None:
         "--grade-anyway", action="store_true", help="grade even if your answers lose points or a check tests too little"
     )
     parser.add_argument(
-        "--again", action="append", default=[], metavar="EXERCISE", help="regrade only this exercise, after fixing it"
+        "--again", action="append", default=[], metavar="EXERCISE",
+        help="after fixing an exercise, regrade only it, those it builds on and those that build on it; rebuild any "
+             "instructor's notebook first. If anything else has changed, the whole hand-in is regraded"
     )
 
 

@@ -160,17 +160,25 @@ def _minutes(text: str) -> float:
     return span.total_seconds() / 60
 
 
+SAVED_RULES = (
+    "Rules that you pass as flags, such as --due, are saved with the reports, so later runs need only those that have "
+    "changed. If the semester file has the same rule, the file wins. Tables and struck-out questions add to the "
+    "earlier ones until you --drop them. A table is saved as a copy, so pass it again after you edit it."
+)
+
+
 def _parser(files_per_option: int | str = "+") -> Parser:
     parser = Parser(
         prog="python -m dslab gradebook",
         description="Enter the points for graded hand-ins into a gradebook exported from a learning platform.",
-        epilog="Grading rules that you pass, such as --due and --late-penalty, are saved with the reports. When you "
-               "run the command again, pass only the rules that are new or have changed.",
+        epilog=SAVED_RULES,
     )
     parser.add_argument("reports", type=Path, metavar="REPORTS_FOLDER", help="the folder written by grade --out")
     parser.add_argument("gradebook", type=Path, metavar="EXPORTED.csv",
-                        help="the gradebook, as exported from your platform")
-    parser.add_argument("--column", required=True, metavar="NAME", help="the column for the points")
+                        help="the gradebook, as exported from your platform; without one, a copy of grades.csv with "
+                             "--column score")
+    parser.add_argument("--column", required=True, metavar="NAME",
+                        help="the column for the points, without any number that the platform appends to its name")
     parser.add_argument("--out", required=True, type=Path, metavar="FILE.csv",
                         help="where to write the filled gradebook")
     add_rule_options(parser, files_per_option)

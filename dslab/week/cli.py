@@ -18,7 +18,7 @@ from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, no
 from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
-from dslab.marks.cli import Exported, add_rule_options
+from dslab.marks.cli import SAVED_RULES, Exported, add_rule_options
 from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
@@ -48,6 +48,7 @@ def _parser() -> Parser:
         description="Grade a class's hand-ins for one assignment, exam or quiz, and enter the points in the "
         "gradebook. To bring the gradebook up to date, run the command again whenever a late hand-in arrives or you "
         "have marked answers by hand.",
+        epilog=f"{SAVED_RULES} The exit status is 1 if the machine failed, and 2 if a file cannot be used.",
     )
     add = parser.add_argument
     add("name", metavar="NAME", help="a section such as 02-consensus, a workshop, or an exam such as midterm")
@@ -74,9 +75,14 @@ def _parser() -> Parser:
         "--gradebook",
         type=Path,
         metavar="EXPORTED.csv",
-        help="the table exported from your platform (default: from the semester file)",
+        help="the table exported from your platform (default: the work's `worksheet`, unless a newer one was passed; "
+        "else the table filled last time; else the semester file's `gradebook` or `class`)",
     )
-    add("--column", metavar="NAME", help="the column for the points (default: the name of the work)")
+    add(
+        "--column",
+        metavar="NAME",
+        help="the column for the points, unless the work has a `column` (default: as last time, or the work's name)",
+    )
     add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
     add(

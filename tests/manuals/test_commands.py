@@ -289,7 +289,8 @@ def test_the_route_through_moodle():
     command = "grade SUBMISSIONS.zip --assignment INSTRUCTOR/02-consensus.ipynb --out REPORTS"
     assert exit_status(command.split()) == 0
     most = json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"][0]["max_points"]
-    dslab("gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --due '2026-12-15 23:59' --late-penalty 10")
+    command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --late-penalty 10"
+    assert exit_status([*command.split(), "--due", "2026-12-15 23:59"]) == 0
     assert filled("Grade") == [most]
     write("APPEAL.csv", "student,bonus\ns5@example.org,1\n")
     command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --marks APPEAL.csv"

@@ -1,4 +1,9 @@
-"""Which files were handed in, and by whom: a hand-in is named by its place in the folder or zip given."""
+"""Which files were handed in, and by whom: a hand-in is named by its place in the folder or zip given.
+
+A notebook may also end in .ipynb.txt or .ipynb.json, and may lie in nested zips. The upload's own name and place
+identify the student, so the names inside it do not matter. Of several versions in one zip, the one at its top level
+counts, because the Hand in button puts it there. In a whole course folder, the one with the assignment's name counts.
+"""
 
 from __future__ import annotations
 
