@@ -1,6 +1,9 @@
 """What an export leaves with the reports: its rules, copies of its tables, and the points of each student.
 
-"A later export" in docs/gradebook.md describes export.json.
+Lecturers' scripts read export.json. It has the `rules` and `flags` that were used, the work's `max_points`, the SHA-256
+hash of results.json, and in `filled` the path of the filled gradebook, relative to the reports. Each of its `students`
+has `id`, `login`, `mail`, `name`, `points` (null unless the mark is final), `excused`, `held` (the reasons), `hand_in`,
+`days_late`, `late_penalty`, `remarks` and `unmarked` (the questions that still need marking by hand).
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Compares our marks with a platform's: which typed marks count, which wait for a decision, and what to upload.
 
-Each cell is one `Case`. The table in docs/gradebook.md, under "Marks typed on the platform", has the same cases.
+Each cell is one `Case`. An upload writes only to a cell that is OURS. A DOUBTFUL one holds the mark even with
+`accept_all`, and a TYPED one holds it unless `accept_all` accepts it.
 """
 
 from __future__ import annotations
