@@ -242,26 +242,19 @@ class Marking:
             given[count - 1] = {"text": visible(text, LONGEST_PAGE), "sketches": sketches[count].found}
         return data, json.dumps(given)
 
-    def result(self, data: Entry, answers: str) -> tuple[Result, str]:
-        """From what `mark` gave: the result in the form that the reports take, and the page for an appeal.
-
-        With written problems, that page is in the result, so that it gets their marks.
-        """
+    def result(self, data: Entry, answers: str) -> Result:
+        """From what `mark` gave: the result in the form that the reports take, with the page for an appeal."""
         result = result_for(data)
         if not answers:
-            return result, ""
+            return result
         entry = self.entries[data["exam"]] | ({"version": data["typed"]} if "typed" in data else {})
         exam, given = self.folder.exam(entry), json.loads(answers)
-        before = f"<p>Before manual marks and late penalties: {data['points']} points.</p>"
-        gets_marks = bool(self.written) or entry["code"] in self.missing
-        appeal = pages.review_page(exam, given, POINTS_HERE * gets_marks + before, appeal=True)
         result["page"] = pages.review_page(exam, given, POINTS_HERE)
-        if not gets_marks:
-            return result, appeal
+        result["appeal"] = pages.review_page(exam, given, POINTS_HERE, appeal=True)
         for cell, answer in zip(self.written, given[len(exam["questions"]):], strict=True):
             result["answers"][cell.exercise] = answer["text"]
             add_sketches(result, cell.exercise, answer["text"], answer["sketches"])
-        return result | {"appeal": appeal}, ""
+        return result
 
 
 def _flag_shared(hand_ins: Sequence[Entry]) -> None:
@@ -292,12 +285,9 @@ def grade_exams(folder: Folder, found: Sequence[Found], out: Path, inputs: Seque
 
     def results(reports: Output) -> Iterator[Result]:
         for data, answers in graded:
-            (result, appeal), file = marking.result(data, answers), files[data["name"]]
+            result, file = marking.result(data, answers), files[data["name"]]
             journal.keep_result(reports, file, result)
-            if appeal:
-                reports.write(f"appeals/{file}.html", appeal)
-            else:
-                reports.remove(f"appeals/{file}.html")
+            reports.remove(f"appeals/{file}.html")  # the reports write it anew, unless there is a problem
             yield result
 
     read = [folder.path, *inputs, *(one.path for one in found if not one.problem)]
