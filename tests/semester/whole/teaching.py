@@ -165,7 +165,8 @@ class Teaching:
             teams = teams.with_suffix("")
             for place, content in files.items():
                 zipfile.ZipFile(io.BytesIO(content)).extractall(teams / place.split("/")[0].removesuffix(".zip"))
-        self.dslab("project", teams, "--teams", "--seed", 5, "--out", self.reports("Project"))
+        marking = [] if self.is_old else ["--marking", 2]
+        self.dslab("project", teams, "--teams", *marking, "--seed", 5, "--out", self.reports("Project"))
         self.mark("Project", lambda row: story.mark_for(
             list(story.PROJECTS).index(team_in(row["student"])), list(story.RUBRIC).index(row["question"]),
             story.RUBRIC[row["question"]]))
