@@ -285,17 +285,17 @@ def test_the_route_through_moodle():
     write("download/Zoë OExample-Test_39_assignsubmission_file/02-consensus.ipynb", notebook())
     shutil.make_archive("SUBMISSIONS", "zip", "download")
     lines = (ROOT / "tests/inputs/moodle/solo-worksheet.csv").read_text("utf-8").splitlines(keepends=True)
-    write("WORKSHEET.csv", lines[0] + lines[5])  # she has an extension
+    write("WORKSHEET.csv", lines[0] + lines[5].replace(",34.00,", ",3.00,"))  # she has an extension
     command = "grade SUBMISSIONS.zip --assignment INSTRUCTOR/02-consensus.ipynb --out REPORTS"
     assert exit_status(command.split()) == 0
     most = json.loads(Path("REPORTS/results.json").read_text("utf-8"))["hand_ins"][0]["max_points"]
     command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --late-penalty 10"
     assert exit_status([*command.split(), "--due", "2026-12-15 23:59"]) == 0
     assert filled("Grade") == [most]
-    write("APPEAL.csv", "student,bonus\ns5@example.org,1\n")
+    write("APPEAL.csv", "student,deduction\ns5@example.org,1\n")
     command = "gradebook REPORTS WORKSHEET.csv --column Grade --out FILLED.csv --marks APPEAL.csv"
     assert exit_status(command.split()) == 0
-    assert filled("Grade") == [most + 1] and Path("REPORTS/moodle-feedback.zip").is_file()
+    assert filled("Grade") == [most - 1] and Path("REPORTS/moodle-feedback.zip").is_file()
 
 
 @pytest.mark.slow
