@@ -201,5 +201,5 @@ def test_gradebook_strikes_a_part_and_withholds_an_empty_sheet(folder, capsys):
     grade_papers(ben="3")
     Path("book.csv").write_text("Username,Quiz\nann,\nben,\ncem,\n")
     assert main(["gradebook", "R", "book.csv", "--column", "Quiz", "--out", "filled.csv", "--strike", "1a"]) == 0
-    assert {row["Username"]: row["Quiz"] for row in table("filled.csv")} == {"ann": "18", "ben": "30", "cem": ""}
-    assert "ann: an answer still needs to be marked by hand" in "".join(capsys.readouterr())
+    assert {row["Username"]: row["Quiz"] for row in table("filled.csv")} == {"ann": "", "ben": "30", "cem": ""}
+    assert "the quiz sheet was incomplete" in "".join(capsys.readouterr())
