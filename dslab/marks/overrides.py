@@ -99,7 +99,7 @@ def with_mark(hand_in: Entry, mark: Mark) -> tuple[Entry, str]:
     if mark.kind in ("add", "deduct"):
         named = {check["id"] for check in checks_named(hand_in, mark.question)} if mark.question else set()
         if named & {*unmarked(hand_in)} or not has_points(hand_in):
-            return hand_in, f"{mark.points:+g} {WAITS}"
+            return hand_in | {"bonus_waits": True}, f"{mark.points:+g} {WAITS}"
     unread = [check for check in hand_in.get("checks", ()) if by_hand(check)]
     if mark.question:
         checks = checks_named(hand_in, mark.question)

@@ -129,6 +129,7 @@ class Entry(_Entry, Submission, total=False):
     entered: list[str]          # the ids of the checks whose points a person has set
     appeals: list[float]        # the changes to marks for written answers
     outdated_marks: bool        # a mark was for an earlier version of an answer
+    bonus_waits: bool           # a table's bonus or deduction has no mark to adjust yet
     no_paper: bool              # a marker has found that the student was absent
     added: list[dict[str, Any]]
     late: dict[str, float]

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from dslab.marks.doubt_kinds import KINDS
+from dslab.marks.gradebook_rows import Settled
 from dslab.marks.platforms.headings import key
 from dslab.outputs import is_same
 from dslab.semester.folders import enter_decisions
@@ -139,6 +140,14 @@ def _hold_double_counts(sitting: Sitting) -> None:
                 read.marks.doubts.raise_doubt("twice", [row], detail)
 
 
+def _with_a_waiting_bonus(read: Read) -> set[int]:
+    """Return the students who would lose a table's bonus if an adjustment of 0 points settled their broken file."""
+    if not isinstance(read.marks, Settled):
+        return set()
+    names = [name for name, hand_in in read.marks.hand_ins.items() if hand_in.get("bonus_waits")]
+    return {row for name in names for row in read.marks.matches[name].rows}
+
+
 def _decide(sitting: Sitting) -> None:
     """Enter the excuses and adjustments. One of 0 points has no other purpose than to end a doubt, unlike a bonus."""
     decisions = {row: theirs for row, theirs in sitting.decisions.items() if row not in sitting.not_sat}
@@ -150,7 +159,8 @@ def _decide(sitting: Sitting) -> None:
     for read in sitting.reads:
         read.overruled = {row: read.marks.doubts.holding(row) for row in decisions}
         read.marks.doubts.lift(sitting.not_sat)
-        read.marks.doubts.lift(with_zero, _ENDED_BY_ZERO)
+        read.marks.doubts.lift(with_zero, _ENDED_BY_ZERO - {"problem"})
+        read.marks.doubts.lift(set(with_zero) - _with_a_waiting_bonus(read), ["problem"])
         read.marks.doubts.confirm("lost", with_zero)  # which the last export may raise again
     enter_decisions(sitting.reads, decisions)
     for read in sitting.reads:

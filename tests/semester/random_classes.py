@@ -35,6 +35,9 @@ class Student:
     flag: str = ""
     extension: int = 0
     bonus: int = 0
+    bonus_in_table: int = 0
+    has_zero_adjustment: bool = False
+    second_exercise_by_hand: int | None = None
     new_total: int | None = None
     is_excused: bool = False
     confirmed: tuple[str, ...] = ()
@@ -63,6 +66,8 @@ def draw_class(random, platform):
             student.days_late, student.second_attempt = 0, ""
         if student.file == "broken" and student.second_attempt not in ("worse", "better"):
             student.second_attempt = ""
+        if student.file != "readable" or student.second_attempt:
+            student.second_exercise_by_hand = None
         if student.flag == "unchecked":
             student.exercises = (student.exercises[0], 0)
         if random.random() < 0.5:
@@ -79,6 +84,9 @@ def add_mishap(random, student, platform):
         ("flag", list(FLAGS)),
         ("extension", [1, 2]),
         ("bonus", [1, 2, -3]),
+        ("bonus_in_table", [1, 3]),
+        ("has_zero_adjustment", [True]),
+        ("second_exercise_by_hand", [0, 6]),
         random.choice([("new_total", [0, 12]), ("is_excused", [True])]),
     ]
     if platform == "Blackboard":  # the other platforms' downloads have only the last attempt
@@ -94,14 +102,23 @@ def expected_mark(student, platform):
     if student.new_total is not None:
         return max(0, student.new_total + student.bonus)
     if student.file == "missing":
-        return max(0, student.bonus) if student.bonus else None
+        is_entered = student.bonus or student.bonus_in_table or student.has_zero_adjustment
+        return max(0, student.bonus_in_table + student.bonus) if is_entered else None
     points, days, doubts = graded_attempt(student)
     if platform == "Canvas" and days:  # it does not say how late, so any extension covers it
         days = 0 if student.extension else 1
         doubts |= {"canvas-late"} if days else set()
+    if student.bonus and student.bonus == student.bonus_in_table:
+        doubts.add("twice")
+    if student.has_zero_adjustment and not student.bonus_in_table:  # stored semester files settle it in this way
+        doubts -= {"problem"}
     if doubts - set(student.confirmed):
         return HELD
-    return max(0, max(0, points - PER_DAY * max(0, days - student.extension)) + student.bonus)
+    return max(0, after_penalty(student, points, days) + student.bonus)
+
+
+def after_penalty(student, points, days):
+    return max(0, points + student.bonus_in_table - PER_DAY * max(0, days - student.extension))
 
 
 def graded_attempt(student):
@@ -110,10 +127,16 @@ def graded_attempt(student):
         return 0, 0, {"problem"}
     doubts = {"unread"} if student.essay is None else set()
     if student.second_attempt in ("all wrong", "worse", "better"):
-        doubts |= {"attempt"} if student.second_attempt == "all wrong" else set()
-        return sum(student.second_exercises) + (student.essay or 0), days_of_second(student), doubts
-    points = sum(student.exercises) + (student.essay or 0)
-    if student.flag == "flag" or (student.flag and student.exercises != (10, 10)):
+        points, days = sum(student.second_exercises) + (student.essay or 0), days_of_second(student)
+        with_first = after_penalty(student, sum(student.exercises) + (student.essay or 0), student.days_late)
+        if student.second_attempt == "all wrong" and with_first > after_penalty(student, points, days):
+            doubts.add("attempt")
+        return points, days, doubts
+    first, second = student.exercises
+    by_hand = student.second_exercise_by_hand
+    points = first + (second if by_hand is None else by_hand) + (student.essay or 0)
+    second_may_gain = second < 10 and by_hand is None
+    if {"": False, "flag": True, "unchecked": second_may_gain, "version": first < 10 or second_may_gain}[student.flag]:
         doubts.add(student.flag)
     if student.second_attempt == "broken" and points < MOST:
         doubts.add("attempt")
@@ -184,25 +207,33 @@ def decisions_of(student, platform):
         decisions.append(("extension", f"days = {student.extension}"))
     if student.bonus:
         decisions.append(("adjustment", f"points = {student.bonus}"))
+    if student.has_zero_adjustment:
+        decisions.append(("adjustment", "points = 0"))
     if student.new_total is not None:
         decisions.append(("adjustment", f"new_total = {student.new_total}"))
     if student.is_excused:
         decisions.append(("excused", ""))
     for heading, line in decisions:
-        yield f'[[{heading}]]\nstudent = "{key_of(student, platform)}"\nwork = "hw"\nreason = "Why."\n{line}'
+        yield f'[[{heading}]]\nstudent = "{key_of(student, platform)}"\nwork = "hw"\nreason = "Why: {line}"\n{line}'
+
+
+def marks_of(student):
+    """Yield the cells under question and points in the lecturer's table."""
+    if student.essay is not None and (student.file == "readable" or student.second_attempt):
+        yield f"essay,{student.essay}"
+    if student.second_exercise_by_hand is not None:
+        yield f"e2,{student.second_exercise_by_hand}"
 
 
 def write_rules(students, platform):
-    """Write the gradebook, the essays' marks and the semester file into the current folder."""
+    """Write the gradebook, the tables of marks and the semester file into the current folder."""
     write("class.csv", "\n".join(gradebook_lines(students, platform)) + "\n")
-    essays = [
-        f"{key_of(student, platform)},essay,{student.essay}\n"
-        for student in students
-        if student.essay is not None and (student.file == "readable" or student.second_attempt)
-    ]
-    write("essays.csv", "student,question,points\n" + "".join(essays))
+    rows = [f"{key_of(student, platform)},{cells}\n" for student in students for cells in marks_of(student)]
+    write("marks.csv", "student,question,points\n" + "".join(rows))
+    rows = [f"{key_of(student, platform)},{student.bonus_in_table or ''}\n" for student in students]
+    write("bonuses.csv", "student,bonus\n" + "".join(rows))
     lines = ['class = "class.csv"', 'time_zone = "UTC"', "late_penalty = 10", "[[work]]", 'name = "hw"', "weight = 1"]
-    lines += ['reports = "hw"', 'due = "2026-10-10 23:59"', 'marks = ["essays.csv"]']
+    lines += ['reports = "hw"', 'due = "2026-10-10 23:59"', 'marks = ["marks.csv", "bonuses.csv"]']
     for kind in CONFIRMABLE:
         if confirmed := [key_of(student, platform) for student in students if kind in student.confirmed]:
             lines.append(f"confirm.{kind} = {json.dumps(confirmed)}")

@@ -18,15 +18,20 @@ def in_final_marks(row):
     return round(float(row["total"]) * MOST / 100, 2) if row["status"] == "final" else HELD
 
 
+def in_moodle(cell):
+    """Its worksheet takes neither an excuse nor more than the maximum."""
+    return None if cell in (None, EXCUSED) else min(cell, MOST)
+
+
 def assert_right_marks(students, platform):
-    """Compare the upload, grades.csv and the final marks with the calculation. Moodle's upload cannot say EX."""
+    """Compare the upload, grades.csv and the final marks with the calculation."""
     in_upload, in_grades = uploaded("hw/gradebook.csv", *COLUMNS[platform]), scores("hw")
     final = {row["login"] or row["email"]: in_final_marks(row) for row in table()}
     for student in students:
         mark, key = expected_mark(student, platform), key_of(student, platform)
         cell = None if mark == HELD else mark
         assert final[key] == (mark or 0), student
-        assert in_upload.get(key) == (None if (platform, mark) == ("Moodle", EXCUSED) else cell), student
+        assert in_upload.get(key) == (in_moodle(cell) if platform == "Moodle" else cell), student
         if names := [entry["name"] for entry in hand_ins_of(student, platform)]:
             shown = [in_grades[name] for name in names if name in in_grades]
             assert shown == ([] if cell is None else [cell]), student

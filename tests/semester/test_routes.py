@@ -19,14 +19,16 @@ from tests.semester.shown_marks import (
 )
 
 FIRST, SECOND = "hw_a_attempt_2026-10-16-10-00-00_hw", "hw_a_attempt_2026-10-16-10-05-00_hw"
+BROKEN = hand_in("a", 0, 0, problem="not JSON")
+BROKEN_SECOND = hand_in(SECOND, 0, 0, problem="not JSON")
 DUE = 'due = "2026-10-30 23:59"\nlate_penalty = 10\n'
 LAST_YEAR = DUE.replace("2026", "2025")
 ADJUSTMENT = '[[adjustment]]\nstudent = "a"\nwork = "hw"\npoints = {}\nreason = "Why."\n'
-ESSAY = "a,essay,4\n"
+ESSAY, BONUS = "student,question,points\na,essay,4\n", "student,bonus\na,1\n"
 
 
 class Route(NamedTuple):
-    """A's right mark, A's hand-ins, the work's lines in the semester file, and A's row in a table of marks."""
+    """A's right mark, A's hand-ins, the work's lines in the semester file, and a table of marks."""
 
     mark: float | str
     hand_ins: list
@@ -38,8 +40,14 @@ ROUTES = {
     "nothing in doubt": Route(15, [hand_in("a", 10, 5)]),
     "written answer unmarked": Route(HELD, [hand_in("a", 10, 5, written=5)]),
     "written answer marked": Route(19, [hand_in("a", 10, 5, written=5)], marked=ESSAY),
-    "broken file": Route(HELD, [hand_in("a", 0, 0, problem="the file is not valid JSON")]),
-    "broken file with an unrelated bonus": Route(HELD, [hand_in("a", 0, 0, problem="not JSON")], ADJUSTMENT.format(1)),
+    "broken file": Route(HELD, [BROKEN]),
+    "broken file with an unrelated bonus": Route(HELD, [BROKEN], ADJUSTMENT.format(1)),
+    "broken file with a bonus in a table": Route(HELD, [BROKEN], marked=BONUS),
+    "broken file with a bonus in a table, confirmed": Route(1, [BROKEN], 'confirm.problem = ["a"]', BONUS),
+    "broken file with a bonus in a table, adjustment of 0": Route(HELD, [BROKEN], ADJUSTMENT.format(0), BONUS),
+    "broken file with a bonus in a table, adjustment of 0, confirmed": Route(
+        1, [BROKEN], 'confirm.problem = ["a"]\n' + ADJUSTMENT.format(0), BONUS
+    ),
     "check could not judge": Route(HELD, [hand_in("a", 10, 0, flags=[NOT_CHECKED])]),
     "check could not judge, confirmed": Route(
         10, [hand_in("a", 10, 0, flags=[NOT_CHECKED])], 'confirm.unchecked = ["a"]'
@@ -49,7 +57,9 @@ ROUTES = {
     ),
     "blank second attempt": Route(20, [hand_in(FIRST, 10, 10), blank_hand_in(SECOND)]),
     "second attempt has answers but earns nothing": Route(HELD, [hand_in(FIRST, 10, 10), hand_in(SECOND, 0, 0)]),
-    "second attempt broken": Route(HELD, [hand_in(FIRST, 10, 0), hand_in(SECOND, 0, 0, problem="not JSON")]),
+    "second attempt broken": Route(HELD, [hand_in(FIRST, 10, 0), BROKEN_SECOND]),
+    "second attempt broken, a bonus fills the first": Route(HELD, [hand_in(FIRST, 10, 9), BROKEN_SECOND], marked=BONUS),
+    "second attempt broken, the first is right": Route(21, [hand_in(FIRST, 10, 10), BROKEN_SECOND], marked=BONUS),
     "last year's deadline": Route(
         HELD, [hand_in("a", 10, 10, handed_in="2026-10-16 12:00:00", nbgrader_folder="a")], LAST_YEAR
     ),
@@ -69,7 +79,7 @@ def export_and_finish(route):
     write_graded("hw", route.hand_ins)
     lines = route.lines
     if route.marked:
-        write("marks.csv", "student,question,points\n" + route.marked)
+        write("marks.csv", route.marked)
         lines = 'marks = ["marks.csv"]\n' + lines
     text = 'time_zone = "UTC"\n' + work("hw", 1, lines)
     write("semester.toml", 'class = "class.csv"\n' + text)
