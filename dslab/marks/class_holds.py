@@ -108,7 +108,8 @@ def _causes(settled: Settled) -> Iterator[Doubt]:
             yield Doubt("outsider", (), ANONYMOUS_ADVICE) if ANONYMOUS.search(name) else Doubt("whose", (), detail)
         for kind in ("problem", "unjudged") if "problem" in hand_in else ():
             if rows := tuple(row for row in settled.matches[name].rows if kind in settled.doubts.holding(row)):
-                yield Doubt(kind, rows, f"{shown} could not be graded ({visible(hand_in['problem'], 200)}).")
+                why = visible(hand_in["problem"], 200)
+                yield Doubt(kind, rows, f"{visible(name, 120)}: the hand-in could not be graded ({why}).")
 
 
 def _in_own_hand_ins(settled: Settled) -> Found:

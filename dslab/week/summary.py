@@ -20,7 +20,8 @@ def _results(overview: Overview) -> str:
     parts = [counts or "no hand-ins"]
     if late := sum("late" in row for row in overview.rows if row["state"] in ("final", "held")):
         parts.append(f"{late} late")
-    if totals := [row["total"] for row in overview.rows if row["state"] == "final"]:
+    if states["final"] > states["held"]:  # otherwise, the few final marks say little about the class
+        totals = [row["total"] for row in overview.rows if row["state"] == "final"]
         most = max(row.get("max_points", 0) for row in overview.rows)
         parts.append(f"median {points_text(round(median(totals), 2))} of {points_text(most)} points")
     return "; ".join(parts)

@@ -94,7 +94,7 @@ def test_nobody_gets_anybody_elses_points():
     assert filled == text
     assert notes == [
         "ben and ben@x: these hand-ins match the same student, so none counts yet.",
-        'the hand-in "cleo" could not be graded (the file is empty).',
+        "cleo: the hand-in could not be graded (the file is empty).",
         'the hand-in "nobody" is from somebody who could not be identified; name the student under `owners`, or use "" '
         "if they are not in the class.",
         "anna: rows 2 and 3 of the gradebook both match, so neither was filled.",

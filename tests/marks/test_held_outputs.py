@@ -146,7 +146,7 @@ def test_grading_alone_shows_no_total_for_a_held_mark(case, more, capsys):
     hand_ins = [hand_in("a", 9, 4.37, **OWN_HOLDS[case]), hand_in("b", 9, 8.19)]
     grade(*hand_ins, **more)
     print_summary("hw", Overview(Path("hw"), hand_ins, [], None), [])
-    assert capsys.readouterr().out.startswith(f"hw: 1 final, 1 held; median {FINAL_TOTAL} of")
+    assert capsys.readouterr().out.startswith("hw: 1 final, 1 held\n")
     assert showing(HELD_TOTAL) == set() and showing(FINAL_TOTAL) >= {"hw/grades.csv", "hw/students/b.html"}
     assert "No mark yet" in outputs()["hw/students/a.html"]
 
