@@ -65,7 +65,7 @@ def test_a_late_student_gets_the_topics_of_the_class_although_the_plan_has_chang
 def test_a_killed_exam_lists_its_pages_and_keeps_its_folder(tmp_path, monkeypatch):
     kills.prepare(home := tmp_path / "home", [])
     monkeypatch.chdir(home)
-    assert kills.end(kills.start(home, kills.EXAM, 15))[0] < 0
+    assert kills.end(kills.start(home, kills.EXAM, 21))[0] < 0
     assert len(list(home.glob("E/pages/*.html"))) == 1 and len(Folder(home / "E").entries) == 2
     assert run(kills.EXAM.replace("midterm", "final")) == 2 and run(kills.EXAM) == 0
     assert sorted(path.name for path in (home / "E" / "pages").iterdir()) == ["ada.html", "bo.html"]
