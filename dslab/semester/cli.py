@@ -23,6 +23,7 @@ from dslab.semester.new_file import MODULE, new_file
 from dslab.semester.people import Class
 from dslab.semester.plan import Plan, read_plan
 from dslab.semester.scores import read_scores
+from dslab.semester.slips import find_slips
 from dslab.semester.totals import mark_of
 
 __all__ = ["MODULE", "main"]
@@ -75,6 +76,7 @@ def _run(file: Path, folder: Path) -> None:
     plan = read_plan(file)
     inputs, course = _inputs(plan, file, folder), Class(plan.section, plan.folders)
     scores = read_scores(plan, course)
+    scores.doubts[""].extend(find_slips(plan, course, scores))
     marks = {row: mark_of(plan, {work: ones[row] for work, ones in scores.of.items()}, scores.bonuses.get(row, ()))
              for row in course.students}
     upload = FinalUpload(plan, course, folder)
@@ -108,7 +110,7 @@ def _run(file: Path, folder: Path) -> None:
     if book is not None:
         print(f"gradebook (final marks only): {folder / BOOK}")
     elif upload.comparisons:
-        print("no gradebook was filled, because the column has another maximum")
+        print("no gradebook was filled, because the platform's column has a different maximum")
     else:
         print("no gradebook was filled; name your platform's export under `gradebook`")
     print(f"read first: {folder / SUMMARY}" + f" ({len(reasons)} to review)" * bool(reasons))

@@ -18,7 +18,6 @@ from dslab.semester.people import Class, in_our_words
 from dslab.semester.plan import Decision, Plan, Source, Work
 from dslab.semester.platform import close_comparison, not_compared, table_beside_platform
 from dslab.semester.sittings import Sitting, by_student, read_sitting
-from dslab.semester.slips import find_slips
 from dslab.semester.sources import ABSENT, EXCUSED, GRADED, OPEN, Filling, Read, exact, text_of
 
 __all__ = ["DIFFERS", "Score", "Scores", "read_scores", "settle_folder", "text_of"]
@@ -99,7 +98,7 @@ def read_scores(plan: Plan, course: Class) -> Scores:
             for row, later in results[resit].items():
                 if later.state in (GRADED, OPEN):
                     results[work][row] = _with_resit(results[work][row], later, resit)
-    scores.doubts[""].extend([*find_slips(plan, course, scores), *course.doubts.values()])
+    scores.doubts[""].extend(course.doubts.values())
     return scores
 
 

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from fractions import Fraction
-from typing import TYPE_CHECKING
 
 from dslab.marks.doubts import Doubt
 from dslab.marks.text import some
 from dslab.semester.people import Class
 from dslab.semester.plan import Group, Plan
+from dslab.semester.scores import Scores
 from dslab.semester.sittings import ENOUGH
 from dslab.semester.sources import ABSENT, EXCUSED, GRADED, text_of
-
-if TYPE_CHECKING:
-    from dslab.semester.scores import Scores
 
 
 def find_slips(plan: Plan, course: Class, scores: Scores) -> Iterator[Doubt]:
