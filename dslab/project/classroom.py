@@ -157,7 +157,8 @@ def judge_class(teams: Mapping[str, Place], examiner: Examiner, seed: str, out: 
             unmarked += [name] * ("machine" in result)
             hand_ins.append({**_with_sketches(result, place)["json"], **about[name]})
             dossiers[name] = dossier_of(place, entry := result["json"], briefs)
-            on_judged(entry | {"findings": [*notes_on_documents(place), *entry.get("findings", ())]})
+            findings = () if "problem" in entry else entry.get("findings", ())  # they may state a score
+            on_judged(entry | {"findings": [*notes_on_documents(place), *findings]})
 
     def with_its_runs(one: Entry) -> Result:
         if (kept := kept_result(out.path / FOLDER, files[one["name"]], one["name"])) is None:

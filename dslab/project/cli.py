@@ -223,7 +223,7 @@ def _class(options: argparse.Namespace) -> int:
     def say(one: Entry) -> None:
         if one.get("service") in BRIEFS and BRIEFS[one["service"]].for_examples and marking > 1:
             copied.append(one["name"])
-        points = f"{points_text(one['points'])} of {MARKINGS[marking].automatic}"
+        points = f"{points_text(one['points'])} of {MARKINGS[marking].automatic} automatic points"
         first = f"not judged: {visible(one['problem'])}" if "problem" in one else points
         print(f"{one['name']}: {first}", *map(visible, urgent(one)), sep="\n  ", flush=True)
 
