@@ -45,6 +45,7 @@ KINDS = tuple(tuple(WORDS[kind].split(", ")) for kind in ("id", "login", "mail",
 FIRST, LAST = (tuple(WORDS[kind].split(", ")) for kind in ("first", "last"))
 _DOWNLOAD_AGAIN = ("If anyone has entered marks since you downloaded the table, download it again and rerun this "
                    "command first.")
+NO_UPLOAD = "nothing to upload yet, because the platform's column has a different maximum"
 
 Data = dict[str, Any]
 
@@ -374,7 +375,7 @@ def main(argv: Sequence[str] | None = None, complete: Callable[[argparse.Namespa
     if page:
         print(f"report: {page}")
     to_review = f" ({len(overview.reasons)} to review)" if overview.reasons else ""
-    print(f"filled: {upload}{to_review}" if upload else "not filled, because the column has another maximum")
-    for archive in archives:
+    print(f"filled: {upload}{to_review}" if upload else NO_UPLOAD)
+    for archive in archives if upload else ():
         print(f"feedback to upload: {archive}" + f". {MOODLE_ORDER}" * archive.name.startswith("moodle"))
     return 0

@@ -26,6 +26,7 @@ _SUM = re.compile(r"[\d.]+ ([-+] [\d.]+ =|becomes) ")
 _MOST_LINES = 8  # of one entry's details on the terminal
 _MOST_NAMED = 5  # students in an entry's first line on the terminal
 _MOST_CONFIRMED = 12  # students in one line to paste; for more, it confirms everybody
+_FOR_ALL = "true  # also confirms every later case; a list of students confirms only those"
 
 
 @dataclass(frozen=True)
@@ -73,7 +74,7 @@ def reasons_of(
         details = list(dict.fromkeys(doubt.detail for doubt in same if doubt.detail))
         # A key can stand only once, so the line repeats those who are confirmed already.
         named = [called(row) for row in sorted({*rows, *doubts.confirmed(kind)})]
-        value = "true" if len(rows) > _MOST_CONFIRMED else f"[{', '.join(map(in_toml, named))}]"
+        value = _FOR_ALL if len(rows) > _MOST_CONFIRMED else f"[{', '.join(map(in_toml, named))}]"
         confirmation = f"confirm.{kind} = {value}" if rows and KINDS[kind].can_confirm else ""
         if rows or details:
             reasons.append(Reason(kind, work, [visible(shown(row), 120) for row in rows], details, confirmation))

@@ -177,10 +177,9 @@ def second_run(checks: Sequence[Check], everything: Sequence[Check]) -> str:
 
 def headline(result: Entry) -> str:
     """Returns the total as a student reads it, or what stands in its place."""
-    mark = mark_in(result)
-    if "replaced_by" in result and (result.get("problem") or not isinstance(mark, Final)):
+    if "replaced_by" in result:
         return "This hand-in does not count"
-    if isinstance(mark, Final):
+    if isinstance(mark := mark_in(result), Final):
         return f"{points_text(mark.points)} of {points_text(result['max_points'])} points"
     return "No mark yet" if isinstance(mark, Held) else "Excused"
 

@@ -47,6 +47,7 @@ _IN_SCRIPT = re.compile(r"[<>&\u2028\u2029]")
 _PLAYER = re.compile(r'<script type="module">(.*?)</script>', re.DOTALL)
 _MARK = "<the player>"  # with a sign that no text in the page keeps
 _WHY_BLANK = {"on_paper": "no notebook", "typed": "paper", "exam": "notebook"}  # by the first field that an entry has
+_SAID_ABOVE = ("ready-solution", "inherited-design", "copied-server")  # unlike the notes, these flags may cost points
 
 LONGEST_LINE = 300
 MOST_LINES = 1000  # of an answer
@@ -234,7 +235,7 @@ def student_page(assignment: str, result: Result) -> str:
         first=first_thing(data),
         exercises=exercises(data, result["answers"]),
         sketches=result.get("sketches", {}),
-        flags=[one for one in _flags(data) if one["kind"] not in ("ready-solution", "inherited-design")],  # said above
+        flags=[one for one in _flags(data) if one["kind"] not in _SAID_ABOVE],
         failing_runs=result.get("failing_runs", ""),
         **playable(runs),
     )

@@ -18,7 +18,7 @@ from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, no
 from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
-from dslab.marks.cli import SAVED_RULES, Exported, add_rule_options
+from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options
 from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
@@ -176,6 +176,9 @@ def _overview(reports: Path, exported: Exported | None) -> Overview:
 
 
 def _print_files(reports: Path, export: WeeklyExport, exported: Exported | None) -> None:
+    if export.table and exported and not exported.upload:
+        print(f"\nopen: {front_page_in(reports)}\n{NO_UPLOAD}")
+        return
     archives = sorted(reports.glob("*-feedback.zip"))
     print(f"\n{exported.caution}" if exported and exported.caution else "")
     if reports / "moodle-feedback.zip" in archives:
@@ -186,7 +189,7 @@ def _print_files(reports: Path, export: WeeklyExport, exported: Exported | None)
     print(f"open: {front_page_in(reports)}")
     if not export.table:
         print(f"points: {reports / 'grades.csv'} (--gradebook fills your platform's table)")
-    elif exported and exported.upload:
+    elif exported:
         print(f"upload: {exported.upload}")
     print(
         "\n".join(f"upload: {archive}" for archive in archives)

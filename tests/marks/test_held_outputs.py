@@ -4,6 +4,7 @@ import ast
 import csv
 import json
 import re
+import tomllib
 import zipfile
 from pathlib import Path
 
@@ -12,6 +13,9 @@ import pytest
 from dslab.marks import gradebook_rows
 from dslab.marks.assignment import Assignment
 from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
+from dslab.marks.doubt_list import reasons_of
+from dslab.marks.doubts import Doubt, Doubts
+from dslab.marks.feedback_text import headline
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview
 from dslab.marks.journal import FOLDER, keep_result
@@ -251,8 +255,26 @@ def test_a_column_with_another_maximum_gets_no_upload_but_the_marks_are_final(ca
     assert export() == {"a": "13"}
     canvas("a", most=100)
     export()
-    assert not Path("upload.csv").exists() and "there is no file to upload" in capsys.readouterr().err
+    printed = capsys.readouterr()
+    assert not Path("upload.csv").exists() and "there is no file to upload" in printed.err
+    assert printed.out.splitlines()[-1].startswith("nothing to upload yet")
     assert table("hw/grades.csv")[0]["score"] == "13"
+
+
+def test_a_replaced_hand_in_is_not_headed_by_its_points():
+    assert headline(hand_in("a", 0, 0) | {"replaced_by": "a-2"}) == "This hand-in does not count"
+
+
+def test_a_copied_server_is_not_among_the_notes_that_cost_no_points():
+    grade(hand_in("a", 9, 4, flags=[flag("copied-server", "it is the course's Raft")]))
+    page = Path("hw/students/a.html").read_text("utf-8")
+    assert "No mark yet" in page and "cost you points" not in page
+
+
+def test_a_line_that_confirms_everybody_says_that_it_covers_later_cases():
+    (reason,) = reasons_of(Doubts([Doubt("unchecked", tuple(range(13)))]), str, str)
+    assert tomllib.loads(reason.confirmation) == {"confirm": {"unchecked": True}}
+    assert "every later case" in reason.confirmation
 
 
 def test_similar_code_is_information_in_week_and_semester(capsys):

@@ -142,7 +142,8 @@ def _set_aside_ungraded(
                 f"{visible(name, 120)}: this could not be graded ({visible(failed['problem'], 200)}), so another "
                 "hand-in counts, which may be an older version."
             )
-            log.doubts.raise_doubt("attempt" if _could_gain(failed, chosen, matching) else "rule", match.rows, detail)
+            kind = "attempt" if _may_be_better(failed, chosen, matching) else "rule"
+            log.doubts.raise_doubt(kind, match.rows, detail)
     return replaced
 
 
@@ -153,7 +154,7 @@ def _is_corrected(failed: Entry, chosen: Entry, matching: Matching) -> bool:
     return 0 < _when(failed, matching) < _when(chosen, matching)
 
 
-def _could_gain(failed: Entry, chosen: Entry, matching: Matching) -> bool:
+def _may_be_better(failed: Entry, chosen: Entry, matching: Matching) -> bool:
     """Full points can't be bettered, and a PDF beside a notebook with answers is no other version of it."""
     is_attachment = failed["problem"].startswith(NOT_A_NOTEBOOK) and _when(failed, matching) == _when(chosen, matching)
     return is_blank(chosen) or not (is_attachment or _has_all_points(chosen))

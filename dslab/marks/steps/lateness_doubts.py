@@ -35,7 +35,7 @@ def raise_lateness_doubts(
             *_extension_doubts(lateness, deadline, matching),
             *_stale_times(hand_ins, lateness, deadline, matching, rules),
             *_missing_times(hand_ins, lateness, matching),
-            *_marked_late(lateness, at_stake, matching),
+            *_marked_late(lateness, at_stake),
             *deadline_doubts(deadline, lateness),
             *_unread_extensions(hand_ins, deadline, matching),
         ]
@@ -132,15 +132,9 @@ def _missing_times(hand_ins: Mapping[str, Entry], lateness: Lateness, matching: 
     yield _about("time", unknown, f"{some_names(unknown)}: the submission time is unknown; {todo}.")
 
 
-def _marked_late(lateness: Lateness, at_stake: Mapping[str, list[int]], matching: Matching) -> Iterator[TableDoubt]:
+def _marked_late(lateness: Lateness, at_stake: Iterable[str]) -> Iterator[TableDoubt]:
     if late := [name for name in at_stake if lateness.days[name] and name not in lateness.times]:
-        students = some(map(matching.student, sorted({row for name in late for row in at_stake[name]})), 40)
-        detail = (
-            f"{students}: Canvas's download says that the work was late, but not by how much, so it counts as one day "
-            "and no grace applies. Look up the times in Canvas; an adjustment can deduct more, and an extension of any "
-            "length waives the penalty."
-        )
-        yield _about("canvas-late", late, detail)
+        yield _about("canvas-late", late, "")
 
 
 def _unread_extensions(hand_ins: Mapping[str, Entry], deadline: Deadline, matching: Matching) -> Iterator[TableDoubt]:
