@@ -37,6 +37,9 @@ def raise_holds(settled: Settled) -> None:
     settled.doubts.extend(_causes(settled))
     totals = {row for row, counted in settled.counted.items() if counted.get("total_by_hand")}
     settled.doubts.lift(totals, _ENDED_BY_A_TOTAL)
+    for row, counted in settled.counted.items():
+        if settled.most and any(mark.get("given", 0) > settled.most for mark in counted.get("added", ())):
+            settled.doubts.raise_doubt("too-high", [row])
     settled.doubts.lift(settled.excused, [name for name, kind in KINDS.items() if not kind.doubts_excuses])
 
 

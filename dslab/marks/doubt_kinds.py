@@ -272,6 +272,12 @@ KINDS: dict[str, Kind] = {
     "twice": Kind(
         HOLD, _BY_HAND, "a mark, a bonus or a penalty may count twice; remove one of the two", can_confirm=True
     ),
+    "too-high": Kind(
+        HOLD,
+        _BY_HAND,
+        "a mark or a bonus is more than the whole work is worth; check for a per cent value or a lost decimal point",
+        can_confirm=True,
+    ),
     "regraded": Kind(
         HOLD,
         _BY_HAND,

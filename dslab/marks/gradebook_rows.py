@@ -31,7 +31,7 @@ from dslab.marks.steps.penalties import apply_penalties, penalised
 from dslab.marks.steps.reading_marks import read_all_marks
 from dslab.marks.steps.rules import Rules
 from dslab.marks.steps.striking import strike_out
-from dslab.marks.steps.submissions import submission_doubts
+from dslab.marks.steps.submissions import owner_doubts, submission_doubts
 from dslab.marks.text import points_text
 
 __all__ = ["Rules", "Settled", "settle"]
@@ -68,7 +68,7 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     hand_ins, all_excused = _excuse(hand_ins, counted, excused, matching, log)
     graded = {row: hand_in for row, hand_in in counted.items() if row not in all_excused}
     raise_lateness_doubts(hand_ins, graded, lateness, matching, rules, log)
-    log.doubts.extend(submission_doubts(counted, matching))
+    log.doubts.extend([*owner_doubts(hand_ins, matching), *submission_doubts(counted, matching)])
     settled = Settled(
         rules, matching, most, hand_ins, counted, all_excused,
         lateness.times, lateness.granted, lateness.extended, log.lines, log.routine, log.doubts,
@@ -161,11 +161,14 @@ class Settled:
     def entries(self) -> dict[str, Entry]:
         """`hand_ins` as `mark_in` reads them. A team's is held while any member is, since all of them get its page."""
         entries = dict(self.hand_ins)
+        is_owner_sought = any(doubt.kind == "whose" and doubt.rows for doubt in self.doubts)
         for name, hand_in in self.hand_ins.items():
             if rows := self.matches[name].rows:
                 reasons = [kind for row in rows for kind in self.doubts.holding(row)]
                 reasons += reasons_in(hand_in) if "replaced_by" in hand_in else ()
                 entries[name] = hand_in | {"held": tuple(dict.fromkeys(reasons))}
+            elif is_owner_sought and name not in self.roster.owners:  # its points lack its owner's penalty or bonus
+                entries[name] = hand_in | {"held": ("whose", *reasons_in(hand_in))}
         return entries
 
     @property

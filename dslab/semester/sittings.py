@@ -63,6 +63,7 @@ def read_sitting(plan: Plan, work: Work, course: Class, filling: Filling | None 
         _hold_missing_work(sitting, teams)
     _hold_double_counts(sitting)
     _decide(sitting)
+    _hold_too_high(sitting)
     return sitting
 
 
@@ -127,6 +128,16 @@ def _hold_missing_work(sitting: Sitting, teams: Mapping[int, str]) -> None:
         for kind, rows in rows_by_kind.items():
             if rows:
                 read.marks.doubts.raise_doubt(kind, rows)
+
+
+def _hold_too_high(sitting: Sitting) -> None:
+    """An adjustment that is larger than the whole work was probably meant in per cent, or lacks its decimal point."""
+    for row, theirs in sitting.decisions.items():
+        maxima = [part.most or 0 for part in sitting.parts(row)]
+        amounts = [decision.amount for decision in theirs if decision.kind in ("points", "new_total")]
+        if all(maxima) and max(amounts, default=0) > sum(maxima):
+            for read in (read for read in sitting.reads if row not in read.marks.excused):
+                read.marks.doubts.raise_doubt("too-high", [row])
 
 
 def _hold_double_counts(sitting: Sitting) -> None:

@@ -215,6 +215,8 @@ def _from_table(source: Source, work: Work, course: Class, people: People) -> Re
     tally.counted = {row: _only(float(part.points)) for row, part in points.items() if part.state == GRADED}
     if empty := [row for row, part in points.items() if part.state == OPEN]:
         tally.doubts.raise_doubt("cell", empty)
+    if high := [row for row in tally.counted if any(exact(mark.points) > most for mark in by_student[row])]:
+        tally.doubts.raise_doubt("too-high", high)
     tally.excused = {row for row, part in points.items() if part.state == EXCUSED}
     return Read(points, people, tally, lines=lines)
 

@@ -55,6 +55,8 @@ def find_absent(
             is_same_attempt = first.platform not in _WITH_ALL_ATTEMPTS or first.time == second.time
             if first.student == second.student or first.platform != "gradescope":  # whose groups can change
                 return first.student == second.student and is_same_attempt
+        if first.platform != second.platform and (new["name"], new.get("digest")) in seen:
+            return False  # the two came side by side before, so the folder of e-mailed files may just be forgotten
         is_moved = old["name"].startswith(f"{new['name']}/") or new["name"].startswith(f"{old['name']}/")
         return is_moved or bool(students[old["name"]] & students[new["name"]])
 
@@ -67,6 +69,7 @@ def find_absent(
 
     students = {hand_in["name"]: rows(hand_in, only_clear=True) for hand_in in (*before, *now)}
     earlier = {old["name"] for old in before}
+    seen = {(old["name"], old.get("digest")) for old in before}
     digests = {new["digest"] for new in now if "digest" in new and new["name"] not in earlier}
     gone = [old for old in before if old["name"] not in names]
     return [old for old in gone if counts(old) and not any(is_replaced(old, new) for new in now)]

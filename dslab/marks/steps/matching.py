@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import combinations_with_replacement, islice
 
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.canvas import with_canvas_users
@@ -16,6 +18,10 @@ from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import ANOTHERS_EXAM, Entry
 from dslab.marks.steps.rules import Rules
 from dslab.marks.text import visible
+
+_WORD = re.compile(r"[^\W\d_]+|\d+")
+_COUNTER = re.compile(r"\d{1,3}")  # numbers a sheet or a version, whatever ids the class has
+_MOST_WORDS = 20
 
 
 @dataclass(frozen=True)
@@ -74,6 +80,13 @@ class Matching:
         members = [] if listed else self.roster.find([text], ["group"])
         names = tuple(dict.fromkeys(name for row in members for name in self.claims.get(row, ())))
         return Target(names) if names else None
+
+    def rows_named_in(self, name: str) -> set[int]:
+        """Return the students whom some words of a file's name mean, as "anna" does in "hw_anna_v2"."""
+        words = list(islice(_WORD.finditer(name), _MOST_WORDS))
+        phrases = {name[first.start() : last.end()] for first, last in combinations_with_replacement(words, 2)}
+        targets = (self.find(phrase) for phrase in phrases if not _COUNTER.fullmatch(phrase))
+        return {row for target in targets if target for row in self.rows_of(target)}
 
     def _is_one_member(self, rows: Sequence[int], hand_in: str) -> bool:
         """A team's hand-in may be named after its uploader, whose name still means only that member."""
