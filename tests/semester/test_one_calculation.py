@@ -64,7 +64,7 @@ def test_a_shared_folder_gets_the_sum_of_its_pieces_each_with_its_own_deadline()
 @pytest.mark.parametrize("seed", range(8))
 def test_the_columns_of_the_parts_add_up_to_the_final_points(seed):
     random, expected = Random(seed), dict.fromkeys(STUDENTS, 0)
-    text = 'confirm.too-high = true\n'
+    text = "confirm.too-high = true\n"
     text += '[[work]]\nname = "a"\nweight = 1\npart = [{ reports = "x" }, { reports = "y" }]\n'
     for folder in "xy":
         earned = {student: random.randrange(11) for student in random.sample(STUDENTS, 3)}
