@@ -36,9 +36,9 @@ from dslab.grading.self_grade import CAN_FORK, standing
 from dslab.grading.trial import faults_in_text
 from dslab.limits import ANSWER_SECONDS, MB
 from dslab.marks.assignment import Assignment
-from dslab.marks.doubt_kinds import KINDS
 from dslab.marks.front_page import front_page_in
-from dslab.marks.holds import reasons_in
+from dslab.marks.holds.doubt_kinds import KINDS
+from dslab.marks.holds.value import reasons_in
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports import check_reports, write_reports

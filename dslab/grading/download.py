@@ -11,8 +11,8 @@ from dslab.grading.reading.discovery import Found
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
 from dslab.grading.running.merge import merge
 from dslab.marks.assignment import Assignment
-from dslab.marks.doubts import Doubt
 from dslab.marks.file_names import file_names
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.journal import FOLDER, keep_result, kept_result
 from dslab.marks.platforms.origins import origins
 from dslab.marks.platforms.roster import Roster

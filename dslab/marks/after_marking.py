@@ -5,9 +5,9 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_rows import Settled
-from dslab.marks.holds import Final, Held
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.value import Final, Held
 from dslab.marks.items import Item, items_csv, items_of, mean_of
 from dslab.marks.platforms.tables import csv_text, no_formula
 from dslab.marks.report_pages import TEMPLATES, page_from

@@ -14,14 +14,14 @@ from typing import Any, NamedTuple, Protocol, cast
 
 from dslab.arguments import Parser
 from dslab.marks.after_marking import FILES, write_after_marking
-from dslab.marks.class_holds import raise_unassigned
-from dslab.marks.doubt_list import as_lines
 from dslab.marks.export_record import FILE, Export, hold_waiting, unrecorded
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview, count_unmarked, front_page_in, write_front_page
 from dslab.marks.gradebook_column import Book, fill, filled
 from dslab.marks.gradebook_rows import Rules, Settled, settle
-from dslab.marks.holds import Final, mark_in
+from dslab.marks.holds.class_holds import raise_unassigned
+from dslab.marks.holds.doubt_list import as_lines
+from dslab.marks.holds.value import Final, mark_in
 from dslab.marks.journal import FOLDER, kept_result
 from dslab.marks.lateness import duration_of
 from dslab.marks.platforms.feedback import MOODLE_ORDER, PLATFORMS

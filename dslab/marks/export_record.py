@@ -25,11 +25,11 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from dslab.marks.after_marking import write_after_marking
-from dslab.marks.doubt_kinds import FLAGS, KINDS
-from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_column import filled
 from dslab.marks.gradebook_rows import Rules, Settled, settle
-from dslab.marks.holds import Excused, Final, Held
+from dslab.marks.holds.doubt_kinds import FLAGS, KINDS
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.manual_marks import is_begun

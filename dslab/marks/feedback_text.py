@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any, cast
 
 from dslab.marks.assignment import AUTOMATIC_ID
-from dslab.marks.holds import Final, Held, mark_in
+from dslab.marks.holds.value import Final, Held, mark_in
 from dslab.marks.results import Check, Entry, by_hand, is_unmarked_row, partly, unmarked, waiting_for_python
 from dslab.marks.text import points_text, visible
 from dslab.sim.feedback import question_first

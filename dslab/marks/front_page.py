@@ -13,12 +13,12 @@ from itertools import count
 from pathlib import Path
 from typing import Any, cast
 
-from dslab.marks.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances, without_held_sums
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.export_record import COPIES, Export, student_ids
 from dslab.marks.file_names import file_names
 from dslab.marks.gradebook_rows import Settled
-from dslab.marks.holds import Excused, Final, Held, Outcome, mark_in
+from dslab.marks.holds.doubt_list import STYLE, Reason, minimal_file, reasons_of, resemblances, without_held_sums
+from dslab.marks.holds.doubts import Doubt, Doubts
+from dslab.marks.holds.value import Excused, Final, Held, Outcome, mark_in
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.marking.answers import answers_in
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE

@@ -10,8 +10,8 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.columns import column_of, doubts, is_calculated, new_column, platform_of
 from dslab.marks.platforms.headings import cell_of, column_name, is_excused, key, kind_of, number_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings, heading_row

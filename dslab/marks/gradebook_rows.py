@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from dslab.marks.class_holds import raise_holds
-from dslab.marks.doubts import Doubts
-from dslab.marks.holds import Final, Outcome, mark_in, mark_of, reasons_in
+from dslab.marks.holds.class_holds import raise_holds
+from dslab.marks.holds.doubts import Doubts
+from dslab.marks.holds.value import Final, Outcome, mark_in, mark_of, reasons_in
 from dslab.marks.overrides import Ledger, has_points, with_entries
 from dslab.marks.platforms.origins import Origin
 from dslab.marks.platforms.roster import Match, Roster

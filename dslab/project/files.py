@@ -18,7 +18,7 @@ from dslab.grading.reading.collection import collect
 from dslab.grading.reading.discovery import Found, is_zip
 from dslab.grading.reading.hand_in_file import HandInError
 from dslab.limits import HAND_IN_BYTES, MB, PROJECT_ZIPS, ZIP_FILES
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.origins import origins
 from dslab.marks.reports_folder import written_in
 from dslab.marks.text import visible

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
-from dslab.marks.doubt_list import as_lines
 from dslab.marks.file_names import file_names
+from dslab.marks.holds.doubt_list import as_lines
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.text import visible
 from dslab.outputs import Output, OutputError, make_folder, write_file

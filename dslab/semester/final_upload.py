@@ -8,8 +8,8 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.gradebook_column import Book
+from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.platforms.columns import is_moodles_gradebook
 from dslab.marks.uploads.comparison import ACCEPTED, Comparison, Rulings
 from dslab.marks.uploads.download import Download, mark_in

@@ -10,8 +10,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from dslab.marks.doubt_list import STYLE, Reason, holds_first, reasons_of, resemblances, without_held_sums
-from dslab.marks.doubts import Doubt, Doubts
+from dslab.marks.holds.doubt_list import STYLE, Reason, holds_first, reasons_of, resemblances, without_held_sums
+from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.report_pages import page_from
 from dslab.semester.people import Class

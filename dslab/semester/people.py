@@ -11,8 +11,8 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.identity.history import History
 from dslab.marks.platforms.class_list import Student, read_class
 from dslab.marks.platforms.columns import column_of, platform_of

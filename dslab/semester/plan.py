@@ -13,7 +13,7 @@ from fractions import Fraction
 from pathlib import Path
 from typing import Any
 
-from dslab.marks.doubt_kinds import KINDS, Effect
+from dslab.marks.holds.doubt_kinds import KINDS, Effect
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import GradebookError, read_bytes, text_in
 from dslab.marks.platforms.times import ZONE_HINT, read_deadline, read_time, zone_named

@@ -7,8 +7,8 @@ from contextlib import suppress
 from difflib import SequenceMatcher
 from pathlib import Path
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.columns import column_of, is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.roster import Roster

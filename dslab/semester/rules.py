@@ -8,8 +8,8 @@ from __future__ import annotations
 from copy import deepcopy
 from pathlib import Path
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export, Kept
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.manual_marks import is_begun
 from dslab.marks.platforms.headings import key
 from dslab.marks.platforms.tables import read_rows

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 
-from dslab.marks.doubt_kinds import KINDS, Effect
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.gradebook_rows import Settled
-from dslab.marks.holds import Excused, Final, Held, Outcome
+from dslab.marks.holds.doubt_kinds import KINDS, Effect
+from dslab.marks.holds.doubts import Doubt, Doubts
+from dslab.marks.holds.value import Excused, Final, Held, Outcome
 from dslab.marks.text import points_text, some
 from dslab.marks.uploads.comparison import ACCEPTED
 from dslab.semester.folders import enter_accepted, join_pieces

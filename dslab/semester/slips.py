@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fractions import Fraction
 
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.text import some
 from dslab.semester.people import Class
 from dslab.semester.plan import Group, Plan

@@ -11,7 +11,10 @@ from math import inf
 from typing import Any, NamedTuple, cast
 
 from dslab.marks.assignment import total
-from dslab.marks.class_holds import (
+from dslab.marks.export_record import Export, unrecorded
+from dslab.marks.feedback_text import adjustments
+from dslab.marks.gradebook_rows import Rules, Settled, settle
+from dslab.marks.holds.class_holds import (
     hand_ins_by_row,
     has_left,
     has_result,
@@ -19,11 +22,8 @@ from dslab.marks.class_holds import (
     raise_unassigned,
     to_identify,
 )
-from dslab.marks.doubts import Doubt, Doubts
-from dslab.marks.export_record import Export, unrecorded
-from dslab.marks.feedback_text import adjustments
-from dslab.marks.gradebook_rows import Rules, Settled, settle
-from dslab.marks.holds import Outcome, mark_of, reasons_in
+from dslab.marks.holds.doubts import Doubt, Doubts
+from dslab.marks.holds.value import Outcome, mark_of, reasons_in
 from dslab.marks.lateness import with_penalty
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_points

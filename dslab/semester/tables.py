@@ -8,8 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_column import Book
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.class_list import Student
 from dslab.marks.platforms.columns import is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import cell_of, key

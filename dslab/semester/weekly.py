@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import OWN_DEADLINES, Export, fingerprint
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.roster import fit_of_headings
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_rows
 from dslab.marks.platforms.times import time_text

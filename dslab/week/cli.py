@@ -19,9 +19,9 @@ from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
 from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import read_results

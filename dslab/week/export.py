@@ -6,11 +6,11 @@ import argparse
 from pathlib import Path
 
 from dslab.marks import cli as gradebook
-from dslab.marks.doubt_kinds import KINDS
-from dslab.marks.doubts import Doubt
 from dslab.marks.export_record import Export
 from dslab.marks.gradebook_column import Book
-from dslab.marks.holds import Held, mark_in
+from dslab.marks.holds.doubt_kinds import KINDS
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.value import Held, mark_in
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, csv_text, read_bytes, read_rows, text_in
 from dslab.marks.reports import read_results

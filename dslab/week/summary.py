@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Sequence
 from statistics import median
 
-from dslab.marks.doubt_list import as_lines, shortened
-from dslab.marks.doubts import Doubt
 from dslab.marks.front_page import Overview
+from dslab.marks.holds.doubt_list import as_lines, shortened
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.text import points_text
 
 _STATES = {"final": "final", "held": "held", "no hand-in": "without a hand-in", "excused": "excused"}

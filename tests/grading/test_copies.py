@@ -11,7 +11,7 @@ from dslab.lessons.any_language.starting import starter_cell
 from dslab.lessons.whole_raft.judge import check_step
 from dslab.lessons.whole_raft.scenarios import VISIBLE
 from dslab.marks import similarity
-from dslab.marks.holds import Final, Held, mark_in
+from dslab.marks.holds.value import Final, Held, mark_in
 from dslab.programs.source import Source
 from tests.builds.copied import HONEST, OWN, STORES, edited, of_the_course, renamed, shares
 from tests.builds.raft_answers import load

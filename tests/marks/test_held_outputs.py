@@ -12,12 +12,12 @@ import pytest
 
 from dslab.marks import gradebook_rows
 from dslab.marks.assignment import Assignment
-from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
-from dslab.marks.doubt_list import reasons_of
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.feedback_text import headline
 from dslab.marks.file_names import file_names
 from dslab.marks.front_page import Overview
+from dslab.marks.holds.doubt_kinds import FLAGS, KINDS, Effect
+from dslab.marks.holds.doubt_list import reasons_of
+from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.journal import FOLDER, keep_result
 from dslab.marks.reports import write_reports
 from dslab.marks.reports_folder import reports_folder

@@ -6,7 +6,7 @@ from datetime import datetime
 import pytest
 
 from dslab.marks.gradebook_rows import Rules, settle
-from dslab.marks.holds import Final, Held, mark_in
+from dslab.marks.holds.value import Final, Held, mark_in
 from dslab.marks.identity.history import History
 from dslab.marks.lateness import Deadline
 from dslab.marks.overrides import Ledger

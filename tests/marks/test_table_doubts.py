@@ -4,7 +4,7 @@ from datetime import datetime
 
 import pytest
 
-from dslab.marks.doubts import Doubts
+from dslab.marks.holds.doubts import Doubts
 from dslab.marks.lateness import Deadline, extended
 from dslab.marks.mark_tables import read_marks, read_points
 from dslab.marks.platforms.lists import Scope, Target

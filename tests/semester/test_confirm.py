@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from dslab.marks.doubt_kinds import KINDS
 from dslab.marks.gradebook_rows import Rules, settle
-from dslab.marks.holds import Excused, Final, Held
+from dslab.marks.holds.doubt_kinds import KINDS
+from dslab.marks.holds.value import Excused, Final, Held
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.results import flag
 from tests.semester.made_up import hand_in, reports, run, status, totals, work, write

@@ -20,7 +20,7 @@ from dslab.grading.reading import archives
 from dslab.grading.reading.discovery import ADVICE, Found, is_left_behind, is_notebook, is_zip, with_unique_names
 from dslab.grading.reading.duplicates import Owner, code_beside
 from dslab.grading.reading.hand_in_file import HandInError, notebook_of
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.origins import split_upload
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.reports_folder import written_in

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from dslab.marks.assignment import number, total
-from dslab.marks.doubts import Doubts
+from dslab.marks.holds.doubts import Doubts
 from dslab.marks.manual_marks import Mark
 from dslab.marks.marking.answers import Answer, answers_in, digest
 from dslab.marks.marking.files import Decision, Decisions

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.headings import cell_of, key
 from dslab.marks.platforms.roster import Roster
 from dslab.marks.platforms.tables import GradebookError, Rows

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import NamedTuple
 
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.headings import (
     WHO,
     cell_of,

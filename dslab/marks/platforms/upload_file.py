@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.columns import BLACKBOARD_ID, is_moodles_gradebook, platform_of
 from dslab.marks.platforms.headings import cell_of, column_name, number_of
 from dslab.marks.platforms.roster import Roster, fit_of_headings

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from dslab.marks.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.lateness import Deadline, days_late, extended
 from dslab.marks.platforms.lists import Scope, TableDoubt, Target, information
 from dslab.marks.platforms.times import abbreviation

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from dslab.marks.doubts import Doubts
+from dslab.marks.holds.doubts import Doubts
 
 
 @dataclass(frozen=True)

@@ -9,8 +9,8 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator
 
-from dslab.marks.doubts import Doubt
 from dslab.marks.gradebook_rows import Settled
+from dslab.marks.holds.doubts import Doubt
 from dslab.marks.overrides import has_points, lacks_short_answers
 from dslab.marks.results import Entry, unmarked, waiting_for_python
 from dslab.marks.text import some, some_names, visible

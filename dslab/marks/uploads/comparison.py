@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import Enum, auto
 
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.gradebook_column import Book
 from dslab.marks.gradebook_rows import Settled
-from dslab.marks.holds import Held
+from dslab.marks.holds.doubts import Doubt, Doubts
+from dslab.marks.holds.value import Held
 from dslab.marks.platforms.headings import number_of
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.download import EXCUSED, Shown, is_same_mark

@@ -13,15 +13,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from dslab.marks.doubt_kinds import KINDS, Effect
-from dslab.marks.doubts import Doubt, Doubts
 from dslab.marks.export_record import COPIES, Export
+from dslab.marks.holds.doubt_kinds import KINDS, Effect
+from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.identity.display_names import DisplayNames
 from dslab.marks.platforms.tables import GradebookError, read_rows
 from dslab.marks.text import points_text, some, visible
 from dslab.marks.uploads.questions import in_toml
 
-STYLE = (Path(__file__).parent / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
+STYLE = (Path(__file__).parents[1] / "templates" / "doubts.css").read_text("utf-8")  # for doubts.html
 _SUM = re.compile(r"[\d.]+ ([-+] [\d.]+ =|becomes) ")
 _MOST_LINES = 8  # of one entry's details on the terminal
 _MOST_NAMED = 5  # students in an entry's first line on the terminal

@@ -9,9 +9,9 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from dslab.marks.doubt_kinds import KINDS
-from dslab.marks.doubts import Doubt
-from dslab.marks.holds import holding_flags, reasons_in
+from dslab.marks.holds.doubt_kinds import KINDS
+from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.value import holding_flags, reasons_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from dslab.marks.doubt_kinds import KINDS, Effect
+from dslab.marks.holds.doubt_kinds import KINDS, Effect
 from dslab.marks.platforms.tables import GradebookError
 
 

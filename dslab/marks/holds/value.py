@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
-from dslab.marks.doubt_kinds import FLAGS, KINDS, Effect
+from dslab.marks.holds.doubt_kinds import FLAGS, KINDS, Effect
 from dslab.marks.overrides import has_points, lacks_short_answers, was_run
 from dslab.marks.results import MACHINE, Entry, by_hand, has_no_full_sheet, unmarked, waiting_for_python
 
