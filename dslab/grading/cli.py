@@ -278,7 +278,7 @@ def outcome_text(hand_in: Entry) -> str:
         return f"not graded, because {' '.join(hand_in['problem'].split())}"
     # Written answers are expected to wait, and the command says that its points do not include them.
     if reasons := [reason for reason in reasons_in(hand_in) if reason != "unread"]:
-        return "held, because " + ", and ".join(KINDS[reason].remedy.partition(";")[0] for reason in reasons)
+        return "held, because " + ", and ".join(KINDS[reason].cause for reason in reasons)
     return f"{points_text(hand_in['points'])} of {points_text(hand_in['max_points'])}"
 
 

@@ -274,6 +274,5 @@ def _oddities(sitting: Sitting, row: int, score: Score) -> list[tuple[str, str]]
             is_absent and any(read.is_exam for read in sitting.reads),
     }
     for reason in sorted({reason for read in sitting.reads for reason in read.overruled.get(row, ())}):
-        cause = KINDS[reason].remedy.partition(";")[0]
-        odd["rule", f"an adjustment has settled the mark, although {cause}"] = not is_excused
+        odd["rule", f"an adjustment has settled the mark, although {KINDS[reason].cause}"] = not is_excused
     return [found for found, applies in odd.items() if applies]

@@ -44,6 +44,11 @@ class Kind:
     doubts_excuses: bool = False
     is_routine: bool = False
 
+    @property
+    def cause(self) -> str:
+        """The first half of the remedy."""
+        return self.remedy.partition(";")[0]
+
 
 HOLD, INFORMATION = Effect.HOLD, Effect.INFORMATION
 _NOT_GRADED = "Your hand-in has not been graded yet."
@@ -61,8 +66,7 @@ KINDS: dict[str, Kind] = {
     "unread": Kind(
         HOLD,
         "A written answer has not been marked yet.",
-        "a written answer has no mark, or its markers disagree; give it one mark, in the reports' sheet or in a file "
-        "under `marks`, and clear any others",
+        "a written answer has no mark, or its markers disagree; give each answer exactly one mark",
     ),
     "python": Kind(
         HOLD, _NOT_GRADED, "an answer needs a newer Python; grade again with one, or enter its points under `marks`"
@@ -222,7 +226,7 @@ KINDS: dict[str, Kind] = {
     "time": Kind(
         HOLD,
         "It is not known yet whether your hand-in was on time.",
-        "the submission time is unknown; name Moodle's `worksheet`, or set late_penalty = 0",
+        "the submission time is unknown; supply the times, or set late_penalty = 0",
         can_confirm=True,
         ends_with_zero=True,
     ),
@@ -249,8 +253,8 @@ KINDS: dict[str, Kind] = {
     "canvas-late": Kind(
         HOLD,
         _LATENESS,
-        "Canvas says that the work was late, but not by how much, so it counts as one day; look up the times, and "
-        "add an adjustment or an extension",
+        "Canvas says that the work was late, but not by how much, so it counts as one day; look up the times, then "
+        "deduct more with an adjustment, or waive the penalty with an extension of any length",
         can_confirm=True,
     ),
     # The lecturer's own marks and decisions.
@@ -316,7 +320,6 @@ KINDS: dict[str, Kind] = {
     ),
     # Refusals. The doubt's detail is the whole message.
     "new-table": Kind(Effect.REFUSAL),
-    "cannot-fail": Kind(Effect.REFUSAL),
     # Information. The doubt's detail is the whole sentence.
     "no-hand-in": Kind(INFORMATION, is_routine=True),
     "late": Kind(INFORMATION, is_routine=True),
