@@ -1,33 +1,53 @@
 """Finds the holds that follow from a class's hand-ins: what is ungraded or unmarked, and whose work may be missing.
 
-`Settled` calls `raise_holds` itself, so the same marks are held with and without a semester file.
+`settle` calls `raise_holds` itself, so the same marks are held with and without a semester file.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator, Mapping
+from typing import Protocol
 
 from dslab.marks.holds.doubt_kinds import KINDS
-from dslab.marks.holds.doubts import Doubt
+from dslab.marks.holds.doubts import Doubt, Doubts
 from dslab.marks.holds.value import holding_flags, reasons_in
 from dslab.marks.overrides import has_points
 from dslab.marks.platforms.canvas_names import ANONYMOUS, ANONYMOUS_ADVICE
 from dslab.marks.platforms.class_list import is_test_student
+from dslab.marks.platforms.roster import Match, Roster
 from dslab.marks.results import MACHINE, Entry, has_no_full_sheet, unmarked
+from dslab.marks.steps.rules import Rules
 from dslab.marks.text import visible
-
-if TYPE_CHECKING:
-    from dslab.marks.gradebook_rows import Settled
-    from dslab.marks.platforms.roster import Roster
 
 Found = Iterator[tuple[str, int]]  # kinds of hold, each with a student's row
 # A new total in a table of marks ends every hold except those on the owner and on the tables themselves.
 _ENDED_BY_A_TOTAL = KINDS.keys() - {"whose", "unfit", "table", "twice"}
 
 
-def raise_holds(settled: Settled) -> None:
+class GradedClass(Protocol):
+    """What this module needs of `gradebook_rows.Settled`, which explains these names."""
+
+    rules: Rules
+    most: float | None
+    hand_ins: dict[str, Entry]
+    counted: dict[int, Entry]
+    excused: set[int]
+    doubts: Doubts
+
+    @property
+    def roster(self) -> Roster:
+        """The students."""
+
+    @property
+    def matches(self) -> Mapping[str, Match]:
+        """The rows of each hand-in."""
+
+    def is_canvas_group(self, name: str) -> bool:
+        """Tell whether Canvas named a hand-in after something other than one of its students."""
+
+
+def raise_holds(settled: GradedClass) -> None:
     """Raise these holds in `settled.doubts`, and end those that an excuse or a new total has made irrelevant."""
     rows_by_kind = defaultdict(list)
     for kind, row in (*_in_own_hand_ins(settled), *_without_a_hand_in(settled), *_on_paper(settled)):
@@ -43,7 +63,7 @@ def raise_holds(settled: Settled) -> None:
     settled.doubts.lift(settled.excused, [name for name, kind in KINDS.items() if not kind.doubts_excuses])
 
 
-def raise_unassigned(settled: Settled, shown_as_na: Collection[int]) -> None:
+def raise_unassigned(settled: GradedClass, shown_as_na: Collection[int]) -> None:
     """Hold the students without a hand-in for whom Canvas shows N/A."""
     if rows := lacking_work(settled).intersection(shown_as_na):
         settled.doubts.raise_doubt("unassigned", rows)
@@ -54,7 +74,7 @@ def is_placeholder(hand_in: Entry) -> bool:
     return "on_paper" in hand_in and "problem" in hand_in and "added" not in hand_in
 
 
-def hand_ins_by_row(settled: Settled) -> dict[int, list[str]]:
+def hand_ins_by_row(settled: GradedClass) -> dict[int, list[str]]:
     """Return the names of the hand-ins that are, or may be, each student's."""
     names = defaultdict(list)
     for name, match in settled.matches.items():
@@ -69,20 +89,20 @@ def has_result(counted: Entry | None) -> bool:
     return bool(counted and (counted["name"] or counted.get("total_by_hand")))
 
 
-def lacking_work(settled: Settled) -> set[int]:
+def lacking_work(settled: GradedClass) -> set[int]:
     """Return the students who have neither a hand-in, nor a new total, nor an excuse."""
     rows = set(settled.roster.students) - hand_ins_by_row(settled).keys() - settled.excused
     rows -= _test_students(settled.roster)
     return {row for row in rows if not has_result(settled.counted.get(row))}
 
 
-def has_left(settled: Settled, name: str) -> bool:
+def has_left(settled: GradedClass, name: str) -> bool:
     """Tell whether a hand-in without a row is from somebody who was in the class at an earlier export."""
     history = settled.rules.history
     return not ANONYMOUS.search(name) and history.knows(name) and history.has_left(name, settled.roster)
 
 
-def to_identify(settled: Settled) -> list[str]:
+def to_identify(settled: GradedClass) -> list[str]:
     """Return the hand-ins whose owner dslab has to find: all but placeholders, Canvas's test student's and `owners`."""
     roster = settled.roster
     testers = [[row] for row in _test_students(roster)]
@@ -98,7 +118,7 @@ def _test_students(roster: Roster) -> set[int]:
     return {row for at, row in roster.own_rows.items() if table and is_test_student(table, at)}
 
 
-def _causes(settled: Settled) -> Iterator[Doubt]:
+def _causes(settled: GradedClass) -> Iterator[Doubt]:
     """Yield what the lecturer needs to know beyond a hold's kind: the grader's words, and which file has no owner."""
     for row, counted in settled.counted.items():
         for kind, words in holding_flags(counted):
@@ -115,7 +135,7 @@ def _causes(settled: Settled) -> Iterator[Doubt]:
                 yield Doubt(kind, rows, f"{visible(name, 120)}: the hand-in could not be graded ({why}).")
 
 
-def _in_own_hand_ins(settled: Settled) -> Found:
+def _in_own_hand_ins(settled: GradedClass) -> Found:
     for row, counted in settled.counted.items():
         if counted["name"]:
             yield from ((reason, row) for reason in reasons_in(counted))
@@ -136,7 +156,7 @@ def _why_none_counts(hand_ins: list[Entry]) -> list[str]:
     return ["whose"] if any(map(has_points, hand_ins)) else reasons
 
 
-def _without_a_hand_in(settled: Settled) -> Found:
+def _without_a_hand_in(settled: GradedClass) -> Found:
     """Yield the students whose work may lie elsewhere: in a stray file, on Moodle, or in a group's hand-in."""
     roster, lacking = settled.roster, sorted(lacking_work(settled))
     if any(_is_stray(settled, name) for name in to_identify(settled)):
@@ -148,13 +168,13 @@ def _without_a_hand_in(settled: Settled) -> Found:
         yield from (("group", row) for row in lacking)
 
 
-def _is_stray(settled: Settled, name: str) -> bool:
+def _is_stray(settled: GradedClass, name: str) -> bool:
     if not settled.matches[name].rows:
         return not has_left(settled, name)
     return not all(map(settled.roster.submitter, settled.hand_ins[name].get("submitters", ())))
 
 
-def _on_paper(settled: Settled) -> Found:
+def _on_paper(settled: GradedClass) -> Found:
     """Yield the students who have no notebook for an exam, unless a marker has found that they were absent."""
     with_work = hand_ins_by_row(settled).keys() | settled.counted.keys()
     may_be_on_paper = _may_be_on_paper(settled)
@@ -164,7 +184,7 @@ def _on_paper(settled: Settled) -> Found:
             yield from ((reason, row) for row in rows for reason in reasons_in(hand_in))
 
 
-def _may_be_on_paper(settled: Settled) -> bool:
+def _may_be_on_paper(settled: GradedClass) -> bool:
     """Tell whether answers may lie in a pile of paper. They do not if all others used notebooks, which are marked."""
     counted = [hand_in for hand_in in settled.counted.values() if hand_in["name"] and not is_placeholder(hand_in)]
     if not counted or any("typed" in hand_in for hand_in in settled.hand_ins.values()):
