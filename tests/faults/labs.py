@@ -33,9 +33,22 @@ class Statement(NamedTuple):
 
 
 class Cell(NamedTuple):
-    """A cell that opens labs. Its statements come after the earlier ones on which they depend."""
+    """A cell that opens labs. Its statements come after the earlier ones on which they depend.
+
+    Attributes:
+        mutants: the same cell with each wrong answer that it would run, named NOTEBOOK/CELL/MUTANT.
+    """
 
     name: str
+    statements: list[Statement]
+    mutants: tuple[Cell, ...] = ()
+
+
+class Mutant(NamedTuple):
+    """A wrong answer. It overrides the model answer, which is among the first `place` statements of its notebook."""
+
+    name: str
+    place: int
     statements: list[Statement]
 
 
@@ -68,6 +81,15 @@ def _with_needs(own: list[Statement], earlier: list[Statement]) -> list[Statemen
     return chosen[::-1]
 
 
+def _cell(name: str, own: list[Statement], earlier: list[Statement], mutants: list[Mutant]) -> Cell:
+    mutated = []
+    for mutant, place, wrong in mutants:
+        needed = _with_needs(own, [*earlier[:place], *wrong, *earlier[place:]])
+        if any(statement in wrong for statement in needed):
+            mutated.append(Cell(f"{name}/{mutant}", needed))
+    return Cell(name, _with_needs(own, earlier), tuple(mutated))
+
+
 @cache
 def cells() -> list[Cell]:
     """Returns the cells that call `Lab` or a function that returns one, except those that start a student's program."""
@@ -78,8 +100,9 @@ def cells() -> list[Cell]:
     for source in shipped_sources():
         earlier: list[Statement] = []
         programs: set[str] = set()
+        mutants: list[Mutant] = []
         for cell in source.cells:
-            if cell.kind != "code" or {"mutant", "hidden", "check"} & set(cell.tags):
+            if cell.kind != "code" or {"hidden", "check"} & set(cell.tags):
                 continue
             if re.search(r"^[%!]", cell.text, re.MULTILINE):
                 programs.update(re.findall(r"%%program (\w+)", cell.text))
@@ -87,15 +110,21 @@ def cells() -> list[Cell]:
             file, tree = f"<{source.path.stem} {cell.name}>", ast.parse(cell.text)
             linecache.cache[file] = len(cell.text), None, cell.text.splitlines(True), file
             own = [_statement(file, statement) for statement in tree.body]
+            if "mutant" in cell.tags:
+                mutants.append(Mutant(cell.name, len(earlier), own))
+                continue
             called = {ast.unparse(node.func).split(".")[-1] for node in ast.walk(tree) if isinstance(node, ast.Call)}
             if called & openers and not any(statement.reads & programs for statement in own):
-                found.append(Cell(f"{source.path.stem}/{cell.name}", _with_needs(own, earlier)))
+                found.append(_cell(f"{source.path.stem}/{cell.name}", own, earlier, mutants))
             earlier += own
     return found
 
 
-def open_labs(cell: Cell) -> list[Opened]:
-    """Runs a cell. Returns its labs as they are after their prediction or guide, except those of threads."""
+def open_labs(cell: Cell, every_switch: bool = False) -> list[Opened]:
+    """Runs a cell. Returns its labs as they are after their prediction or guide, except those of threads.
+
+    With `every_switch`, "Drop an assumption" opens a lab for each assumption, and not only for the one that it names.
+    """
     opened: list[Opened] = []
     make, show_without = Lab.__init__, dslab.show_without
 
@@ -106,8 +135,9 @@ def open_labs(cell: Cell) -> list[Opened]:
             opened.append(Opened(lab, options))
 
     def if_simulated(proof: Any, assumption: str, **options: Any) -> None:
-        if isinstance(proof.without[assumption], Without):
-            show_without(proof, assumption, **options)
+        for label in proof.without if every_switch else [assumption]:
+            if isinstance(proof.without[label], Without):
+                show_without(proof, label, **options)
 
     module = ModuleType("notebook_cell")
     vars(module)["display"] = print
