@@ -57,8 +57,9 @@ def dropped(part: Part) -> dict[str, tuple[str, str]]:
 
 
 def story(part: Part) -> str:
-    """Its first cell, without the title."""
-    return on_paper(re.sub(r"(?m)^##? .*", "", reworded(part, [part.cells[0].text])))
+    """Its first cell, without the title. If a lab follows the title at once, the next cell tagged "why"."""
+    texts = (re.sub(r"(?m)^##? .*", "", reworded(part, [text])) for text in (part.cells[0].text, *part.texts("why")))
+    return on_paper(next((text for text in texts if paragraphs(text)), ""))
 
 
 def opening(part: Part) -> str:

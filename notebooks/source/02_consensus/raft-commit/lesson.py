@@ -1,8 +1,5 @@
 # %% [markdown] name="commit-why" tags=["why"]
 # ## Raft's log replication: which changes are safe?
-#
-# You pay your rent online, and the bank says "done". A second later, one of its servers crashes and another takes over.
-# You expect your payment to still be there, so the bank may say "done" only once no later leader can remove it.
 
 # %% name="commit-setup"
 import dslab
@@ -12,10 +9,6 @@ from dslab.lessons.raft.raft_methods import majority  # noqa: F401 (your answer 
 from dslab.protocols import raft
 
 # %% [markdown] name="commit-write-task" tags=["play"]
-# The leader **appends** a write to its log and sends it to the followers, which store and **acknowledge** it. Once a
-# majority has confirmed the write in the same term, the leader **commits** it. Only then may a server **apply** it to
-# its data.
-#
 # <details><summary>The steps of this lab</summary>
 #
 # 1. Press play and follow `x=1` until n1 commits it. How many acknowledgements does n1 need?
@@ -31,7 +24,15 @@ write = dslab.at(300, "request", command="x=1", to="n1")
 Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[write], start=300,
     request="y=2", title="One write")
 
+# %% [markdown] name="commit-incident" tags=["why"]
+# You pay your rent online, and the bank says "done". A second later, one of its servers crashes and another takes over.
+# You expect your payment to still be there, so the bank may say "done" only once no later leader can remove it.
+
 # %% [markdown] name="commit-write-answer" tags=["play"]
+# The leader **appends** a write to its log and sends it to the followers, which store and **acknowledge** it. Once a
+# majority has confirmed the write in the same term, the leader **commits** it. Only then may a server **apply** it to
+# its data.
+#
 # <details><summary>With the keyboard</summary>
 #
 # Tab to the servers, select one with the arrow keys, and press Enter.

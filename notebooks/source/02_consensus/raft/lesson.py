@@ -1,18 +1,11 @@
 # %% [markdown] name="raft-why" tags=["why"]
 # ## Raft's elections: who may lead?
-#
-# Paxos decides a single value, but a service has to agree on one command after another. Raft solves this problem.
 
 # %% name="raft-setup"
 from dslab import Lab, Prediction, Staging, show_source, show_without
 from dslab.protocols import raft
 
 # %% [markdown] name="raft-elect-task" tags=["play"]
-# A leader sends *heartbeat* messages at regular intervals to the other servers, its *followers*. If a follower hears
-# none before its timer expires, it becomes a [candidate](#lab-candidate): it starts a new [term](#lab-term), votes for
-# itself, and sends `RequestVote` to ask the others for their votes. Each server has one vote per term, and a candidate
-# that wins a majority becomes leader. The lab labels each `RequestVote` "vote?".
-#
 # <details><summary>The steps of this lab</summary>
 #
 # 1. Press play and watch the election. How many votes does n1 need?
@@ -27,7 +20,15 @@ servers = raft.cluster(3, server=raft.guides.Narrated, clients=0, latency=20, di
 servers.staging = Staging(labels={"Vote": ("{granted?}vote", "")}, omitted=("AppendEntries",))  # draws no refusals
 Lab(servers, seed=3951, picture="Lanes", title="One election")
 
+# %% [markdown] name="raft-purpose" tags=["why"]
+# Paxos decides a single value, but a service has to agree on one command after another. Raft solves this problem.
+
 # %% [markdown] name="raft-elect-answer" tags=["play"]
+# A leader sends *heartbeat* messages at regular intervals to the other servers, its *followers*. If a follower hears
+# none before its timer expires, it becomes a [candidate](#lab-candidate): it starts a new [term](#lab-term), votes for
+# itself, and sends `RequestVote` to ask the others for their votes. Each server has one vote per term, and a candidate
+# that wins a majority becomes leader. The lab labels each `RequestVote` "vote?".
+#
 # <details><summary>With the keyboard</summary>
 #
 # Tab to the arrows, select one with ← and →, and press Enter. Choose *Delay…* and then *Apply*.
