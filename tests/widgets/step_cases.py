@@ -176,7 +176,12 @@ CASES: dict[str, list[Step | None]] = {
         BY_HAND,
     ],
     "raft-own": [
-        Step("400 request x=1 c1 n1", "400 request y=7 c2 n3", misses=["300 crash n5, 400 request x=1 c1 n1"]),
+        Step(
+            "400 request x=1 c1 n1",
+            "400 request y=7 c2 n3",
+            "400 request x=1 c1 n1, 450 crash n1",
+            misses=["300 crash n3, 300 crash n4, 300 crash n5, 400 request x=1 c1 n1"],
+        ),
         Step(
             "400 request x=1 c1 n1, stop crash n1",
             "400 request x=1 c1 n1, 600 crash n1",

@@ -382,10 +382,10 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # %% [markdown] name="raft-own-task" tags=["play"]
 # These five servers use your function to vote.
 #
-# 1. Play until a leader is elected. Press *Request* and then *Send*, and wait until all five commit your entry.
+# 1. Play until a leader is elected. Press *Request* and then *Send*, and wait until the leader commits your entry.
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
-# %% name="raft-own" tags=["play"] done=["did('request') then count(commit_index > 0) == 5", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
+# %% name="raft-own" tags=["play"] done=["did('request') then any(commit_index > 0)", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
 Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]

@@ -88,8 +88,8 @@ Lab(failover.synchronous.cluster(), schedule=failover.cases.ORDERS, start=failov
 # %% [markdown] name="dead-wait-answer" tags=["play"]
 # <details><summary>What happened?</summary>
 #
-# The order takes four messages instead of two, so c1 waits about twice as long. In return, n2 takes over with both `a`
-# and `b`. While n2 is down, however, n1 can't confirm anything.
+# The order takes four messages instead of two, so c1 waits about twice as long. In return, n2 takes over with every
+# confirmed order, including `b`. While n2 is down, however, n1 can't confirm anything.
 #
 # </details>
 

@@ -107,6 +107,7 @@ def lead(zk, job):
 
 # %% name="frees-election-run" tags=["explain"]
 for with_tokens in False, True:
+    print("With tokens:" if with_tokens else "Without tokens:")
     with ZooKeeperLab(chart=with_tokens) as lab:
         lab.start("c1", lead, lines=2, session=2)  # a timeout of two seconds
         lab.write("c1")  # lets c1 write one line
@@ -115,7 +116,6 @@ for with_tokens in False, True:
         lab.write("c2")  # waits until c2 leads
         lab.resume("c1")
         lab.finish()
-        print("With tokens:" if with_tokens else "Without tokens:", end=" ")
         lab.print_file()
 
 # %% [markdown] name="frees-election-answer" tags=["explain"]

@@ -68,13 +68,15 @@ Lab(**scene, tab="Partitions", predict=Prediction(**questions.KEYS_IN_MODEL))
 # Reading does not remove a message. Kafka keeps it for the topic's *retention* time, which is seven days by default.
 # After that, Kafka may delete it even if nobody has read it.
 #
-# On real Kafka, p1 now sends three orders, and c1 reads them. Press *Play* to watch the recorded run. Messages contain
-# bytes, which `.decode()` turns into a string. `lab.settings` gives a client its name and the brokers' addresses, and
-# `|` adds further settings. With `READER`, c1 starts at the oldest message instead of waiting for new ones. Part 7.2
-# explains the other two settings in it.
+# On real Kafka, p1 now sends three orders, and c1 reads them. Messages contain bytes, which `.decode()` turns into a
+# string. `lab.settings` gives a client its name and the brokers' addresses, and `|` adds further settings. With
+# `READER`, c1 starts at the oldest message instead of waiting for new ones. Part 7.2 explains the other two settings
+# in it.
 #
 # `poll` returns the next message, or `None` if it times out, so `None` does not mean that everything has been read.
 # Real programs also check `message.error()`, because `poll` can return an error.
+#
+# Press *Play* to watch the recorded run.
 
 # %% name="order-first" tags=["explain"]
 with KafkaLab() as lab:
