@@ -134,6 +134,7 @@ class Student:
         state = self.watch(step=step)
         unticked = [k + 1 for k in range(step + 1) if self.task.conditions[k] and k not in state.ticked]
         assert not unticked, f"at {state.ms:g} ms, play is over, but there is no tick for {unticked}"
+        assert not state.playing, f"at {state.ms:g} ms, the lab still plays, although the step is done"
 
     def _turn_to(self, step: int) -> None:
         for _ in range(step - self.state().shown):

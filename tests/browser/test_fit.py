@@ -174,11 +174,13 @@ def test_an_outcome_that_is_cut_off_is_noticed(page: Page) -> None:
     assert [box.split()[0] for box in page.evaluate(CUT_OFF, False)] == ["ds-predict", "ds-inset-scroll"]
 
 
-def test_only_steps_that_the_lab_judges_have_a_circle(page: Page) -> None:
+def test_every_step_has_a_mark_but_only_a_judged_one_has_a_circle(page: Page) -> None:
     for conditions, circles in ((["", ""], 0), (["did('crash')", ""], 1)):
         draw(page, Lab(raft.cluster(3), until=100))
         add_steps(page, dict(zip(["Crash n1.", "Watch n2."], conditions, strict=True)))
-        expect(page.locator(".ds-task-marks i:visible")).to_have_count(circles)
+        expect(page.locator(".ds-task-marks i:visible")).to_have_count(2)
+        borders = page.locator(".ds-task-marks i").evaluate_all("all => all.map(i => getComputedStyle(i).borderColor)")
+        assert sum(colour != "rgba(0, 0, 0, 0)" for colour in borders) == circles
         expect(page.get_by_role("button", name="Next instruction")).to_be_visible()
 
 

@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 
 from tests.cases import landing_case
+from tests.sections import shipped_sources
 
 from .beside_python import answer
+from .course_labs import edited_lab
 from .edits import lift_head, message_on_lanes
-from .perform_steps import BriskStudent, Student, perform_steps
+from .perform_steps import ADVICE, BriskStudent, Student, perform_steps
 from .step_gestures import DROP_REPLY, GESTURES
 from .tabs import choose_item, open_details
 
@@ -67,6 +69,61 @@ def test_play_goes_on_when_the_next_request_is_sent_before_the_reply(page):
     assert student.state().ticked == [0]
     state = student.watch()
     assert (state.playing, state.ticked) == (False, [0, 1, 2])
+
+
+@pytest.mark.parametrize("read", [1, 2, 3])
+def test_play_stops_after_a_step_however_far_the_student_has_read(page, read):
+    student = Student(page, "dead-wait")
+    student._press("Play")
+    student._turn_to(read)
+    state = student.watch(until_ms=1700)  # the next order is sent at 1705 ms
+    assert (state.playing, state.ticked) == (False, [0])
+
+
+def test_play_stops_once_after_the_last_step(page):
+    student = Student(page, "raft-own")
+    for step, gestures in enumerate(GESTURES["raft-own"]):
+        student.perform(step, gestures)
+    later_ms = student.state().ms + 100
+    student._press("Play")
+    assert student.watch(until_ms=later_ms).ms >= later_ms
+
+
+def test_the_steps_can_be_repeated_with_the_students_fenced_storage(page):
+    cells = (cell for source in shipped_sources() for cell in source.cells)
+    solution = next(cell.text for cell in cells if "exercise" in cell.tags and "class FencedStorage" in cell.text)
+    call = "Lab(leases.elected.cluster(ask_store=False"
+    student = Student(page, "lease-play")
+    student._open(edited_lab("lease-play", call, f"{solution}\n{call}, storage=FencedStorage"), student.state())
+    for step, gestures in enumerate(GESTURES["lease-play"]):
+        student.perform(step, gestures)
+    assert student.lab.state()["store"]["value"] == "x=2"
+
+
+def test_a_student_who_begins_with_the_edit_is_not_sent_back_to_the_earlier_steps(page):
+    student = Student(page, "broker-cut")
+    student._open(edited_lab("broker-cut", '"all"', "1"), student.state())
+    for gesture in ("click b1", "Cut off"):
+        student._make(gesture, student.texts[0])
+    answer(page, student.lab)
+    if 2 not in student.watch().ticked:
+        student._press("Play")
+    state = student.watch()
+    assert (state.shown, 2 in state.ticked, page.locator(ADVICE).count()) == (2, True, 0)
+
+
+def test_a_line_may_begin_on_the_words_of_the_partition_tool(page):
+    student = Student(page, "chord-dht")
+    student._press("Partition")
+    words, ring = (page.locator(name).first.bounding_box() for name in (".ds-act-words", ".ds-ring-line"))
+    x = ring["x"] + 0.45 * ring["width"]
+    assert words["x"] < x < words["x"] + words["width"]
+    page.mouse.move(x, words["y"] + words["height"] / 2)
+    page.mouse.down()
+    page.mouse.move(x, ring["y"] + 1.02 * ring["height"], steps=2)
+    page.mouse.up()
+    answer(page, student.lab)
+    assert [action["do"] for action in student.lab.schedule()] == ["partition"]
 
 
 def test_a_student_who_follows_the_advice_gets_every_tick(page):

@@ -182,6 +182,15 @@ def test_a_note_and_four_printed_lines_stay_in_view(
     run_notebook("above.ipynb", work)
 
 
+def test_the_steps_of_a_chart_are_a_plain_list(laptop: Page, write_notebook: Callable, run_notebook: Callable) -> None:
+    task = new_markdown_cell("1. Press play, and follow the password.\n2. Click the certificate. Who signed it?")
+    write_notebook("list.ipynb", task, "from dslab.lessons import tls\ntls.show_unchecked()")
+    run_notebook("list.ipynb")
+    row = laptop.get_by_role("group", name="Your task")
+    expect(row.get_by_role("listitem")).to_contain_text(["Press play", "Click the certificate"])
+    expect(row.locator(".ds-task-paging")).to_have_count(0)
+
+
 def test_a_step_ticks_by_the_condition_of_its_cell(
         laptop: Page, write_notebook: Callable, run_notebook: Callable) -> None:
     task = new_markdown_cell("1. Press play. Who leads?\n2. Press *Start over*, and crash n1.")

@@ -30,7 +30,7 @@ export function playIfStarted(root, notebook) {
   if (!started?.contains(root)) return;
   const conditions = about(notebook.widgets.find(({ node }) => node === started).model).done ?? [];
   started = null;
-  const step = root.querySelector(".ds-task-words > :last-child");
+  const step = root.querySelector(".dslab-chart .ds-task li") ?? root.querySelector(".ds-task-words > :last-child");
   // A lab that opens on a failure is there to show that moment.
   if (root.matches(WAITS) || root.querySelector(".ds-banner:not([hidden])")) return;
   if (step && !onlyAsksToPlay(step.textContent.replace(/\s+/g, " "), conditions[0])) return;

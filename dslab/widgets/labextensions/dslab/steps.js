@@ -1,4 +1,4 @@
-// The steps of a task, one at a time, at the top of the column of its lab, or above its chart. They come from the text cell above; see task.js.
+// The steps of a task, one at a time at the top of its lab's column, or as a list above its chart. They come from the text cell above; see task.js.
 // A widget says "dslab-placed" when it stands in a notebook (static/shared/host.js), and makes room for the row by itself.
 // With "dslab-steps" a lab gets the conditions of the steps, and reports those that its run shows done (static/lab/progress.js).
 // It also gets their targets, which it marks (static/lab/targets.js).
@@ -25,10 +25,14 @@ const STYLE = `
 .ds-task-place { display: flex; flex: 1 0 auto; gap: .7em; align-items: center; min-height: 2em; font-size: .923em; color: var(--ds-ink2); white-space: nowrap; }
 .ds-task-marks { display: flex; gap: .2em; }
 .ds-task-marks i { width: 1.25em; height: 1.25em; border: 1px solid var(--ds-mark); border-radius: 50%; font: 700 .8em/1.05 sans-serif; text-align: center; forced-color-adjust: none; }
-.ds-task-marks i:not(.is-judged) { display: none; }      /* an empty circle promises a tick */
 .ds-task-marks .is-on { border-color: var(--ds-ink); box-shadow: 0 0 0 1px var(--ds-ink); }
 .ds-task-marks .is-done { border-color: var(--ds-ink); background: var(--ds-ink); color: var(--ds-bg); }
 .ds-task-marks .is-done::before { content: "✓"; }
+/* An empty circle promises a tick, so a step that the lab does not judge has a dash. */
+.ds-task-marks i:not(.is-judged) { border-color: transparent; box-shadow: none; }
+.ds-task-marks i:not(.is-judged)::before { content: "–" / ""; }
+.ds-task-marks .is-on:not(.is-judged) { color: var(--ds-ink); text-shadow: 0 1px, 0 -1px; }
+.ds-task ol { margin: 0; padding-left: 1.4em; }
 .ds-task-paging > .ds-btn { flex: none; height: 1.9em; padding: 0 .6em; color: color-mix(in srgb, var(--ds-focus) 85%, var(--ds-fg)); font-weight: 650; }
 .ds-task-paging > .ds-btn[aria-disabled="true"]:not(:focus) { visibility: hidden; }
 .ds-task-paging > .ds-btn[aria-disabled="true"] { color: var(--ds-ink2); }
@@ -90,17 +94,24 @@ function createAnnouncer(row, steps, place, targets) {
   return announce;
 }
 
+/** A chart judges nothing, so its steps become one plain list, which has no marks and no pages. */
+export function asList(steps) {
+  if (steps.length < 2) return steps;
+  return [element("div", {}, element("ol", {}, ...steps.map((step) => element("li", {}, ...step.childNodes, " "))))];
+}
+
 export function createRow(root, steps, place, conditions = [], targets = []) {
   const button = (name, sign, onclick) => element("button", { type: "button", className: "ds-btn", title: name, ariaLabel: name, onclick }, sign);
   const words = element("div", { className: "ds-task-words" }, ...steps);
-  const count = element("span"), marks = steps.map((_, i) => element("i", { className: conditions[i] ? "is-judged" : "" }));
+  const count = element("span"), marks = steps.map((_, i) => element("i", conditions[i] ? { className: "is-judged" } : { title: "This step gets no tick" }));
   const back = button("Previous instruction", "‹", () => show(place.at - 1));
   const next = button("Next instruction", "Next ›", () => show(place.at + 1));
   const position = element("span", { className: "ds-task-place" }, count, element("span", { className: "ds-task-marks" }, ...marks));
   const paging = element("div", { className: "ds-task-paging" }, position, ...(steps.length > 1 ? [back, next] : []));
   const row = element("div", { className: "ds-task", role: "group", ariaLabel: "Your task" }, words, ...(steps.length > 1 || conditions.length ? [paging] : []));
   const advice = element("p", { className: "ds-task-advice" });
-  const firstStep = place.at;      // earlier steps were about the cell before it was changed
+  const openingStep = place.at;
+  let firstStep = openingStep;      // earlier steps were about the cell before it was changed
   let missedStep;
   const announce = createAnnouncer(row, steps, place, targets);
   const tellLab = () => root.dispatchEvent(new CustomEvent("dslab-step-shown"));
@@ -124,9 +135,11 @@ export function createRow(root, steps, place, conditions = [], targets = []) {
   const openFrom = (step) => (place.done.has(step) && step < steps.length - 1 ? openFrom(step + 1) : step);
 
   // A step with a question stays, so that the reader can answer it.
-  // The row skips ahead only after a gesture, and goes back to a skipped step only if the one on show is done.
+  // The row skips ahead only after a gesture or an edit of the cell, and goes back to a skipped step only if the one on show is done.
   function done(step, byGesture) {
-    const skipsAhead = byGesture && step > place.at, returns = step < place.at && place.done.has(place.at);
+    const byEdit = asksForRun(steps[step]);
+    if (byEdit) firstStep = Math.max(firstStep, step);
+    const skipsAhead = (byGesture || byEdit) && step > place.at, returns = step < place.at && place.done.has(place.at);
     const follows = !place.done.has(step) && (step === openFrom(place.at) || skipsAhead || returns);
     place.done.add(step);
     if (!follows) show(place.at);
@@ -151,13 +164,9 @@ export function createRow(root, steps, place, conditions = [], targets = []) {
 
   const isShown = () => row.isConnected && !row.hidden;
 
-  function awaited() {
-    const step = openFrom(place.at);
-    return isShown() && step < steps.length - 1 ? step : null;
-  }
-
   const task = {
-    conditions: conditions.slice(0, steps.length), targets, begun, done, missed, awaited, isShown,
+    conditions: conditions.slice(0, steps.length), targets, begun, done, missed, isShown,
+    awaited: () => (isShown() ? openFrom(place.at) : null),      // the kernel's dslab may be older than this extension
     shown: () => place.at, isDone: (step) => place.done.has(step),
   };
   const follow = (hasStartedOver = false) => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { ...task, hasStartedOver } }));
@@ -168,6 +177,7 @@ export function createRow(root, steps, place, conditions = [], targets = []) {
     missed([]);
     const fresh = Math.max(0, steps.findLastIndex((step, i) => i <= reached && /Start\sover/.test(step.textContent)));
     for (const step of place.done) if (step >= fresh) place.done.delete(step);
+    firstStep = Math.min(firstStep, Math.max(fresh, openingStep));
     show(fresh);
     follow(true);
   });
@@ -212,7 +222,8 @@ async function addSteps(notebook, root, runs) {
   const task = isFirst && !root.matches("[data-guide]") && taskCell(notebook, cell.model);
   if (!task) return;
   const predicts = Boolean(root.querySelector(".ds-predict:not([hidden])"));
-  const steps = stepsOf(await rendered(notebook.rendermime, task), predicts, about(cell.model).done?.length);
+  const written = stepsOf(await rendered(notebook.rendermime, task), predicts, about(cell.model).done?.length);
+  const steps = root.matches(".dslab-chart") ? asList(written) : written;
   if (!steps.length) return;
   const place = enterRun(runs, cell.model, steps);
   for (const step of steps) linkTabs(root, step);

@@ -106,22 +106,22 @@ export function createProgress(root, { store, spec }) {
   const readable = new Set();
   let task = null;
   let latestDone = -1;
+  let missed = [];
 
   root.addEventListener("dslab-steps", (event) => {
     task = /** @type {CustomEvent} */ (event).detail;
     const scripted = new Set(store.branch?.actions.map((action) => JSON.stringify(action)));
     latestDone = -1;
+    missed = [];
     open.clear();
     beginnings.clear();
     readable.clear();
     for (const [step, condition] of task.conditions.entries()) {
       try {
         if (!condition) continue;
-        const gesture = ownGesture(task.conditions, step);
         open.set(step, {
           follow: followStep(condition, spec), foresee: foreseeStep(condition, spec),
-          isOvertaken: followOvertaking(task.conditions, step, spec, scripted), followGesture: gesture && followStep(gesture, spec),
-          isMistaken: followMistake(task.conditions, spec),
+          isOvertaken: followOvertaking(task.conditions, step, spec, scripted), isMistaken: followMistake(task.conditions, spec),
         });
         beginnings.set(step, followBeginning(task.conditions, step, spec));
         readable.add(condition);
@@ -139,28 +139,20 @@ export function createProgress(root, { store, spec }) {
     return cursor.time_us > actedUs + EFFECT_US || turns >= EFFECT_TURNS;
   }
 
-  /** The steps that the reader has left behind, and that more play would not complete. */
+  /** The steps that the reader has left behind, and that more play would not complete. A further action does not hide one. */
   function missedSteps() {
     const hasSettled = !store.playing || hasShownEffect();
     const isMissed = (step, { isOvertaken, isMistaken, foresee }) =>
-      (step < latestDone || isMistaken(store) || (hasSettled && isOvertaken(store))) && !foresee(store);
+      (step < latestDone || isMistaken(store) || ((hasSettled || missed.includes(step)) && isOvertaken(store))) && !foresee(store);
     return [...open].filter(([step, followers]) => isMissed(step, followers)).map(([step]) => step);
   }
 
-  /** The step at whose end play stops. A reader who has only read ahead needs the end of the step before, to act there. */
-  function awaitedStep() {
-    const shown = task?.shown?.();
-    const followGesture = open.get(shown)?.followGesture;
-    const readsAhead = followGesture && open.has(shown - 1) && task.isShown() && !followGesture(store);
-    return readsAhead ? shown - 1 : task?.awaited();
-  }
-
   return {
-    /** Where play should stop, because the awaited step is done there and the reader has not begun a later one. */
+    /** Where play should stop, because a step is done there and the reader has not begun a later one. Reading ahead begins none. */
     stop() {
-      const awaited = !store.asking && open.get(awaitedStep());
-      const found = awaited && awaited.follow(store);
-      return found && !awaited.isOvertaken(store) && { us: found.us };
+      if (store.asking || !task?.isShown?.()) return null;
+      const awaited = [...open].filter(([step, { follow, isOvertaken }]) => !task.isDone(step) && follow(store) && !isOvertaken(store));
+      return awaited.length ? { us: Math.min(...awaited.map(([, { follow }]) => follow(store).us)) } : null;
     },
     /**
      * Where the next step will be done without a further gesture, if that is later than `moment`.
@@ -181,8 +173,8 @@ export function createProgress(root, { store, spec }) {
      */
     limitJump(us, editedUs) {
       if (us === undefined) return us;
-      const missed = [...readable].map((condition) => missedFailureUs(condition, { store, spec }, us) ?? us);
-      return Math.min(us, ...missed.filter((failureUs) => failureUs >= editedUs));
+      const failures = [...readable].map((condition) => missedFailureUs(condition, { store, spec }, us) ?? us);
+      return Math.min(us, ...failures.filter((failureUs) => failureUs >= editedUs));
     },
     /** Reports the steps that are begun, done or missed at the cursor. */
     update() {
@@ -196,7 +188,9 @@ export function createProgress(root, { store, spec }) {
         latestDone = Math.max(latestDone, step);
         task.done(step, Boolean(ownGesture(task.conditions, step)));
       }
-      if (task && !store.asking) task.missed?.(missedSteps());
+      if (!task || store.asking) return;
+      missed = missedSteps();
+      task.missed?.(missed);
     },
   };
 }
