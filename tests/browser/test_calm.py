@@ -133,3 +133,17 @@ def test_a_goal_is_not_praised_beside_a_task(page):
     expect(page.locator(".ds-say")).to_contain_text("Goal reached")
     add_steps(page, {"Break the election.": ""})
     expect(page.locator(".ds-say")).to_have_text("n3 leads")
+
+
+@pytest.mark.notebook("01-introduction")
+def test_an_old_violation_is_a_quiet_link_to_its_moment(page):
+    [(_, lab)] = course_labs("time-own")
+    lab.skew("server", offset=-1000, at=0)
+    lab.seek(1700)
+    draw(page, lab, *ROOM)
+    add_steps(page, {"Press play.": ""})
+    expect(page.locator(".ds-failure")).to_have_count(0)
+    expect(page.locator(".ds-headline")).not_to_be_empty()
+    page.get_by_role("button", name="“Contains the true time” was violated at 0.200 s").click()
+    expect(page.locator(".ds-failure")).to_contain_text("the true time is 200")
+    expect(page.locator(".ds-headline")).to_be_empty()

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { wordsAt } from "../../dslab/widgets/static/lab/telling.js";
 import { Run } from "./fixture.js";
 import { lab } from "./lab-fixture.js";
 
@@ -20,7 +21,7 @@ function storyLab({ spec, branch, timeOf = (i) => 10_000 * i } = {}) {
   it.window.clearTimeout = (id) => timers.delete(id);
   return {
     ...it,
-    words: () => [...it.find(".ds-say").children].map((line) => line.textContent),
+    words: () => [...it.root.querySelectorAll(".ds-say > :not(.ds-aside)")].map((line) => line.textContent),
     listed: () => [...it.root.querySelectorAll(".ds-turns [role=option]")].map((row) => row.lastChild.textContent),
     playUntil(us) {
       if (it.root.dataset.playing === "false") it.control("play").click();
@@ -132,4 +133,37 @@ test("a compared lab tells the story as long as the other does", () => {
     assert.equal(it.words()[0], headline);
   }
   it.stop();
+});
+
+/** What a calm lab says during play, or in a pause, after the last of these turns. They are 100 ms apart. */
+function leadAfter(turns, { situations = [], verdicts = [], playing = 1, calm = true, says = () => null } = {}) {
+  const time = (event) => 100_000 * event;
+  const trace = { n: 99, time, kind: () => "deliver", saidAt: (event) => event, says };
+  const cursor = { event: turns.length - 1, time_us: time(turns.length - 1) };
+  const told = turns.map(([headline, reason = "", major = false], event) => ({ event, headline, reason, major }));
+  const branch = { verdicts, story: { turns: told, situations } };
+  const store = { branch, trace, cursor, playing, calm, speed: 0.05, telling: { cursor } };
+  const words = wordsAt(store, { properties: [{ name: "agreement", title: "Agreement" }] });
+  return (words.lead ?? words.sentence).join(" / ");
+}
+
+test("a newer turn stands apart from the heading and its reason, and waits in a pause", () => {
+  const turns = [["Order b is confirmed", "n2 has it.", true], ["c2 orders c"]];
+  assert.equal(leadAfter(turns), "Order b is confirmed / n2 has it. / Latest: c2 orders c.");
+  assert.equal(leadAfter(turns, { playing: 0 }), "Order b is confirmed / n2 has it.");
+});
+
+test("a situation takes a turn as its reason only if that turn has brought it about", () => {
+  const turns = [["n1 starts"], ["n1 lies to n4", "It sends y."]];
+  const lead = (...situations) => leadAfter(turns, { situations, playing: 0 });
+  assert.equal(lead([1, "n1 is faulty."]), "n1 is faulty / n1 lies to n4. It sends y.");
+  assert.equal(lead([0, "n1 is faulty."], [1, "n1 is faulty. c1 waits."]), "n1 lies to n4 / It sends y.");
+  assert.equal(lead([1, "n1 lies to n4."]), "n1 lies to n4 / It sends y.");
+});
+
+test("at a violation, the headline says what the node does, or else which property breaks", () => {
+  const turns = [["p2 receives a3's promise", "a2 reported v.", true]];
+  const options = { calm: false, verdicts: [{ name: "agreement", status: "violated", event: 0, time_us: 0 }] };
+  assert.equal(leadAfter(turns, { ...options, says: () => ["p2 proposes w", ""] }), "p2 proposes w / a2 reported v.");
+  assert.equal(leadAfter(turns, options), "“Agreement” is violated / p2 receives a3's promise. a2 reported v.");
 });

@@ -1,16 +1,22 @@
 // Chooses the one sentence of a calm lab, and its line of reason, from what the story has told up to the cursor.
+// A reader takes the line for the reason, so both come from one event or one situation. Anything else stands apart.
 
 import { violationsOf } from "../time/moments.js";
-import { situationIndex } from "../time/story.js";
+import { isPresentFailure, situationIndex } from "../time/story.js";
 /** @import { Store } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
+/** @typedef {[heading: string, line: string, aside?: string]} Lead */
+
 /** @param {...(string | undefined)} texts */
-const asLine = (...texts) =>
+export const asLine = (...texts) =>
   texts
     .filter(Boolean)
     .map((text) => text.replace(/(?<![.!?]”?)$/, "."))
     .join(" ");
+
+/** @param {string} text */
+const sentencesOf = (text) => text.split(/(?<=\.) /).map((sentence) => sentence.replace(/\.$/, ""));
 
 /**
  * Whether a turn is bookkeeping: a minor one that explains nothing, or a client's request or result.
@@ -22,37 +28,64 @@ function isBookkeeping({ trace }, { event, major, reason }) {
 }
 
 /**
- * The latest violation, unless the reader is stepping past it or has gone on to another fault or repair.
+ * The latest violation, unless the reader is stepping past it or the picture has moved on.
  * @param {Store} store
  * @param {boolean} sumsUp
  */
-function standingFailure({ branch, cursor, playing }, sumsUp) {
+function standingFailure(store, sumsUp) {
+  const { branch, cursor } = store;
   const past = violationsOf(branch).filter(({ event, time_us }) => event <= cursor.event && time_us <= cursor.time_us);
   const failure = past.sort((a, b) => a.event - b.event).at(-1);
-  if (!failure || failure.event === cursor.event) return failure;
-  const isSince = (/** @type {number} */ us) => failure.time_us < us && us <= cursor.time_us;
-  const hasMovedOn = branch.actions?.some((action) => action.do !== "request" && isSince(1000 * action.at));
-  return sumsUp && !playing && !hasMovedOn ? failure : undefined;
+  return failure && isPresentFailure(store, failure) && (sumsUp || failure.event === cursor.event) ? failure : null;
 }
 
 /**
  * What led to a failure: the event with its reason, or else the situation that it brought about.
  * Where timers expire together, the last only completes what the major turn before it has begun.
+ * An older situation may explain the failure too, but it stands apart.
  * @param {Store} store
  * @param {number} event
+ * @returns {Lead}
  */
 function causeOf({ branch: { story }, trace }, event) {
   const together = story.turns.filter((each) => each.event <= event && trace.time(each.event) === trace.time(event));
-  const begun = trace.kind(event) === "timer" && together.find((each) => each.major && each.event < event);
+  const begun = trace.kind(event) === "timer" && together.find((each) => each.major && trace.kind(each.event) === "timer");
   const turn = begun || together.at(-1);
-  const [, situation] = story.situations[situationIndex(story, event)] ?? [];
-  return begun || turn?.reason || !situation ? asLine(turn?.headline, turn?.reason) : situation;
+  const [since, situation] = story.situations[situationIndex(story, event)] ?? [];
+  if (turn?.reason || turn?.event < event || !situation) return ["", asLine(turn?.headline, turn?.reason)];
+  return since === event ? ["", situation] : ["", "", situation];
 }
 
 /**
- * Returns the heading and the line below it, or null if the sentence of the event itself is to be shown.
- * The heading is the newer of the situation and the last turn that is not bookkeeping. After a failure it is empty,
- * because the red sentence of panels/chips.js takes its place.
+ * The newer of the situation and the last turn that is not bookkeeping, with the event from which it stems.
+ * If a minor turn has brought the situation about, the situation is the news and the turn is its reason.
+ * @param {Store} store
+ * @param {Turn[]} turns
+ * @param {string} situation
+ * @returns {{event: number, heading: string, line: string, turn?: Turn}}
+ */
+function newsAt(store, turns, situation) {
+  const { story } = store.branch;
+  const index = situationIndex(story, store.cursor.event);
+  const since = situation ? story.situations[index][0] : -Infinity;
+  const [heading, ...rest] = sentencesOf(situation);
+  const main = turns.findLast((turn) => !isBookkeeping(store, turn));
+  if (situation && (!main || since > main.event)) return { event: since, heading, line: asLine(...rest) };
+
+  const turn = main && !main.isVerdict ? main : turns.at(-1);
+  const told = { event: turn.event, heading: turn.headline, line: turn.reason, turn };
+  if (since !== turn.event) return told;
+  if (turn.major) {
+    const effects = [heading, ...rest].filter((sentence) => sentence !== turn.headline);
+    return { ...told, line: turn.reason || asLine(...effects) };
+  }
+  const isNews = ![turn.headline, ...sentencesOf(story.situations[index - 1]?.[1] ?? "")].includes(heading);
+  return isNews ? { ...told, heading, line: asLine(turn.headline, asLine(...rest) || turn.reason) } : told;
+}
+
+/**
+ * Returns what a calm lab says, or null if the sentence of the event itself is to be shown.
+ * At a failure the heading is empty, because the red sentence of panels/chips.js takes its place.
  * @param {Store} store
  * @param {object} story
  * @param {string[]} story.sentence that of the event or the turn at the cursor
@@ -60,7 +93,7 @@ function causeOf({ branch: { story }, trace }, event) {
  * @param {string} story.situation
  * @param {boolean} story.isDeadEnd whether the situation says that nothing more will happen
  * @param {boolean} story.isAtOpening whether the cursor stands where the lab opens
- * @returns {string[] | null}
+ * @returns {Lead | null}
  */
 export function leadAt(store, { sentence, turns, situation, isDeadEnd, isAtOpening }) {
   const { trace, cursor, telling } = store;
@@ -71,21 +104,17 @@ export function leadAt(store, { sentence, turns, situation, isDeadEnd, isAtOpeni
     : cursor.time_us > trace.time(cursor.event);
   const sumsUp = Boolean(telling ? !telling.turn : isPastNews);
   const failure = standingFailure(store, sumsUp);
-  if (failure) return ["", causeOf(store, failure.event)];
-  if (!sumsUp || !last) return isDeadEnd ? [sentence[0], situation] : null;
+  if (failure) return causeOf(store, failure.event);
+  if (!sumsUp || !last) return isDeadEnd ? [sentence[0], "", situation] : null;
   if (store.presenting && !store.playing && trace.saidAt(cursor.event) > last.event) return null;
 
-  const { story } = store.branch;
-  const [since] = story.situations[situationIndex(story, store.cursor.event)] ?? [];
-  const main = turns.findLast((turn) => !isBookkeeping(store, turn));
-  const isNewer = !main || since > main.event || (since === main.event && !main.major);
-  if (situation && (isDeadEnd || isNewer)) {
-    const [heading, ...rest] = situation.split(/(?<=\.) /);
-    const line = isDeadEnd ? asLine(...rest) : asLine(last.headline, rest.join(" ") || last.reason);
-    return [heading.replace(/\.$/, ""), line];
+  if (isDeadEnd) {
+    const [heading, ...rest] = sentencesOf(situation);
+    return [heading, asLine(...rest)];
   }
-  if (!main) return [last.headline, last.reason];
-  // While the run plays, the line follows what moves in the picture.
-  const latest = last === main ? "" : asLine(last.headline);
-  return [main.headline, (store.playing && latest) || main.reason || latest || situation];
+  const { event, heading, line, turn } = newsAt(store, turns, situation);
+  // During play, the aside follows what moves in the picture. At rest, a heading with a line says enough.
+  if (line && !(store.playing && last.event >= event)) return [heading, line];
+  if (last !== turn && last.headline !== heading) return [heading, line, `Latest: ${asLine(last.headline)}`];
+  return [heading, line, line ? "" : asLine(...sentencesOf(situation).filter((sentence) => sentence !== heading))];
 }

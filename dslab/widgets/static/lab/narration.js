@@ -39,8 +39,9 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
   const win = doc.defaultView;
   const headline = createNarratedLine(h(doc, "div", { class: "ds-headline" }));
   const because = createNarratedLine(h(doc, "p", {}));
+  const aside = createNarratedLine(h(doc, "div", { class: "ds-aside" }));
   const situation = createNarratedLine(h(doc, "div", { class: "ds-situation" }));
-  const el = h(doc, "div", { class: "ds-say" }, headline.el, because.el, situation.el);
+  const el = h(doc, "div", { class: "ds-say" }, headline.el, because.el, aside.el, situation.el);
   const run = h(doc, "span", {});
   const noticeBar = h(doc, "p", { class: "ds-notice", hidden: true });
   const live = h(doc, "div", { class: "ds-vh", role: "status", "aria-live": "polite" });
@@ -66,6 +67,7 @@ export function createNarration({ doc, store, spec }, words = () => wordsAt(stor
     const sentence = shown.lead ?? shown.sentence;
     headline.show(sentence[0]);
     because.show(reasonOf(sentence));
+    aside.show((!over && shown.lead?.[2]) || "");
     el.classList.toggle("is-cause", !sentence[0]);
     if (situation.show(over ? "" : shown.situation ?? "") && before) sayIfLasting();
     if (before && (store.playing || wasPlaying) && store.telling) sayNewTurns(before);

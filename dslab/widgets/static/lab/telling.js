@@ -1,15 +1,20 @@
 // Chooses the words of a lab at the cursor: its story after play, and single events after a step or a seek.
 
 import { clockText, countText } from "../shared/format.js";
+import { violationsOf } from "../time/moments.js";
 import { LISTED, isFailure, storyAt } from "../time/story.js";
-import { leadAt } from "./lead.js";
+import { asLine, leadAt } from "./lead.js";
 /** @import { Store, Why } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
+
+// Headlines that any event can have, and the titles of a proof's lines; see view/story/verdicts.py.
+const ROUTINE = /^\S+ (receives|hears from|takes a step)|timer expires$|^Time passes$/;
+const OF_A_PROOF = /^(Step|Lemma) [\d.]+$/;
 
 /**
  * @typedef {object} Words
  * @property {string[]} sentence the headline and the reason
- * @property {string[] | null} [lead] what a calm lab shows in place of the sentence, which is still spoken
+ * @property {import("./lead.js").Lead | null} [lead] what a calm lab shows in place of the sentence, which is still spoken
  * @property {string} [situation]
  * @property {Turn | null} [turn] the turning point that the sentence tells
  * @property {Turn[]} [listed] the turning points to list, oldest first; missing if the run has no story
@@ -41,7 +46,8 @@ export function wordsAt(store, spec) {
   if (needsOneSentence) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
 
   const passed = story.heading ? [...story.list, story.heading] : story.list;
-  const turns = store.asking ? bareTurns(store, passed) : passed.map((turn) => withoutPraise(store, turn));
+  const retold = (/** @type {Turn} */ turn) => withoutPraise(store, namingViolation(store, spec, turn));
+  const turns = store.asking ? bareTurns(store, passed) : passed.map(retold);
   const newest = turns.at(-1)?.event;
   const outranksCaption = newest > saidAt || (newest === saidAt && isFailure(store.branch, newest));
   const tellsStory = outranksCaption || (store.telling && !standsAtMainMoment(store, story.heading));
@@ -60,6 +66,24 @@ export function wordsAt(store, spec) {
     turn,
     listed: others.slice(-LISTED),
   };
+}
+
+/**
+ * The story leaves the result of a violation to the red sentence, but a headline must still say what matters:
+ * what the node does, or else which property breaks.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ * @param {Turn} turn
+ */
+function namingViolation({ branch, trace }, spec, turn) {
+  const verdict = violationsOf(branch).find(({ event }) => event === turn.event);
+  if (!verdict || !ROUTINE.test(turn.headline)) return turn;
+  const [deed] = trace.says(turn.event) ?? [];
+  if (deed && !ROUTINE.test(deed)) return { ...turn, headline: deed };
+  const title = spec.properties?.find(({ name }) => name === verdict.name)?.title;
+  const property = title ? `“${title}”` : "A property";
+  const headline = OF_A_PROOF.test(title) ? `${title} of the proof fails` : `${property} is violated`;
+  return { ...turn, headline, reason: asLine(turn.headline, turn.reason), isVerdict: true };
 }
 
 /**

@@ -1,5 +1,6 @@
 // Properties: a red sentence on what went wrong, a view that lists them all, and the bar that explains a chosen one.
 import { clockText, h, icon, markup, plainText } from "../shared/format.js";
+import { isPresentFailure } from "../time/story.js";
 import { chipFace, chipIcon } from "./chipface.js";
 import { createMinimiser } from "./minimise.js";
 /** @import { Context } from "../shared/context.js" */
@@ -88,7 +89,19 @@ export function createChips(ctx) {
     }, isBanner ? failureFace(doc, verdict, failureTime(verdict, store.cursor)) : chipFace(doc, status === "reached" ? "past" : status, property.title, when));
   }
 
+  /** In a calm lab, a violation that the picture does not show must not outshout the sentence about the picture. */
+  const isQuiet = (failure) => Boolean(store.calm && failure) && !isPresentFailure(store, failure.verdict);
+
+  function quietLink({ property, verdict }) {
+    const tense = verdict.event < store.cursor.event ? "was" : "will be";
+    return h(doc, "button", {
+      class: "dslab-chip ds-chip ds-chip-elsewhen", type: "button", "data-property": property.name, "data-status": STATUS_NAMES.violated,
+      title: "Go to the violation", onclick: () => activate(property.name),
+    }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), `“${property.title}” ${tense} violated at ${clockText(verdict.time_us)} s`);
+  }
+
   function banner(first, items) {
+    if (isQuiet(first)) return [quietLink(first)];
     const breaksUs = comingFailureUs(items);
     const others = items.filter(({ status }) => status === "violated").length - 1;
     return [
@@ -133,7 +146,7 @@ export function createChips(ctx) {
     const items = statuses();
     const first = toldFailure(items, store.cursor, chosen());
     const subject = items.find((item) => item.property.name === chosen());
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, isQuiet(first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);

@@ -5,7 +5,7 @@ import { violationsOf } from "./moments.js";
 import { leadingCount, plainMsAt } from "./pace.js";
 /** @import { Store } from "../shared/context.js" */
 
-/** @typedef {{event: number, headline: string, reason: string, major: boolean, goal?: boolean}} Turn */
+/** @typedef {{event: number, headline: string, reason: string, major: boolean, goal?: boolean, isVerdict?: boolean}} Turn */
 /** @typedef {{turns: Turn[], situations: [number, string][]}} Story */
 /**
  * @typedef {object} Sight how far the story has been told at a cursor
@@ -18,6 +18,7 @@ import { leadingCount, plainMsAt } from "./pace.js";
 export const LISTED = 3;
 export const SHORTEST_READING_MS = 1500;
 const WORD_MS = 1000 / 3;
+const AFTERMATH_US = 250_000; // long enough for the replies that a violation brings about
 
 /**
  * Whether a lab shows a story. A guide and the site's first page have sentences of their own.
@@ -49,6 +50,18 @@ export const needsHeading = ({ major, reason }) => major || reason !== "";
  * @param {number} [event]
  */
 export const isFailure = (branch, event) => violationsOf(branch).some((verdict) => verdict.event === event);
+
+/**
+ * Whether the picture shows a violation: its event, or at rest its aftermath, before any further fault or repair.
+ * @param {Store} store
+ * @param {{event: number, time_us: number}} verdict
+ */
+export function isPresentFailure({ branch, cursor, playing }, { event, time_us }) {
+  if (event >= cursor.event) return event === cursor.event;
+  const isSince = (/** @type {number} */ us) => time_us < us && us <= cursor.time_us;
+  const hasMovedOn = branch.actions?.some((action) => action.do !== "request" && isSince(1000 * action.at));
+  return !playing && !hasMovedOn && cursor.time_us - time_us <= AFTERMATH_US;
+}
 
 /**
  * How many turns have happened up to an event, and with it.
