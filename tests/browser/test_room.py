@@ -65,7 +65,7 @@ def test_the_logs_stay_in_sight_beside_a_question_and_an_inspected_server(page: 
     on_a_laptop(page, dict(course_labs("raft-predict-commit"))["raft-predict-commit"])
     if details:
         open_details(page)
-    logs = [".ds-side", ".ds-log-head"] if details else [".ds-stage-area", "[data-log]"]
+    logs = [".ds-side", ".ds-log-head"]
     assert page.evaluate(HOLDS, logs) == 5
     inspect(page, "n2")
     assert page.evaluate(MISFITS, HEIGHT - 12) == []

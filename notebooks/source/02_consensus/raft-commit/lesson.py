@@ -85,7 +85,7 @@ Lab(raft.cluster(3, server=raft.guides.Narrated, disk=0), seed=7, schedule=[writ
 # %% name="raft-predict-commit" tags=["predict"] fold=true
 case = raft.cases.FIGURE_8
 Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=325,
-    predict=Prediction(**raft.questions.OLD_ENTRY), title="Three copies of five")
+    predict=Prediction(**raft.questions.OLD_ENTRY), tab="Log", title="Three copies of five")
 
 # %% [markdown] name="commit-break-task" tags=["play"]
 # <details><summary>Answer</summary>
@@ -104,7 +104,7 @@ Lab(raft.cluster(5, clients=2), schedule=case.schedule, until=case.until, start=
 
 # %% name="commit-break" tags=["play"] done=["count(commit_index >= 1) == 5 and not had('crash' where at >= 352)", "did('crash' where at >= 352) then violated()"] fold=true targets=["*Play*", "*Start over*"]
 Lab(raft.cluster(5, server=raft.variants.CommitsAnyTerm, clients=2), schedule=own_raft.N5_RETURNS, start=352,
-    title="A leader that only counts")
+    tab="Log", title="A leader that only counts")
 
 # %% [markdown] name="commit-break-answer" tags=["play"]
 # <details><summary>Answer</summary>

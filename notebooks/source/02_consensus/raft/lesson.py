@@ -386,7 +386,7 @@ dslab.verify("raft-vote", grant_vote, dslab.raft.variants.voting, like=dslab.raf
 # 2. Click the leader and choose *Crash*. The next leader should have your entry.
 
 # %% name="raft-own" tags=["play"] done=["did('request') then any(commit_index > 0)", "did('crash' where state.role == 'leader' and len(state.log) > 0) then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
-Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, title="Your votes")
+Lab(raft.variants.voting(grant_vote, 5, clients=2), seed=7, tab="Log", title="Your votes")
 
 # %% [markdown] name="raft-summary" tags=["reflect"]
 # ### In short
