@@ -70,10 +70,10 @@ Lab(pbft.cluster(5, server=pbft.variants.MajorityQuorum, clients=2), schedule=ca
 # %% [markdown] name="liars-play-task" tags=["play"]
 # ### Break it
 #
-# We are back to four servers, with quorums of three. The Byzantine servers tell n4 that request number 1 is `y=2`, but
-# they tell the other servers that it is `x=1`.
+# We are back to four servers, with quorums of three. Two clients ask for `x=1` and `y=2`, which become requests number
+# 1 and 2. But the Byzantine servers tell n4 that number 1 is `y=2` too.
 #
-# 1. Play the run with one Byzantine server.
+# 1. Play the run with one Byzantine server, and watch n4.
 # 2. Add `"n2"` to `byzantine` and run the cell. Press play and watch until n3 and n4 execute different requests.
 # 3. Follow the arrows to n3 and n4. Which servers form each one's quorum, and which are in both?
 
