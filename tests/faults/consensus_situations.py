@@ -134,7 +134,8 @@ def has_gap(t, name, gap):
 
 
 def same(shown, value):
-    return str(value).startswith(shown[:-1]) if shown.endswith("…") else shown == str(value)
+    shown, value = (re.sub(r"['()\[\]]", "", str(text)) for text in (shown, value))  # a faulty node may mix up types
+    return value.startswith(shown[:-1]) if shown.endswith("…") else shown == value
 
 
 def chosen(t):
@@ -232,6 +233,12 @@ CLAIMS = {
         away(t, why) and len(t.running()) <= len(t.servers) * 2 / 3
     ),
     r"(\w+) has fallen behind, but is the only one asking for a new view\.": is_left_behind,
+    r"(\w+) is stuck: it finds no quorum for (.*) as number (\d+)\.": lambda t, name, request, number: (
+        t.get(name, "last_executed") < int(number)
+        and t.get(name, "slots")[int(number)]["state"] == "pre-prepared"
+        and t.get(name, "slots")[int(number)]["digest"].endswith(request.replace("no-op", "null"))
+        and bool(past(t).executed[int(number)])
+    ),
     r"Replicas are waiting for a quorum to start a new view\.": lambda t: any(
         t.get(name, "role") == "changing view" for name in t.running()
     ),

@@ -239,7 +239,7 @@ def test_agreement_among_liars_is_told_by_numbers_and_contradictions() -> None:
         "n1 assigns sequence number 1 to `x=1`",
         "n4 accepts `y=2` at sequence number 1",
         "n4 contradicts n3 about sequence number 1",
-        "n3 is prepared for sequence number 1",
+        "n3 is prepared for `x=1` at sequence number 1",
         "n3 executes `x=1` at sequence number 1",
         "n4 executes `y=2` at sequence number 1",
     ]

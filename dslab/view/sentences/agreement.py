@@ -6,10 +6,10 @@ import re
 from functools import cached_property
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import LEADING, NodeScene, Scene, changed_state
+from ..scene import LEADING, NodeScene, Scene, changed_state, index_of
 from ..words import Said, number_word, say, with_pronoun
 from .leaders import out_of_reach
 from .teller import SILENT, Facts, Teller, TurningPoint, turning
@@ -22,28 +22,88 @@ STATES = ("empty", "pre-prepared", "prepared", "committed", "executed")
 class ViewChanges(Teller):
     """Tells changes of `view` and `role`."""
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self.prepared: dict[tuple[str, int], dict[int, Any]] = {}  # by replica and view asked for: digests by number
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if "view" not in node.fields or not ("role" in changed or "view" in changed):
             return None
         me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
+        if "view" in changed:
+            slots = slots_of(old.get("slots")).items()
+            self.prepared[me, node.term] = {int(n): slot["digest"] for n, slot in slots if slot["state"] in STATES[2:]}
         if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
-            late = f"A request has waited too long, so {me} wants a new primary."
-            others = "So many replicas want a new view that they cannot all be faulty."
-            heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
-            if 3 * heard <= 2 * len(self.scene.servers):
-                late = f"A request has timed out. {me} can hear from {_of(self.scene, heard)}."
-            if self.facts.hurried(event):
-                late = "Its timer was forced to expire early."
-            said = say(f"{me} asks for view {view}", late if event.kind == "timer" else others)
+            said = say(f"{me} asks for view {view}", self._why_it_asks(event, me))
             return turning(said, "asks for view", view, why=was != CHANGING, times=2)
+        if was == CHANGING and now in LEADING:
+            said = say(f"{me} starts view {view}", self._what_was_reported(event))
+            return turning(said, "begins view", view, major=True, why=True)
+        enters = f"{me} enters view {view}"
+        if now not in LEADING and (dropped := self._left_out(event)):
+            reason = f"It accepts the `NewView`, although that leaves out the reported {request(dropped)}."
+            return turning(say(enters, reason), "trusts view", view, major=True, why=True)
         if was == CHANGING and now != CHANGING:
-            if now in LEADING:
-                said = say(f"{me} starts view {view}",
-                           "Enough replicas asked for the view and reported their prepared requests.")
-                return turning(said, "begins view", view, major=True, why=True)
-            sender = self.facts.sender(event)
-            return say(f"{me} enters view {view}", f"{sender} has shown that a quorum asked for this view.")
+            return say(enters, f"{self.facts.sender(event)} has shown that a quorum asked for this view.")
         return None
+
+    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.node not in self.nodes or "view" not in changed_state(event):
+            return None
+        node = self.scene.nodes[event.node]
+        reports = self._sent(event, "ViewChange")
+        if node.role != CHANGING or not reports or not (omitted := self._omitted(reports[0])):
+            return None
+        number, asks = min(omitted), f"{node.id} asks for view {{term:{node.term}}}"
+        said = say(
+            (f"{asks} without reporting {request(omitted[number])}", asks),
+            f"It was prepared for {request(omitted[number])} at sequence number {number}, and must report that.",
+        )
+        return turning(said, "omits", node.term, major=True, why=True)
+
+    def _why_it_asks(self, event: Event, me: str) -> str:
+        servers = self.scene.servers
+        if event.kind != "timer":
+            if 3 * sum(self.scene.nodes[name].traitor for name in servers) >= len(servers):
+                return "It joins the other replicas that have asked for a new view."
+            return "So many replicas want a new view that they cannot all be faulty."
+        if self.facts.hurried(event):
+            return "Its timer was forced to expire early."
+        heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
+        if 3 * heard <= 2 * len(servers):
+            return f"A request has timed out. {me} can hear from {replicas(self.scene, heard)}."
+        return f"A request has waited too long, so {me} wants a new primary."
+
+    def _what_was_reported(self, event: Event) -> str:
+        new_views = self._sent(event, "NewView")
+        reports = new_views[0].get("proofs", []) if new_views else []
+        for report in reports:
+            if omitted := self._omitted(report):
+                return f"{report['replica']} was prepared for {request(omitted[min(omitted)])}, but did not report it."
+        if any(report["prepared"] for report in reports):
+            return "Enough replicas asked for the view and reported their prepared requests."
+        return f"Enough replicas asked for the view{', and none reported a prepared request' if reports else ''}."
+
+    def _omitted(self, report: dict[str, Any]) -> dict[int, Any]:
+        """By number, what a replica was prepared for, and what neither its report nor its checkpoint covers."""
+        prepared = self.prepared.get((report["replica"], report["view"]), {})
+        reported = {certificate["sequence"] for certificate in report["prepared"]}
+        return {n: digest for n, digest in prepared.items() if n not in reported and n > report["stable"]["sequence"]}
+
+    def _left_out(self, event: Event) -> Any:
+        """A request that the reports in a delivered `NewView` name, and whose number its proposals skip."""
+        fields = {} if event.message is None else self.reading.messages[event.message].fields
+        new_view = fields.get("new_view", fields)
+        reports = new_view.get("proofs", [])
+        proposed = {proposal["sequence"] for proposal in new_view.get("proposals", [])}
+        stable = max((index_of(report["stable"]["sequence"]) for report in reports), default=0)
+        certificates = [one for report in reports for one in report["prepared"] if one["sequence"] > stable]
+        return next((one["digest"] for one in certificates if one["sequence"] not in proposed), None)
+
+    def _sent(self, event: Event, kind: str) -> list[dict[str, Any]]:
+        """The fields of the messages of one type that an event has sent, as they were before any lie."""
+        sent = self.facts.sent_in.get(event.id, [])
+        return [record.fields | (record.forged or {}) for record in sent if record.type == kind]
 
 
 class Agreement(Teller):
@@ -52,6 +112,7 @@ class Agreement(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.lied_about: set[str] = set()     # the numbers for which the first primary has sent different requests
+        self.quorum: int | None = None        # its size, once the run has shown it
 
     @cached_property
     def _first_treason(self) -> int:
@@ -62,7 +123,7 @@ class Agreement(Teller):
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         if "slots" not in changed:
             return None
-        slots, before = _agreement(node.fields.get("slots")), _agreement(old.get("slots"))
+        slots, before = slots_of(node.fields.get("slots")), slots_of(old.get("slots"))
         new = [number for number in slots if slots[number] != before.get(number)]
         if not new:
             return self._forgets(node, before, slots) if before and before != slots else None
@@ -70,11 +131,17 @@ class Agreement(Teller):
         number = max(new, key=lambda n: STATES.index(slots[n]["state"]))
         slot, was = slots[number], before.get(number, {"state": "empty", "prepares": {}, "commits": {}})
         if slot["state"] != was["state"] and slot["state"] != "empty":
-            return self._advances(node, number, slot)
+            got = self.reading.messages[event.message] if event.message is not None else None
+            self._learn_quorum(node, got, slot, was)
+            return self._advances(event, node, number, slot)
         return self._hears(event, node, number, slot, was)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if not isinstance(said, TurningPoint) or event.node not in self.nodes:
+        if event.node not in self.nodes:
+            return None
+        if said and event.kind == "deliver" and (odd := self._goes_wrong(event, self.scene.nodes[event.node])):
+            return odd
+        if not isinstance(said, TurningPoint):
             return None
         if said.kind == "executes" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
             return SILENT     # a new view has only confirmed what was executed before
@@ -84,6 +151,44 @@ class Agreement(Teller):
         if reason:
             reason = self._cause(event, self.scene.nodes[event.node], said.kind) or reason
         return said.retold(say(*(REQUEST_ID.sub("", text).replace("`null`", "`no-op`") for text in (headline, reason))))
+
+    def _learn_quorum(
+        self, node: NodeScene, got: MessageRecord | None, slot: dict[str, Any], was: dict[str, Any]
+    ) -> None:
+        """A student chooses the size. It shows when a `Prepare` completes a quorum and no other one disagrees."""
+        if isinstance(shown := node.state.get("quorum"), int):
+            self.quorum = shown
+        elif got and got.type == "Prepare" and was["state"] == "pre-prepared" and not _dissenters(slot):
+            self.quorum = len(_backers(slot, "prepares")) + 1
+
+    def _too_few(self, what: str, count: int) -> str | None:
+        if self.quorum is None or count >= self.quorum:
+            return None
+        return f"It has `{what}` from only {replicas(self.scene, count)}, but a quorum takes {number_word(self.quorum)}."
+
+    def _goes_wrong(self, event: Event, node: NodeScene) -> Said | None:
+        """Tells of a correct replica that counts a vote for another request, or is held up by an earlier number."""
+        got = self.reading.messages[event.message or 0]
+        if node.traitor or got.type not in ("Prepare", "Commit") or "slots" not in changed_state(event):
+            return None
+        number = str(got.fields.get("sequence"))
+        slot = slots_of(node.fields.get("slots")).get(number)
+        was = slots_of(self.facts.before.get(node.id, {}).get("slots")).get(number)
+        if not slot or not was or slot["state"] == was["state"]:
+            return None
+        if got.fields.get("digest") != slot["digest"]:
+            does = "executes" if slot["state"] == "executed" else "goes ahead with"
+            said = say(_numbered(f"{node.id} {does}", slot["digest"], number),
+                       f"It counts {got.source}'s `{got.type}`, although that is for {request(got.fields['digest'])}.")
+            return turning(said, "miscounts", node.id, number, major=True, why=True)
+        if slot["state"] == "committed" and (gap := _stuck_at(node, self.nodes)):
+            held = node.fields["slots"][gap]
+            others = _dissenters(held)
+            reason = f"{listed(others)} {'have' if others[1:] else 'has'} another request there"
+            said = say(f"{node.id} is stuck at sequence number {gap}",
+                       (f"It was sent {request(held['digest'])} as number {gap}, but {reason}.", f"{reason}."))
+            return turning(said, "stuck", node.id, gap, major=True, why=True)
+        return None
 
     def _all_executed(self, last: NodeScene) -> Said | None:
         """Sums up a run's first requests, once every correct replica has executed them and knows of no other."""
@@ -106,7 +211,7 @@ class Agreement(Teller):
                 return say(headline, why)
             return say(headline, f"They gave up on the Byzantine {first.id} and made {primary} their primary.")
         least = min(len(_backers(slot, "commits")) for node in correct for slot in node.fields["slots"].values())
-        return say(headline, f"Each has matching `Commit` messages from at least {_of(self.scene, least)}.")
+        return say(headline, f"Each has matching `Commit` messages from at least {replicas(self.scene, least)}.")
 
     def _cause(self, event: Event, node: NodeScene, kind: str) -> str | None:
         """Says which messages, or the lack of which, have led to a turning point of this kind."""
@@ -122,8 +227,9 @@ class Agreement(Teller):
                 self.lied_about.add(str(got.fields["sequence"]))
             return f"The primary {primary} sent `{got.fields['digest']}` to {got.source} but `{digest}` to {node.id}."
         if kind == "prepared":
-            backers = _of(self.scene, len(_backers(slot, "prepares")) + 1)
-            return f"It has `{digest}` from {backers} and does not wait for more."
+            count = len(_backers(slot, "prepares")) + 1
+            enough = f"It has `{digest}` from {replicas(self.scene, count)} and does not wait for more."
+            return self._too_few(digest, count) or enough
         if kind == "executes" and len(names := _backers(slot, "commits")) in range(2, 6):
             number = str(got.fields["sequence"])
             if rival := self._rival(number, slot):
@@ -131,7 +237,8 @@ class Agreement(Teller):
                 if shared := [name for name in names if name in theirs]:
                     return f"Its quorum and {rival}'s share only the Byzantine {listed(shared)}."
                 return f"Its quorum of {listed(names)} shares no replica with {rival}'s."
-            return f"It has `Commit` from {listed(names)}. Its quorum size is {len(names)} of {len(self.nodes)}."
+            size = f" Its quorum size is {self.quorum} of {len(self.nodes)}." if self.quorum else ""
+            return self._too_few("Commit", len(names)) or f"It has `Commit` from {listed(names)}.{size}"
         return None
 
     def _rival(self, number: str, slot: dict[str, Any]) -> str | None:
@@ -154,13 +261,14 @@ class Agreement(Teller):
         what = "Commit" if is_prepared else slot["digest"]
         return f"It has `{what}` for sequence number {number} from only {count} of {len(self.nodes)} replicas."
 
-    def _advances(self, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
+    def _advances(self, event: Event, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
         same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
         if state == "executed":
             headline = _numbered(f"{me} executes", digest, number)
             does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"
-            said = say(headline, f"It has `Commit` from {_of(self.scene, same['commits'])} and {does}.")
+            enough = f"It has `Commit` from {replicas(self.scene, same['commits'])} and {does}."
+            said = say(headline, self._too_few("Commit", same["commits"]) or enough)
             is_first = str(number) == "1"
             return said if node.traitor else turning(said, "executes", number, digest, major=is_first, why=is_first)
         if state == "committed":
@@ -168,8 +276,9 @@ class Agreement(Teller):
                        "It has to execute the lower sequence numbers first.")
         if state == "prepared":
             said = say(
-                f"{me} is prepared for sequence number {number}",
-                f"It counts {_of(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
+                _numbered(f"{me} is prepared for", digest, number),
+                self._too_few(request(digest).strip("`"), same["prepares"] + 1)
+                or f"It counts {replicas(self.scene, same['prepares'] + 1)} as a quorum, including the primary.",
             )
             return turning(said, "prepared", number, digest, why=True, times=2)
         why = self.facts.unreached(me, self.scene.servers)
@@ -177,10 +286,21 @@ class Agreement(Teller):
         if node.role in LEADING:
             headline = (REQUEST_ID.sub("", f"{me} assigns sequence number {number} to `{digest}`"),
                         f"{me} assigns sequence number {number}")
-            said = say(headline, in_vain or "It tells the other replicas, which then compare what they received.")
+            usual = "It tells the other replicas, so that they can compare what they received."
+            said = say(headline, self._lie(event, digest) or in_vain or usual)
             return turning(said, "gives number", node.term, why=True)
         headline = _numbered(f"{me} accepts", digest, number)
         return say(headline, in_vain or "It tells the others so that they can check they received the same request.")
+
+    def _lie(self, event: Event, digest: Any) -> tuple[str, ...]:
+        """Says to whom a primary sends another request than the one that it has numbered."""
+        sent = [record for record in self.facts.sent_in.get(event.id, []) if record.type == "PrePrepare"]
+        lies = [record for record in sent if record.forged and record.fields.get("digest") != digest]
+        if not lies:
+            return ()
+        other = lies[0].fields.get("digest")
+        told = [record.target for record in lies if record.fields.get("digest") == other]
+        return f"It tells {listed(told)} that the request is {request(other)} instead.", "It lies about the request."
 
     def _hears(
         self, event: Event, node: NodeScene, number: str, slot: dict[str, Any], was: dict[str, Any]
@@ -197,15 +317,15 @@ class Agreement(Teller):
             why = "A replica has lied." if self._first_treason < event.id else "A replica is faulty."
             told = say(
                 f"{sender} contradicts {me} about sequence number {number}",
-                (f"{sender} says `{said}`, but {me} received `{digest}`. {why}", why),
+                (f"{sender} says `{said}`, but {me} received `{digest}`. {why}".replace("`null`", "`no-op`"), why),
             )
             return told if node.traitor else turning(told, "contradicts", major=True, why=True)
         same = len(_backers(slot, phase))
         if phase == "prepares":
-            reason = f"{me} has this request from {_of(self.scene, same + 1)}, including the primary."
+            reason = f"{me} has this request from {replicas(self.scene, same + 1)}, including the primary."
             return say(f"{sender} agrees with {me} about sequence number {number}", reason)
         return say(f"{sender} sends {me} `Commit` for sequence number {number}",
-                   f"{me} has `Commit` from {_of(self.scene, same)}.")
+                   f"{me} has `Commit` from {replicas(self.scene, same)}.")
 
     def _forgets(self, node: NodeScene, before: dict[str, Any], slots: dict[str, Any]) -> Said:
         gone = [number for number in before if number not in slots]
@@ -231,7 +351,7 @@ class Orders(Teller):
         may_reuse_number = node.term > 0 and "slots" in changed
         if "last_executed" not in changed and not may_reuse_number:
             return
-        for number, slot in _agreement(node.fields.get("slots")).items():
+        for number, slot in slots_of(node.fields.get("slots")).items():
             if slot["state"] == "executed" and not node.traitor and not self.disagreement:
                 first, digest = self.executed.setdefault(number, (node.id, slot["digest"]))
                 if digest != slot["digest"]:
@@ -251,6 +371,11 @@ class Orders(Teller):
             return f"{faulty}{changing[0].id} has fallen behind, but is the only one asking for a new view."
         if 3 * len(changing) >= len(self.nodes):
             return f"{faulty}Replicas are waiting for a quorum to start a new view."
+        for node in running:
+            gap = None if node.traitor or node.role == CHANGING else _stuck_at(node, self.nodes)
+            if gap in self.executed:
+                held = request(node.fields["slots"][gap]["digest"])
+                return f"{faulty}{node.id} is stuck: it finds no quorum for {held} as number {gap}."
         if not faulty and (self.scene.groups or len(running) < len(self.nodes)):
             return None     # the general line names the fault
         if self.executed:
@@ -266,9 +391,26 @@ def faulty_servers(scene: Scene) -> str:
     return f"{names[0]} is Byzantine. " if names else ""
 
 
+def request(digest: Any) -> str:
+    """Names a request by its command."""
+    return REQUEST_ID.sub("", f"`{digest}`").replace("`null`", "`no-op`")
+
+
+def _stuck_at(node: NodeScene, names: list[str]) -> str | None:
+    """The next number to execute, if every backup has spoken about it and too many name another request."""
+    number = str(index_of(node.state.get("last_executed")) + 1)
+    slot = slots_of(node.fields.get("slots")).get(number)
+    has_heard_all = slot and slot["state"] == "pre-prepared" and len(slot["prepares"]) == len(names) - 1
+    return number if slot and has_heard_all and _dissenters(slot) else None
+
+
+def _dissenters(slot: dict[str, Any]) -> list[str]:
+    """The replicas whose `Prepare` names another request than the slot's own."""
+    return sorted(name for name, digest in slot["prepares"].items() if digest != slot["digest"])
+
+
 def _numbered(does: str, digest: Any, number: str) -> tuple[str, str]:
-    request = REQUEST_ID.sub("", f"`{digest}`").replace("`null`", "`no-op`")
-    return f"{does} {request} at sequence number {number}", f"{does} sequence number {number}"
+    return f"{does} {request(digest)} at sequence number {number}", f"{does} sequence number {number}"
 
 
 def _backers(slot: dict[str, Any], phase: str) -> list[str]:
@@ -276,13 +418,14 @@ def _backers(slot: dict[str, Any], phase: str) -> list[str]:
     return sorted(name for name, digest in slot[phase].items() if digest == slot["digest"])
 
 
-def _of(scene: Scene, count: int) -> str:
+def replicas(scene: Scene, count: int) -> str:
+    """Counts replicas, as in "three of four replicas"."""
     if count == len(scene.servers) > 2:
         return f"all {number_word(count)} replicas"
     return f"{number_word(count) if count else 'none'} of {number_word(len(scene.servers))} replicas"
 
 
-def _agreement(slots: Any) -> dict[str, Any]:
+def slots_of(slots: Any) -> dict[str, Any]:
     """The slots of a protocol of this kind; nothing if they are of another kind."""
     if not isinstance(slots, dict) or not all(
         isinstance(slot, dict) and slot.get("state") in STATES and "digest" in slot

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import Any
 
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
 from ..scene import LEADING, STATUS, WORLD, NodeScene, changed_state
-from ..words import Said, counted, in_words, payload, say, shorten, without_none
+from ..words import HEADLINE, Said, counted, fit, in_words, payload, say, shorten, without_none
 from .leaders import out_of_reach
 from .teller import Facts, Teller, turning
 
@@ -26,6 +27,16 @@ class Ballots(Teller):
         self.reports: dict[str, tuple[str, Any]] = {}       # by ballot: who made the highest report, and its value
         self.rejected: dict[str, MessageRecord] = {}        # by ballot: an Accept that a promise for it has kept out
 
+    @cached_property
+    def _replies(self) -> dict[int | None, MessageRecord]:
+        """Each `Promise` and `Accepted`, by the event that it answers. It may have left only after a write."""
+        replies = {}
+        for record in self.reading.messages:
+            if record.type in ("Promise", "Accepted") and record.sent_event is not None:
+                sent = self.reading.events[record.sent_event]
+                replies[sent.cause if sent.kind == "write" else sent.id] = record
+        return replies
+
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         fields = node.fields
         if "slots" in changed and (told := self._slot(node, old)):
@@ -36,12 +47,15 @@ class Ballots(Teller):
             return self._promised(event, node)
         if "accepts" in changed and isinstance(fields["accepts"], list) and fields["accepts"]:
             return self._accepted(event, node)
-        if "accepted_ballot" in changed:
+        if "accepted_ballot" in changed or ("accepted_value" in changed and fields.get("accepted_ballot")):
             value = brief(fields.get("accepted_value"))
             accepts, ballot = f"{node.id} accepts `{value}`", fields["accepted_ballot"]
             headline = (f"{accepts} under {named(ballot)}", accepts)
             if is_below(ballot, old.get("promised")):
                 return say(headline, f"It accepts even though it has promised {named(old['promised'])}.")
+            if "accepted_ballot" not in changed:
+                said = say(headline, f"It had accepted `{brief(old.get('accepted_value'))}` under the same ballot.")
+                return turning(said, "accepts twice", value, major=True, why=True)
             witness, reported = self.reports.get(named(ballot), (None, fields.get("accepted_value")))
             asked = {} if event.message is None else self.reading.messages[event.message].fields
             # A faulty acceptor may store something other than what was proposed.
@@ -62,8 +76,10 @@ class Ballots(Teller):
         if not changed and "promised" in fields and (told := self._refuses(event, node)):
             return told
         if "phase" in fields and event.message is not None and self.reading.messages[event.message].type == "Promise":
-            return say(f"{node.id} receives a promise from {sender}",
-                       "It ignores the promise, which is a duplicate or has arrived too late.")
+            ballot = self.reading.messages[event.message].fields.get("ballot")
+            is_own = ballot == fields.get("ballot") or is_below(ballot, fields.get("ballot"))
+            why = "is a duplicate or has arrived too late" if is_own else f"is for {named(ballot)}"
+            return say(f"{node.id} receives a promise from {sender}", f"It ignores the promise, which {why}.")
         return None
 
     def _slot(self, node: NodeScene, old: dict[str, Any]) -> Said | None:
@@ -78,7 +94,10 @@ class Ballots(Teller):
         if slot["chosen"]:
             if node.role in LEADING:
                 return say(f"{node.id} marks slot {number} as chosen", f"Enough servers have accepted `{what}`.")
-            return say(f"{node.id} learns that slot {number} holds `{what}`", "Slots are executed in order.")
+            executed = node.state.get("executed")
+            in_order = not isinstance(executed, list) or executed == list(range(1, len(executed) + 1))
+            return say(f"{node.id} learns that slot {number} holds `{what}`",
+                       "Slots are executed in order." if in_order else "It has executed slots out of order.")
         under = named(slot.get("ballot"))
         if node.role in LEADING:
             return say(f"{node.id} proposes `{what}` for slot {number}",
@@ -95,16 +114,14 @@ class Ballots(Teller):
                 acceptors = [name for name in self.scene.servers if "promised" in self.scene.nodes[name].fields]
                 why = self.facts.unreached(me, acceptors)
                 said = say(f"{me} tries again with {under}", f"Its last ballot did not succeed, and {why}." if why else
-                           "It timed out before its previous ballot succeeded.")
+                           "It timed out before its previous ballot succeeded." if event.kind == "timer" else
+                           "It abandons its previous ballot without waiting for a timeout.")
                 return turning(said, "tries again", me, why=True, times=2)
             said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
             return turning(said, "starts ballot", me, why=True)
         if phase == "accept":
             value = fields.get("value")
-            if value == fields.get("wish"):
-                reason = "It has enough promises and proposes its own value."
-            else:
-                reason = f"An acceptor reported `{brief(value)}`, which may already have been chosen."
+            reason = self._source_of_value(node, self._promises_held(event, old))
             return say((f"{me} proposes `{brief(value)}` under {under}", f"{me} proposes `{brief(value)}`"), reason)
         if phase == "chosen":
             chosen = brief(fields.get("chosen"))
@@ -113,6 +130,30 @@ class Ballots(Teller):
                            "By its count, enough acceptors have accepted this value.")
             return say(f"{me} learns that `{chosen}` is chosen", FINAL)
         return None
+
+    def _promises_held(self, event: Event, old: dict[str, Any]) -> dict[str, list[Any]]:
+        """By acceptor, the ballot and value that it has reported, up to the promise that this event delivers."""
+        earlier = old.get("promises")
+        if event.message is None or not isinstance(earlier, dict):
+            return {}
+        last = self.reading.messages[event.message]
+        if last.type != "Promise" or not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
+            return {}
+        return earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
+
+    def _source_of_value(self, proposer: NodeScene, promises: dict[str, list[Any]]) -> str:
+        value = proposer.fields.get("value")
+        if witness := _highest(promises):
+            if promises[witness][1] == value:
+                return f"An acceptor reported `{brief(value)}`, which may already have been chosen."
+            return f"It does so although {witness} reported `{brief(promises[witness][1])}` with the highest ballot."
+        if not promises:
+            return "It asks the acceptors to accept this value."
+        if value != proposer.fields.get("wish"):
+            return "No promise reported a value, and this is not its own value either."
+        if 2 * len(promises) <= sum("accepted_ballot" in self.scene.nodes[name].fields for name in self.nodes):
+            return f"It has only {counted(len(promises), 'promise')}, but proposes its own value."
+        return "It has enough promises and proposes its own value."
 
     def _promised(self, event: Event, node: NodeScene) -> Said:
         have, sender = len(node.fields["promises"]), self.facts.sender(event)
@@ -138,13 +179,32 @@ class Ballots(Teller):
         )
 
     def _promises(self, event: Event, node: NodeScene) -> Said:
-        fields = node.fields
-        if fields.get("accepted_ballot") is not None:
-            value = brief(fields["accepted_value"])
-            reason = f"It reports `{value}`, which it accepted under {named(fields['accepted_ballot'])}."
-        else:
+        reply = self._replies.get(event.id)
+        told = reply.fields if reply and reply.type == "Promise" else node.fields
+        if misreport := self._misreport(event, node):
+            reason = misreport
+        elif told.get("accepted_ballot") is None:
             reason = "It must now reject all lower ballots. It has no accepted value to report."
-        return say(f"{node.id} promises {named(fields['promised'])}", reason)
+        else:
+            value, ballot = brief(told.get("accepted_value")), named(told["accepted_ballot"])
+            reason = (f"It reports `{value}`, which it accepted under {ballot}." if told is not node.fields
+                      else f"It has accepted `{value}` under {ballot}.")
+        return say(f"{node.id} promises {named(node.fields['promised'])}", reason)
+
+    def _misreport(self, event: Event, acceptor: NodeScene) -> str | None:
+        """Says how the promise with which an acceptor answers this event differs from what it has accepted."""
+        reply = self._replies.get(event.id)
+        if reply is None or reply.type != "Promise" or acceptor.fields.get("accepted_ballot") is None:
+            return None
+        (ballot, value), (told_ballot, told_value) = (
+            (fields.get("accepted_ballot"), fields.get("accepted_value")) for fields in (acceptor.fields, reply.fields))
+        if told_ballot is None:
+            return f"It has accepted `{brief(value)}`, but its promise reports no value."
+        if told_value != value:
+            return f"It has accepted `{brief(value)}`, but its promise reports `{brief(told_value)}`."
+        if told_ballot != ballot:
+            return f"It accepted `{brief(value)}` under {named(ballot)}, but reports {named(told_ballot)}."
+        return None
 
     def _refuses(self, event: Event, node: NodeScene) -> Said | None:
         if event.message is None or node.fields["promised"] is None:
@@ -153,10 +213,11 @@ class Ballots(Teller):
         ballot = record.fields.get("ballot")
         if record.type not in ("Prepare", "Accept") or not is_below(ballot, node.fields["promised"]):
             return None
-        return say(
-            f"{node.id} {'rejects' if event.id in self.facts.sent_in else 'does not reply to'} {named(ballot)}",
-            f"It has promised {named(node.fields['promised'])}, which is higher.",
-        )
+        does = "rejects" if event.id in self.facts.sent_in else "does not reply to"
+        if reply := self._replies.get(event.id):
+            does = f"sends `{reply.type}` for"
+        return say(f"{node.id} {does} {named(ballot)}",
+                   f"It has promised {named(node.fields['promised'])}, which is higher.")
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.node not in self.nodes:
@@ -172,46 +233,47 @@ class Ballots(Teller):
             return None
         me, fields, got = node.id, node.fields, self.reading.messages[event.message or 0]
         if fields.get("phase") == "accept" != old.get("phase"):
-            said = self._why_this_value(node, old.get("promises"), got, said[0])
+            said = self._why_this_value(node, self._promises_held(event, old), said[0])
             return turning(said, "proposes", me, fields.get("value"), major=True, why=True)
         if fields.get("phase") == "chosen" != old.get("phase") and got.type == "Accepted":
             said = self._why_chosen(node, sorted({*old.get("accepts", ()), got.source}), said[0])
             return turning(said, "chosen", me, major=True, why=True)
         if got.type in ("Prepare", "Accept") and is_below(got.fields.get("ballot"), old.get("promised")):
             what = f"{got.source}'s `{brief(got.fields['value']) if 'value' in got.fields else got.type}`"
-            accepts = "accepted_ballot" in changed_state(event) or "promised" in changed_state(event)
+            accepts = event.id in self._replies or not {"accepted_ballot", "promised"}.isdisjoint(changed_state(event))
             does = f"accepts {what} despite its promise" if accepts else f"rejects {what}"
             if not accepts and "value" in got.fields:
                 self.rejected[named(old["promised"])] = got
             said = say(f"{me} {does}",
                        f"It promised {named(old['promised'])}, which is higher than {named(got.fields['ballot'])}.")
             return turning(said, "too late", does, major=True, why=True)
+        if got.type == "Prepare" and (misreport := self._misreport(event, node)):
+            said = say(f"{me} sends {got.source} a false report", misreport)
+            return turning(said, "misreports", me, major=True, why=True)
         return None
 
-    def _why_this_value(self, proposer: NodeScene, earlier: Any, last: MessageRecord, headline: str) -> Said:
-        """Compares a proposal with what the `earlier` promises and the `last` one have reported."""
-        if not isinstance(earlier, dict):
+    def _why_this_value(self, proposer: NodeScene, promises: dict[str, list[Any]], headline: str) -> Said:
+        """Compares a proposal with what the promises have reported."""
+        if not promises:
             return headline, ""
-        if not all(isinstance(pair, list) and len(pair) == 2 for pair in earlier.values()):
-            return headline, ""
-        promises = earlier | {last.source: [last.fields.get("accepted_ballot"), last.fields.get("accepted_value")]}
-        reports = {name: promise for name, promise in promises.items() if promise[0] is not None}
         ballot = named(proposer.fields.get("ballot"))
-        if not reports:
+        if not (witness := _highest(promises)):
             self.reports.pop(ballot, None)      # a faulty proposer may use a ballot twice
             return say(headline, f"It has {'promises' if len(promises) > 1 else 'a promise'} from "
                                  f"{listed(sorted(promises))}, and no value was reported.")
-        witness = max(reports, key=lambda name: reports[name][0])
-        highest, value, wish = reports[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
+        highest, value, wish = promises[witness][1], proposer.fields.get("value"), proposer.fields.get("wish")
         self.reports[ballot] = witness, highest
-        values = [reported for _, reported in reports.values()]
+        values = [reported for accepted, reported in promises.values() if accepted is not None]
         commonest = max(values, key=values.count)
         rule = f"{witness} reported `{brief(highest)}` with the highest ballot."
         if value != highest:
-            headline = f"{proposer.id} proposes `{brief(value)}`, ignoring `{brief(highest)}`"
-            wish = None
+            proposes = f"{proposer.id} proposes `{brief(value)}`"
+            headline = fit(HEADLINE, f"{proposes}, although {witness} reported `{brief(highest)}`", proposes)
         if values.count(commonest) > values.count(highest):
             return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
+        if value != highest:
+            return say(headline, (f"It should adopt `{brief(highest)}`, since {witness}'s report has the highest ballot.",
+                                  rule))
         return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
 
     def _why_chosen(self, proposer: NodeScene, voters: list[str], headline: str) -> Said:
@@ -245,12 +307,22 @@ class Choices(Teller):
         self.outbid: list[tuple[str, str]] = []     # whose message came too late, and for whose ballot
         self.situation: str | None = None
 
-    def tell_event(self, event: Event) -> None:
+    def tell_event(self, event: Event) -> Said | None:
         is_news = event.node in self.nodes and self._note(event, self.scene.nodes[event.node])
         if event.kind in STATUS or event.kind in WORLD:
             is_news, self.outbid = True, []
         if is_news:
             self.situation = self._outcome() or self._hindrance()
+        return self._mistaken(event) if is_news and "chosen" in changed_state(event) else None
+
+    def _mistaken(self, event: Event) -> Said | None:
+        """Tells of a node that has learned a value which is not chosen. `Ballots` tells a proposer's own count."""
+        value = self.scene.nodes[str(event.node)].fields.get("chosen")
+        has_counted = event.message is not None and self.reading.messages[event.message].type == "Accepted"
+        if value is None or value in self.chosen or has_counted or not self._acceptors():
+            return None
+        said = say(f"{event.node} treats `{brief(value)}` as chosen", "No majority has accepted it in any ballot.")
+        return turning(said, "mistaken", value, major=True, why=True)
 
     def tell_situation(self) -> str | None:
         return self.situation
@@ -304,6 +376,15 @@ class Choices(Teller):
             return (f"{out_of_reach(scene, acceptors, running[0])}, so {running[0]} cannot reach a majority of the "
                     "acceptors.")
         return "No ballot has been accepted by a majority yet."
+
+
+def _highest(promises: dict[str, list[Any]]) -> str | None:
+    """The acceptor that has reported the highest ballot; None if none has reported any."""
+    highest = None
+    for name, (ballot, _) in promises.items():
+        if ballot is not None and (highest is None or is_below(promises[highest][0], ballot)):
+            highest = name
+    return highest
 
 
 def named(ballot: Any) -> str:

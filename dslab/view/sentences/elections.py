@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, changed_state, granted, term_of
+from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, changed_state, granted, index_of, term_of
 from ..words import Said, payload, say
 from .ballots import named
 from .faults import uses_majorities
@@ -107,13 +107,13 @@ class Elections(Teller):
             )
         if "votes" not in node.fields:
             return say(
-                f"{node.id} becomes leader{period(node)}" if period(node) else f"{node.id} becomes {node.role}",
+                f"{node.id} becomes {node.role}{period(node)}",
                 self._who_hears(node.id),
             )
         wins = f"{node.id} wins term {{term:{term}}}"
         return say(
             (f"{wins} with {votes} of {servers} votes", wins),
-            f"Any two majorities share a server, so no other candidate can win term {{term:{term}}}."
+            f"Any two majorities share a server, so no other candidate may win term {{term:{term}}}."
             if 2 * votes > servers
             else "That is not a majority, so another server could win this term too.",
         )
@@ -216,6 +216,9 @@ class Elections(Teller):
             return f"{voter} had voted for itself in term {{term:{term}}}."
         if recency(other) > recency(candidate):
             return f"{voter}'s log is more up to date than {candidate.id}'s, so {candidate.id} must not become leader."
+        if _could_vote(other, term, request):
+            return (f"{voter} has not voted in term {{term:{term}}}, and {candidate.id}'s log is at least as up to "
+                    "date.")
         return f"{candidate.id} needs the votes of other servers."
 
     def _votes(self, event: Event, node: Any) -> Said:
@@ -239,7 +242,9 @@ class Elections(Teller):
         request = self.reading.messages[event.message or 0] if candidate else None
         asks = request is not None and request.fields.keys().isdisjoint(("granted", "success"))
         if asks and candidate is not None and candidate.role in STANDING and "voted_for" in node.fields:
-            return say((f"{moves} without voting", moves), self._why_refused(node.id, candidate, node.term, request))
+            said = say((f"{moves} without voting", moves), self._why_refused(node.id, candidate, node.term, request))
+            is_unfounded = _could_vote(node, node.term, request)
+            return turning(said, "withholds vote", major=True, why=True) if is_unfounded else said
         return say(moves, self._newer_term(event, node))
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
@@ -352,7 +357,7 @@ class Elections(Teller):
                 return say(f"{leader.id} and {rival.id} are both leaders", f"{rival.id} has not stepped down.")
             stale = min(rival, leader, key=lambda node: node.era)
             return say(f"{leader.id} and {rival.id} both believe they are leader", stale_leader(self.scene, stale))
-        leads = f"{leader.id} is leader{period(leader)}"
+        leads = f"{leader.id} is {'the primary' if leader.role == 'primary' else 'leader'}{period(leader)}"
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
             return say(leads, "But it cannot reach a majority.")
         beats = [timer for name, timer in leader.timers.items() if timer[2] == timer[3]]
@@ -360,6 +365,14 @@ class Elections(Teller):
             return say(leads, "Every server that it can reach is following it.")
         heartbeat = f"heartbeat every {beats[0][2] / 1000:g} ms"
         return say(leads, (f"A {heartbeat} resets each follower's election timer.", f"It sends a {heartbeat}."))
+
+
+def _could_vote(voter: NodeScene, term: int, request: MessageRecord | None) -> bool:
+    """Whether Raft's rules let a server grant a request for its vote in this term."""
+    if request is None or "last_term" not in request.fields or voter.fields.get("voted_for") is not None:
+        return False
+    theirs = index_of(request.fields["last_term"]), index_of(request.fields.get("last_index"))
+    return voter.term == term == term_of(request.fields) and recency(voter) <= theirs
 
 
 def _with_term(headline: str, node: NodeScene, preposition: str = "in") -> tuple[str, str]:

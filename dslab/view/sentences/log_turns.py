@@ -119,7 +119,7 @@ class LogTurns(Teller):
         for index in range(max(index_of(old.get("commit_index")), node.base) + 1, last + 1):
             entries.append(node.entry_at(index))
             if self.committed.setdefault(index, entries[-1]) != entries[-1]:
-                does, other = f"{me} commits {_command(entries[-1])}", _command(self.committed[index])
+                does, other = f"{me} commits {_command(entries[-1])}", _other(self.committed[index], entries[-1])
                 reason = (
                     f"Another entry had already been committed at index {index}."
                     if node.role in LEADING
@@ -177,14 +177,28 @@ class LogTurns(Teller):
         headline: tuple[str, ...] = (f"{node.id} discards {what}", f"{node.id} discards the end of its log")
         if sender and not node.log[same:]:
             headline = (f"A shorter message makes {node.id} delete {what}", *headline)
-        if lost[0] == self.committed.get(node.base + same + 1):
-            said = say(headline, f"That violates safety: {_command(lost[0])} had been committed.")
+        first = node.base + same + 1
+        done = [entry for index, entry in enumerate(lost, first) if entry == self.committed.get(index)]
+        twins = [entry for entry in (*self.committed.values(), *node.log[same:]) if _command(entry) == what]
+        if done or first <= index_of(old.get("commit_index")):
+            said = say(headline, f"That violates safety: {_command((done or lost)[0])} had been committed.")
+        elif twins and twins[0] != lost[0] and term_of(lost[0]):
+            said = self._loses_twin(node, lost[0], twins[0], sender)
         elif old.get("role") in LEADING and node.role not in LEADING:
             said = say(f"{node.id} steps down", f"It discards {what}, which {was} never committed.")
         else:
             instead = f", and {sender} has {_command(node.log[same])} instead" if sender and node.log[same:] else ""
             said = say(headline, f"{'They' if lost[1:] else 'It'} {was} never committed{instead}.")
         return turning(said, "loses entries", what, major=True, why=True, times=2)
+
+    def _loses_twin(self, node: NodeScene, lost: Any, twin: Any, sender: str | None) -> Said:
+        """Tells two entries with one command apart, as after a client has retried at another leader."""
+        discards, term = f"{node.id} discards its {_command(lost)}", f"term {{term:{term_of(twin)}}}"
+        other = f"{sender} has the same command in an entry from {term}."
+        if twin in self.committed.values():
+            other = f"The committed {_command(twin)} is another entry, from {term}."
+        headline = f"{discards} from term {{term:{term_of(lost)}}}", discards
+        return say(headline, (f"It was never committed. {other}", other))
 
     def _appends(self, event: Event, node: NodeScene, old: dict[str, Any]) -> Said | None:
         if not node.log or event.message is None:
@@ -284,15 +298,16 @@ class LogTurns(Teller):
             what = "snapshot" if got.type == "InstallSnapshot" else "message"
             return _minor(
                 f"{me} gets a late {what} ending at entry {_last_index(got)}",
-                f"{me} keeps its log up to {_command(node.log[-1])}, since no entry conflicts.",
+                f"{me} keeps its log up to {_command(node.log[-1])}, "
+                f"{'although an' if _conflicts(node, got) else 'since no'} entry conflicts.",
                 "late",
             )
         if node.base <= node.committed < min(index_of(got.fields.get("commit_index")), node.last_index):
-            return _minor(
-                f"{me} does not commit {_command(node.entry_at(node.committed + 1))}",
-                f"It commits only entries that are known to match {sender}'s log.",
-                "holds back",
-            )
+            headline = f"{me} does not commit {_command(node.entry_at(node.committed + 1))}"
+            if node.committed < (_last_index(got) or index_of(got.fields.get("prev_index"))):
+                reason = f"{sender} says that it is committed, and their logs match at that index."
+                return _major(headline, reason, "ignores commit")
+            return _minor(headline, f"It commits only entries that are known to match {sender}'s log.", "holds back")
         return None
 
 
@@ -339,6 +354,12 @@ def _last_index(got: MessageRecord) -> int:
     return index_of(got.fields.get("last_index")) if got.type == "InstallSnapshot" else 0
 
 
+def _conflicts(node: NodeScene, got: MessageRecord) -> bool:
+    """Whether a message carries an entry whose term differs from that of the server's entry at the same index."""
+    entries = enumerate(got.fields.get("entries") or (), index_of(got.fields.get("prev_index")) + 1)
+    return any(index > node.base and term_of(node.entry_at(index)) != term_of(entry) for index, entry in entries)
+
+
 def _mismatch(node: NodeScene, got: MessageRecord, leader: NodeScene) -> str | None:
     """Says how a server's log differs at the entry that precedes those of a leader's message; None if it matches."""
     index = index_of(got.fields.get("prev_index"))
@@ -357,6 +378,11 @@ def _command(entry: Any) -> str:
     if isinstance(command, str) and command.isidentifier() and entry.get("client"):
         return f"a read of `{payload(entry)}`"
     return "the new membership" if isinstance(command, dict) and "voters" in command else f"`{payload(entry)}`"
+
+
+def _other(entry: Any, beside: Any) -> str:
+    """Names an entry next to one that may have the same command."""
+    return f"another {_command(entry)}" if _command(entry) == _command(beside) else _command(entry)
 
 
 def list_commands(entries: list[Any]) -> str:

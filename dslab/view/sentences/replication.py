@@ -33,7 +33,7 @@ class Replication(Teller):
             return None
         same = common_prefix(event, before, log)
         if same < len(before):
-            return self._truncates(event, node, before, same)
+            return self._truncates(event, node, old, same)
         base = node.base
         index, entry, several = base + len(log), log[-1], len(log) > same + 1
         first = base + same + 1
@@ -83,13 +83,15 @@ class Replication(Teller):
             return "A majority holds it, but as an old-term entry it is not yet safe."
         return f"{held_by(held, total)}{'' if held == total else '. That is a majority'}."
 
-    def _truncates(self, event: Event, node: NodeScene, before: list[Any], same: int) -> Said:
+    def _truncates(self, event: Event, node: NodeScene, old: dict[str, Any], same: int) -> Said:
+        before = old["log"]
         several, base = len(before) > same + 1, node.base
         gone = f"entries {span(base + same + 1, base + len(before))}" if several else f"entry {base + same + 1}"
         term = term_of(before[same])
         of_term = f" of term {{term:{term}}}" if term and not several else ""
         headline = f"{node.id} discards {gone}{of_term}"
-        if before[same] == (self.committed[base + same] if 0 <= base + same < len(self.committed) else None):
+        first = self.committed[base + same] if 0 <= base + same < len(self.committed) else None
+        if before[same] == first or base + same < index_of(old.get("commit_index")):
             return say(headline, f"{f'Entry {base + same + 1}' if several else 'It'} had been committed, so this "
                                  "violates safety.")
         they, sender = "They were" if several else "It was", self.facts.sender(event)
