@@ -39,7 +39,7 @@ class Tints:
         nodes = [scene.nodes[node] for node in subjects if scene.is_up(node)]
         own = (fill_in(subjects[node.id], node.state) for node in nodes)
         newest = max((int(subject) for subject in own if subject and subject.isdecimal()), default=0)
-        for subject in map(str, range(newest - RECENT_SUBJECTS, newest + 1)):
+        for subject in map(str, range(max(0, newest - RECENT_SUBJECTS), newest + 1)):
             if len({self._node_value(node.id, node.state, subject) for node in nodes} - {None, ""}) > 1:
                 return subject
         return None

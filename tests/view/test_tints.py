@@ -165,6 +165,12 @@ def test_saved_islands_show_the_contested_number_and_not_the_newest():
     assert "executed #1: x=1" in saved and "executed #1: y=2" in saved
 
 
+def test_replicas_that_are_merely_behind_contest_no_number():
+    trace, _, tints = run(pbft.cluster(4, clients=2), schedule=pbft.cases.lies_of([]), until=100)
+    reading = read(trace)
+    assert {tints.contested_subject(scene_at(reading, event.id)) for event in trace.events} == {None}
+
+
 def test_a_saved_ring_counts_the_keys_that_have_moved():
     case = consistent_hashing.cases.ONE_MORE
     system = consistent_hashing.cluster(case.nodes, clients=case.clients, absent=["n6"])

@@ -75,7 +75,7 @@ export function contestedSubject(store, frame) {
   if (broken !== null || !spec.subjects) return broken;
   const nodes = [...frame.nodes.values()].filter(({ id, status }) => status === "up" && id in spec.subjects);
   const newest = Math.max(0, ...nodes.map((node) => Number(withSubject(node, spec, null).$) || 0));
-  for (let age = RECENT_SUBJECTS; age >= 0; age--) {
+  for (let age = Math.min(RECENT_SUBJECTS, newest); age >= 0; age--) {
     const values = nodes.map((node) => tintValueOfNode(spec, node, newest - age)).filter(Boolean);
     if (new Set(values).size > 1) return newest - age;
   }
