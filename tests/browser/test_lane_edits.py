@@ -9,7 +9,7 @@ from dslab.widgets.check_lab import Case, CheckLab
 
 from .acts import act, open_menu
 from .beside_python import answer, show
-from .course_labs import edited_lab
+from .course_labs import course_labs, edited_lab
 from .edits import Place, click_arrow, drag_head, lift_head
 from .lanes import seek
 from .tabs import choose_item
@@ -241,6 +241,24 @@ def test_two_servers_crash_together_on_islands(page):
     open_menu(page, "n2").get_by_text("Crash together with n1").click()
     answer(page, lab)
     assert [(action["at"], action["node"]) for action in lab.schedule()] == [(400, "n1"), (400, "n2")]
+
+
+def test_an_early_arrow_stays_in_sight_when_it_is_dropped(page):
+    page.set_viewport_size({"width": 935, "height": 535})
+    [(_, lab)] = course_labs("quorum-sizes")
+    lab.seek(700)
+    show(page, lab)
+    window = page.locator(".ds-lane-window")
+    page.wait_for_function("el => el.scrollTop > 100", arg=window.element_handle())
+    window.evaluate("el => { el.scrollTop = 0; }")
+    page.evaluate(PAINTED)
+    click_arrow(page, page.locator(".is-past[data-message]").nth(1))
+    page.get_by_role("menuitem", name="Drop").first.click()
+    assert "drop" in verbs(page, lab)
+    page.evaluate(PAINTED)
+    assert window.evaluate("el => el.scrollHeight - el.clientHeight") > 100
+    assert window.evaluate("el => el.scrollTop") == 0
+    expect(page.locator(".ds-lane-cross").first).to_be_in_viewport()
 
 
 def test_a_long_run_stays_in_place_and_scrolls_only_under_a_lifted_arrow(page):

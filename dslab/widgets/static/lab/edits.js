@@ -58,6 +58,7 @@ export function createEdits(
   async function edit(change) {
     if (store.editing || commands.isWaiting()) return notice(`You cannot do that now: ${STILL_CHANGING}.`);
     store.editing = true;
+    store.editedUs = change.us;
     closePopover();
     showPending({ verb: "edit" });
     try {

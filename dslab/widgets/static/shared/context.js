@@ -47,6 +47,7 @@
  * @property {any} trace its run; see trace.js
  * @property {{branch: string, time_us: number, event: number | null}} cursor
  * @property {Selected | null} selection
+ * @property {string | null} [selectedAt] the cursor's moment when it was made; null while its panel is open
  * @property {number} round how often the reader has started over
  * @property {number} playing 1 forwards, -1 backwards, 0 paused
  * @property {{cursor: Store["cursor"], turn?: import("../time/story.js").Turn} | null} [telling] set while the heading
@@ -59,6 +60,7 @@
  * @property {boolean} [onSlide] it plays in a deck, where nothing tells of a failure that is still to come
  * @property {boolean} causalOnly only the causal past of the selection is shown
  * @property {boolean} [editing] an edit of the past has been sent, and is not yet on show
+ * @property {number} [editedUs] the moment that the latest edit is about
  * @property {boolean} locked a prediction is still open
  * @property {boolean} asking the outcome of a prediction has not been reached, so only facts are shown
  * @property {number} [knownUs] how far the cursor has come in a lab with a prediction
