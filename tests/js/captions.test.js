@@ -62,7 +62,7 @@ test("what waits at a paused client lies in one pile, whose first chip counts th
     return { flights, flying: flying.map(({ k }) => k) };
   };
   const { flights, flying } = pile("paused");
-  assert.deepEqual([flying, flights[1].label], [[3], "wake up +1"]);
+  assert.deepEqual([flying, flights[1].label], [[3], "wake up and 1 more"]);
   assert.ok(flights.slice(0, 3).every(({ x, y }) => x === 200 && y === flights[1].y && y < 300));
   assert.deepEqual(pile("up").flying, [0, 1, 2, 3]);
 });

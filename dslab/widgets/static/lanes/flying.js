@@ -1,6 +1,7 @@
 // Messages in flight on the lanes: a chip that points to its receiver and draws its arrow behind it.
 
 import { s, setAttrs } from "../shared/format.js";
+import { markedSelection } from "../shared/marked.js";
 import { knotFraction } from "../shared/trace.js";
 import { SVG_MESSAGES, fix, quarterOf } from "../stage/geometry.js";
 import { messageName } from "../stage/glyphs.js";
@@ -101,7 +102,7 @@ export function createLaneFlights({ doc, store, settings }) {
   function itemFor(flight, frame) {
     const old = drawn.get(flight.m);
     const item = old?.key === JSON.stringify({ ...flight, e: 0 }) ? old : buildLaneChip(doc, flight);
-    const isSelected = store.selection?.kind === "message" && store.selection.id === flight.m;
+    const isSelected = markedSelection(store)?.kind === "message" && store.selection.id === flight.m;
     item.motion = store.trace.motionAt(flight.m, frame.event);
     const name = messageName(store.trace, flight.m, frame.time_us, item.motion, false);
     setAttrs(item.g, {

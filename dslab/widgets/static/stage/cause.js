@@ -15,6 +15,7 @@ const LABEL_PLACES = [0.5, 0.35, 0.65, 0.2, 0.8]; // fractions of the way, best 
 const SHORTEST_ARROW = 18;
 const SHORTEST_LABELLED = 62; // a label would hide all of a shorter one
 const ROOMY_ARROW = 110; // and most of one that is shorter than this
+const MOST_ARROWS_AT_REST = 8; // a round of all with all would bury the captions
 const ROUND = { us: 30_000, messages: 60 }; // how far apart the messages of one round can be sent
 
 /** @param {Context} ctx */
@@ -39,7 +40,7 @@ export function createCauseLayer({ doc, store }) {
       const name = `Arrived: ${label}, from ${trace.messages.from(one)} to ${trace.messages.to(one)}`;
       return open ? [{ ...open, name }] : [];
     });
-    if (!ways.length) return;
+    if (!ways.length || (!store.playing && ways.length > MOST_ARROWS_AT_REST)) return;
     const w = boldCaptionWidth(label) + 10;
     const at = labelPlace(ways, w, scene);
     const way = at?.way ?? ways[0];

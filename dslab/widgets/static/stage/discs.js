@@ -14,6 +14,7 @@ import { labelNode } from "./partition.js";
 const BADGE_ICONS = { skew: "clock", disk: "disk" };
 const NAME_PX = { least: 13, most: 17.5 };
 const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
+const CLIENT_HALF = 22;
 const MOST_PIPS = 12;
 
 /**
@@ -30,7 +31,7 @@ export function buildNode(doc, id, kind) {
     body: s(
       doc,
       kind === "client" ? "rect" : "circle",
-      kind === "client" ? { x: -22, y: -22, width: 44, height: 44, rx: 7 } : { r: NODE.body },
+      kind === "client" ? { y: -CLIENT_HALF, height: 2 * CLIENT_HALF, rx: 7 } : { r: NODE.body },
     ),
     star: s(doc, "path", { d: starPath(28, 22), display: "none" }),
     emblem: s(doc, "g", {}),
@@ -79,6 +80,8 @@ export function paintNode(doc, built, view, look, isLive) {
   setAttrs(built.sized, { transform: `scale(${scale.toFixed(3)})` });
   setAttrs(parts.hit, { r: scale < 0.9 || view.kind === "client" ? NODE.ring : NODE.focus });
   setAttrs(parts.body, { class: `ds-nf ${fill}${absence}`, display: view.traitor ? "none" : null });
+  const half = view.kind === "client" ? clientHalfWidth(view.id, look) : CLIENT_HALF;
+  if (view.kind === "client") setAttrs(parts.body, { x: fix(-half), width: fix(2 * half) });
   setAttrs(parts.star, { class: view.traitor ? `ds-nf ${fill}` : null, display: view.traitor ? null : "none" });
   setAttrs(parts.arc, { display: view.timer ? null : "none", "data-mark": view.timer ? "timer" : null });
   if (view.timer) {
@@ -86,13 +89,13 @@ export function paintNode(doc, built, view, look, isLive) {
     if (built.tip.parentNode !== g) g.prepend(built.tip);
   } else built.tip.remove();
   if (built.emblem !== view.emblem) {
-    parts.emblem.replaceChildren(...(view.emblem ? emblemShapes(doc, view) : []));
+    parts.emblem.replaceChildren(...(view.emblem ? emblemShapes(doc, view, half - CLIENT_HALF) : []));
     parts.emblem.classList.toggle("is-won", isLive);
     built.emblem = view.emblem;
   }
   parts.marks.replaceChildren(...votePips(doc, view, scale));
   built.caption.replaceChildren(
-    ...(look.hasName ? nameShapes(doc, view.id, scale, fill, absence) : []),
+    ...(look.hasName ? nameShapes(doc, view, scale, fill, absence) : []),
     ...cornerMarks(doc, view, look),
   );
 }
@@ -112,14 +115,23 @@ export function paintTimer(built, timer, us) {
 }
 
 /**
+ * A client's box grows to hold its name.
+ * @type {(id: string, look: NodeLook) => number}
+ */
+const clientHalfWidth = (id, { scale, hasName }) =>
+  Math.max(CLIENT_HALF, hasName ? (boldCaptionWidth(shownName(id)) / 2 + 4) / scale : 0);
+
+/**
  * @param {Document} doc
  * @param {NodeView} view
+ * @param {number} growth of a client's box, on each side
  */
-function emblemShapes(doc, { kind, emblem }) {
+function emblemShapes(doc, { kind, emblem }, growth) {
   const r = NODE.ring - 0.5;
+  const half = r - 2 + growth;
   const ring =
     kind === "client"
-      ? s(doc, "rect", { x: 2 - r, y: 2 - r, width: 2 * r - 4, height: 2 * r - 4, rx: 11, class: "ds-ring-leader" })
+      ? s(doc, "rect", { x: -half, y: 2 - r, width: 2 * half, height: 2 * r - 4, rx: 11, class: "ds-ring-leader" })
       : s(doc, "circle", { r, class: "ds-ring-leader" });
   return [ring, s(doc, "g", { class: "ds-emblem-place" }, emblemMark(doc, emblem, `translate(0 ${-r - 2.5})`))];
 }
@@ -148,12 +160,12 @@ function votePips(doc, { votes, ring, emblem }, scale) {
 /**
  * The name, as large as the disc allows. One that is too long for the disc gets a plate across it.
  * @param {Document} doc
- * @param {string} id
+ * @param {NodeView} view
  * @param {number} scale
  * @param {string} fill
  * @param {string} absence
  */
-function nameShapes(doc, id, scale, fill, absence) {
+function nameShapes(doc, { id, kind }, scale, fill, absence) {
   const name = shownName(id);
   const fitting = (12 * (2 * NODE.body * scale - 5)) / boldWidth(name);
   const size = Math.max(NAME_PX.least, Math.min(NAME_PX.most * scale, 0.92 * fitting));
@@ -164,7 +176,7 @@ function nameShapes(doc, id, scale, fill, absence) {
     { y: fix(0.35 * size), "text-anchor": "middle", class: `ds-nt ds-on ${fill}`, style },
     name,
   );
-  if (fitting >= NAME_PX.least - 2) return [text];
+  if (kind === "client" || fitting >= NAME_PX.least - 2) return [text];
   const w = boldCaptionWidth(name) + 8;
   return [
     s(doc, "rect", { x: fix(-w / 2), y: -9, width: fix(w), height: 18, rx: 9, class: `ds-plate ${fill}${absence}` }),

@@ -1,6 +1,7 @@
 // What the insets are made of: tables whose rows are nodes, meters, and a view that draws anew only when it must.
 
 import { clockText, h, markBelow } from "../shared/format.js";
+import { markedSelection } from "../shared/marked.js";
 import { markMore } from "../shared/sideways.js";
 import { emblemIcon } from "../stage/emblems.js";
 import { nodeView } from "../stage/glyphs.js";
@@ -28,7 +29,7 @@ export const roleWords = ({ status }, role) => (["crashed", "absent"].includes(s
 export function rowHead(ctx, node, frame, extra) {
   const { doc, store } = ctx;
   const view = nodeView(node, frame, store.trace, ctx.spec);
-  const chosen = store.selection?.kind === "node" && store.selection.id === node.id;
+  const chosen = markedSelection(store)?.kind === "node" && store.selection.id === node.id;
   const fault = node.status !== "up" && statusWord(node.status);
   return h(doc, "th", { scope: "row" }, h(doc, "button", {
     class: "ds-inset-node", type: "button", "data-row": node.id, "aria-pressed": String(chosen),
@@ -116,7 +117,7 @@ export function insetView(ctx, klass, read, draw) {
     const model = read(frame);
     const states = [...frame.nodes.values()].map((node) => nodeView(node, frame, store.trace, ctx.spec).name);
     const sides = frame.cut ? sidesAt(frame, ctx.spec) : [];
-    const look = JSON.stringify([model, states, sides, store.asking, store.selection, store.layout, store.branch.id, scroller.clientWidth]);
+    const look = JSON.stringify([model, states, sides, store.asking, store.selection, markedSelection(store), store.layout, store.branch.id, scroller.clientWidth]);
     if (look === shown) return;
     shown = look;
     const active = el.contains(el.getRootNode().activeElement) ? el.getRootNode().activeElement : null;

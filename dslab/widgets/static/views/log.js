@@ -1,5 +1,6 @@
 // The replicated logs: one row per server, one column per index; only what is in view is drawn.
 import { h, plainText } from "../shared/format.js";
+import { markedSelection } from "../shared/marked.js";
 import { parts } from "../shared/parts.js";
 import { createMinimap } from "./log/cells.js";
 import { lastLogIndex, logServers } from "./log/entries.js";
@@ -96,7 +97,7 @@ export function createLogView(ctx) {
   // Most events change a timer or a message, and no log: identity tells, because the trace never changes a state in place.
   function changedSince(next) {
     const nodes = servers.map((id) => next.nodes.get(id));
-    const now = [store.branch, store.asking, store.selection, next.cut, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
+    const now = [store.branch, store.asking, markedSelection(store), next.cut, ...nodes.flatMap((node) => [node.fields, node.status, node.changed, node.skew, node.diskLost])];
     const same = now.every((item, i) => item === known[i]) && store.selection?.kind !== "property" && nodes.every((node) => node.fields.role !== "candidate");
     known = now;
     return !same;
@@ -124,7 +125,7 @@ export function createLogView(ctx) {
  * @returns {LogScene}
  */
 function logScene(store, frame, servers, before = null) {
-  const { kind, id } = store.selection ?? {};
+  const { kind, id } = markedSelection(store) ?? {};
   const verdict = kind === "property" ? store.branch.verdicts?.find((item) => item.name === id) : null;
   const violation = verdict?.status === "violated" && verdict.event <= frame.event ? verdict : null;
   let mark = null;

@@ -1,6 +1,7 @@
 // ZooKeeper: the tree with its owners and watches, each client's session, and the file that the lock protects.
 
 import { countText, h, listText, setText, termClass, valueText } from "../shared/format.js";
+import { markedSelection } from "../shared/marked.js";
 import { parts } from "../shared/parts.js";
 import { emblemIcon } from "../stage/emblems.js";
 import { valueTint } from "../stage/tints.js";
@@ -163,7 +164,7 @@ function sessionCard(ctx, { id, server, state, holding, isOpen, wakeups }, isCro
     class: `ds-session ${clientColour(ctx, id)}${isOpen ? "" : " is-over"}`,
     "data-row": id,
     "data-news": wakeups > 0 && `${id} ${wakeups}`,
-    "aria-pressed": String(store.selection?.id === id),
+    "aria-pressed": String(markedSelection(store)?.id === id),
     onclick: () => ctx.select({ kind: "node", id }),
   };
   const aside = { class: isCrowd && "ds-vh" };

@@ -11,7 +11,7 @@ import { authorityAt, classifyCell, entryAt, lastLogIndex } from "./entries.js";
 /** @import { Context } from "../../shared/context.js" */
 /** @import { Box, Frame, FrameNode, LogLayer, Scene } from "../../stage/types.js" */
 
-/** @typedef {{index?: number, kind: string, term?: number | string, text: string, conflicting?: boolean}} Slot */
+/** @typedef {{index?: number, kind: string, term?: number | string, colour?: number | string, text: string, conflicting?: boolean}} Slot */
 
 const SHORT_LOG = 3;
 const SLOT = { gap: 2, padding: 3, leastLetters: 3 };
@@ -69,7 +69,7 @@ export function placeSlots(slots, length, widest, room) {
 }
 
 /** @type {(doc: Document, slot: Slot & {x: number, w: number}) => Element} */
-function slotShape(doc, { kind, term, text, conflicting, x, w }) {
+function slotShape(doc, { kind, term, colour = term, text, conflicting, x, w }) {
   const head = termWidth(term);
   const letters = kind === "earlier" ? text.length : Math.round((w - head - 2 * SLOT.padding) / VALUE_CHAR);
   /** @type {(middle: number, klass: string, words: string) => Element} */
@@ -79,7 +79,7 @@ function slotShape(doc, { kind, term, text, conflicting, x, w }) {
   return s(
     doc,
     "g",
-    { class: `ds-logslot is-${kind} ${termClass(term)}` },
+    { class: `ds-logslot is-${kind} ${termClass(colour)}` },
     s(doc, "rect", { ...box, width: fix(w), class: "ds-logslot-box" }),
     head > 0 && s(doc, "rect", { ...box, width: fix(head), class: "ds-logslot-term" }),
     head > 0 && centred(x + head / 2, "ds-b", String(term)),
@@ -183,9 +183,10 @@ export function createLogSlots({ doc, store, spec, settings, showTab }) {
     /** @type {Slot[]} */
     const samples = [
       term !== undefined && { kind: "stored", term, text: eraWord(frame) },
-      ...Object.entries(KEY_TEXTS).map(
-        ([kind, text]) => entries.some((entry) => entry.kind === kind) && { kind, text },
-      ),
+      ...Object.entries(KEY_TEXTS).map(([kind, text]) => {
+        const entry = entries.find((one) => one.kind === kind);
+        return entry && { kind, text, colour: entry.term };
+      }),
       entries.some(({ conflicting }) => conflicting) && { kind: "empty", conflicting: true, text: "conflict" },
     ].filter(Boolean);
     const look = JSON.stringify([samples, layout.keyTop]);
