@@ -1,18 +1,22 @@
 // The shapes of one branch on the timeline: its faults, its line and the marks on it.
 import { s, iconGroup, termClass } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
+import { captionWidth } from "../stage/labelboxes.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { TimelineScale } from "./timescale.js" */
+
+const SHORT_FAULT_NAMES = { partition: "partition", cut: "cut link", link: "bad link", traitor: "faulty node" };
+const CRASH_MARK_PX = 9;
 
 const leaderSpans = (branch) => branch.leaders ?? [];
 
 /**
- * Three functions from a lane to its shapes, one for each layer.
+ * The functions that make the shapes, one for each layer.
  * @param {Context} ctx
  * @param {TimelineScale} scale
  * @param {{hatch: string, past: string, future: string}} ids of the pattern and the two clip paths
  */
-export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clipped, barsOf }, ids) {
+export function timelineLayers({ doc, store, spec }, { view, lanes, bar, plot, x, clipped, barsOf }, ids) {
   const hasLeaders = Boolean(spec.words?.election) || store.branches.some((branch) => leaderSpans(branch).length);
 
   function stretches(branch) {
@@ -65,6 +69,24 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
     ]);
   }
 
+  // One name is enough to explain the hatching. It stands in the longest bar, or else beside it.
+  function faultName() {
+    const faulty = lanes.filter((one) => barsOf(one).length);
+    const lane = faulty.find(({ branch }) => branch.id === store.branch.id) ?? faulty[0];
+    if (!lane) return null;
+    const bars = barsOf(lane).sort((one, other) => other.b - other.a - (one.b - one.a));
+    const names = new Set(bars.map(({ fault }) => SHORT_FAULT_NAMES[fault.kind] ?? fault.label));
+    const name = names.size > 1 ? "faults" : [...names][0];
+    const [{ a, b }] = bars;
+    const w = captionWidth(name) + 4;
+    const [inside, before] = [b - w - CRASH_MARK_PX, a - w - CRASH_MARK_PX];
+    const left = inside >= a + CRASH_MARK_PX ? inside : before >= plot.left ? before : b + 2;
+    if (left + w > (store.asking ? b : plot.right)) return null;      // nothing may reach into a question's future
+    const top = lane.y + bar.below - 1;
+    return s(doc, "g", { class: "ds-fault-name" }, s(doc, "rect", { x: fix(left), y: top, width: fix(w), height: 10 }),
+      s(doc, "text", { x: fix(left + w / 2), y: top + 9, "text-anchor": "middle", class: "ds-t12 ds-s" }, name));
+  }
+
   // Ticks, stations and flags stand on the line and over the playhead.
   function markShapes({ branch, y }) {
     const current = branch.id === store.branch.id;
@@ -106,5 +128,5 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, x, clip
       s(doc, "text", { y: 4.3, "text-anchor": "middle", class: `ds-t12 ds-b ds-on ${termClass(station.term)}` }, String(station.term))));
   }
 
-  return { faultBars, lineShapes, markShapes };
+  return { faultBars, faultName, lineShapes, markShapes };
 }

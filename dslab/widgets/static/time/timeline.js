@@ -1,9 +1,10 @@
 // The timeline as a line map: colour is who leads, a gap is nobody, a station is a term, a siding is a branch.
 
-import { h, s, setAttrs, clockText } from "../shared/format.js";
+import { h, icon, s, setAttrs, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
 import { createFaultBars } from "./faultbars.js";
 import { mainEvents, violationsOf } from "./moments.js";
+import { PLAY_CONTROLS, withKey } from "./playbuttons.js";
 import { clusterThumbnail } from "./thumbnail.js";
 import { timelinePicture } from "./timepicture.js";
 import { SHORTEST_WINDOW_US, failureWindow, fittedWindow, followWindow, growingWindow, timelineScale } from "./timescale.js";
@@ -61,6 +62,28 @@ function createBranchTags({ doc, store }, open) {
 }
 
 /**
+ * The button that leads back to the start of a run, once the timeline has turned the page.
+ * @param {Document} doc
+ * @param {() => void} onclick
+ */
+function createWayBack(doc, onclick) {
+  const [label, key] = PLAY_CONTROLS.start;
+  const words = h(doc, "span", {}, label);
+  const attrs = { type: "button", class: "ds-tag ds-way-back", "aria-label": label, title: withKey(label, key), hidden: true, onclick };
+  const el = h(doc, "button", attrs, icon(doc, "start"), words);
+
+  /** @param {TimelineScale} scale */
+  function draw({ size, wayBack, axis }) {
+    el.hidden = !size.offersStart;
+    words.hidden = !wayBack.isWorded;
+    el.style.left = `${fix(wayBack.x / 13)}em`;
+    el.style.top = `${fix((axis - 5) / 13)}em`;
+  }
+
+  return { el, draw };
+}
+
+/**
  * @param {Context} ctx
  * @param {object} handlers
  * @param {Context["seek"]} handlers.seek
@@ -75,11 +98,16 @@ export function createTimeline(ctx, handlers) {
   const track = h(doc, "div", { class: "ds-track", role: "slider", tabindex: "0", "aria-label": "Time" }, svg);
   const thumb = h(doc, "div", { class: "ds-thumb", hidden: true, "aria-hidden": "true" });
   const faults = createFaultBars(ctx, handlers.move);
-  const el = h(doc, "div", { class: "ds-time" }, tags.el, track, faults.el, faults.form, thumb);
+  const wayBack = createWayBack(doc, () => {
+    track.focus();      // the button is about to go
+    handlers.seek({ us: 0 });
+  });
+  const el = h(doc, "div", { class: "ds-time" }, tags.el, wayBack.el, track, faults.el, faults.form, thumb);
   let size = { width: 768, lanes: 3, mode: "wide", span: null, presenting: false };       // with a span, it shows just the first so many µs
   let view = null;
   let fitted = null;      // the view, for as long as it follows the length of the run
   let growing = false;
+  let hasTurnedPage = false;      // until then, a calm lab leaves out the strip of the whole run
   /** @type {TimelineScale} */
   let scale = null;
   /** @type {ReturnType<typeof timelinePicture>} */
@@ -117,15 +145,20 @@ export function createTimeline(ctx, handlers) {
     if (!store.trace) return;
     // A run that was on show as a whole has gone on: choose the stretch anew, or it would turn page by page.
     const isOutgrown = view && view === fitted && Math.max(store.trace.endUs, store.cursor.time_us) > view.to;
-    if (!view || isOutgrown || size.span || growing || spec.live || (scale.whole && endUs() > view.to)) view = firstWindow();
+    // After Start over, the run may be much shorter than the stretch on show.
+    const isTooLong = view && view.to > Math.max(endUs(), ...store.branches.map((branch) => branch.until_us ?? 0));
+    if (!view || isOutgrown || isTooLong || size.span || growing || spec.live || (scale.whole && endUs() > view.to)) view = firstWindow();
     growing = store.asking;
     view = growing ? growingWindow(spec.start_us, store.knownUs) : followWindow(view, store.cursor.time_us, endUs());
-    scale = timelineScale(store, size, view, endUs());
+    const offersStart = view.from > (spec.start_us ?? 0);
+    hasTurnedPage ||= offersStart;
+    scale = timelineScale(store, { ...size, offersStart, hidesOverview: store.calm && !hasTurnedPage }, view, endUs());
     picture = timelinePicture(ctx, scale, ids);
     svg.setAttribute("viewBox", `0 0 ${fix(size.width)} ${scale.height}`);
     svg.style.width = `${fix(size.width / 13 * 100) / 100}em`;
     svg.replaceChildren(...picture.shapes);
     tags.draw(scale);
+    wayBack.draw(scale);
     const lane = scale.lanes.find(({ branch }) => branch.id === store.branch.id);
     faults.place(scale.barsOf(lane), lane.y);
     picture.movePlayhead(store.cursor.time_us);

@@ -1,6 +1,7 @@
 // The picture of the timeline: axis, lanes, bookmarks and overview, with a playhead that moves without a new drawing.
 import { s, iconGroup, setText, clockText } from "../shared/format.js";
 import { fix } from "../stage/geometry.js";
+import { boldCaptionWidth } from "../stage/labelboxes.js";
 import { timelineLayers } from "./timelanes.js";
 import { axisTicks } from "./timescale.js";
 /** @import { Context } from "../shared/context.js" */
@@ -15,8 +16,9 @@ import { axisTicks } from "./timescale.js";
 export function timelinePicture(ctx, scale, ids) {
   const { doc, store } = ctx;
   const { view, endUs, plot, lanes, x } = scale;
-  const { faultBars, lineShapes, markShapes } = timelineLayers(ctx, scale, ids);
+  const { faultBars, faultName, lineShapes, markShapes } = timelineLayers(ctx, scale, ids);
   const overX = (us) => plot.left + (Math.min(us, endUs) / endUs) * (plot.right - plot.left);
+  const halfPill = boldCaptionWidth(clockText(view.to)) / 2 + 4;
   const grid = axis();
   const moving = {
     past: s(doc, "rect", { x: 0, y: 0, height: 999 }), future: s(doc, "rect", { y: 0, width: 9999, height: 999 }),
@@ -27,7 +29,7 @@ export function timelinePicture(ctx, scale, ids) {
       s(doc, "pattern", { id: ids.hatch, width: 5, height: 5, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" },
         s(doc, "path", { d: "M0 0V5", class: "ds-hatch-mark" })),
       s(doc, "clipPath", { id: ids.past }, moving.past), s(doc, "clipPath", { id: ids.future }, moving.future)),
-    lanes.flatMap(faultBars), lanes.flatMap(lineShapes), moving.line, lanes.flatMap(markShapes),
+    lanes.flatMap(faultBars), lanes.flatMap(lineShapes), moving.line, faultName(), lanes.flatMap(markShapes),
     bookmarks(), grid.texts, moving.pill.g, scale.overview ? overview() : null,
   ].flat().filter(Boolean);
 
@@ -44,8 +46,7 @@ export function timelinePicture(ctx, scale, ids) {
 
   function pill() {
     const text = s(doc, "text", { y: 4.3, "text-anchor": "middle", class: "ds-t12 ds-b ds-on-ink" });
-    const half = view.to < 100e6 ? 25 : 31;
-    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9, class: "ds-ph-pill" }), text) };
+    return { text, g: s(doc, "g", {}, s(doc, "rect", { x: fix(-halfPill), y: -9, width: fix(2 * halfPill), height: 18, rx: 9, class: "ds-ph-pill" }), text) };
   }
 
   function bookmarks() {
@@ -78,9 +79,10 @@ export function timelinePicture(ctx, scale, ids) {
     moving.past.setAttribute("width", Math.max(0, at));
     moving.future.setAttribute("x", at);
     moving.line.setAttribute("d", `M${at} ${lanes[0].y - 12}V${plot.axis}`);
-    moving.pill.g.setAttribute("transform", `translate(${at} ${plot.axis + 7})`);
+    const pillAt = fix(Math.max(halfPill, Math.min(scale.size.width - halfPill, at)));
+    moving.pill.g.setAttribute("transform", `translate(${pillAt} ${plot.axis + 7})`);
     setText(moving.pill.text, clockText(us));
-    for (const label of grid.labels) label.el.style.display = Math.abs(x(label.us) - at) < 52 ? "none" : "";
+    for (const label of grid.labels) label.el.style.display = Math.abs(x(label.us) - pillAt) < halfPill + 27 ? "none" : "";
     moving.over?.setAttribute("d", `M${fix(overX(us))} ${plot.axis + 17}v6`);
   }
 
