@@ -53,6 +53,6 @@ def announce(
         headline = says[event][0]
         lowered = headline if headline[1:2].isdigit() else headline[0].lower() + headline[1:]
         named = f"In branch {branch}, {lowered}"
-        without_term = re.sub(r", the leader in [^,]+,", ", the leader,", named)
+        without_term = re.sub(r"(, the \w+) in [^,]+,", r"\1,", named)
         told[event] = say((named, without_term, headline), reason)
     return told

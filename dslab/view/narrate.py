@@ -143,9 +143,9 @@ class Narrator:
             for name in timers
             if timers[name][2] < timers[name][3]
         ]
-        leading = [node.id for node in servers if node.role in LEADING]
+        leading = [node for node in servers if node.role in LEADING]
         if leading:
-            what += f" with {leading[0]} as leader"
+            what += f" with {leading[0].id} as {leading[0].role}"
         elif any("election" in node.shown_as and "role" in node.fields for node in servers):
             what += " without a leader"
         if random and (not any(node.shown_as for node in servers) or any("role" in node.fields for node in servers)):

@@ -145,10 +145,11 @@ CLAIMS = {
     r"^\w+ and \w+ (?:are )?both [^/]*/ Its? ": lambda t: False,     # either could be meant
     r"No server is sending heartbeats now|There is no leader,":
         lambda t: not any(leads(t, name) for name in t.running()),
-    r"(\w+) is leader, so it": lambda t, name: leads(t, name) and is_newest(t, name) and t.delivers(t.event.node, name),
+    r"(\w+) is (?:leader|the primary), so it": lambda t, name: (
+        leads(t, name) and is_newest(t, name) and t.delivers(t.event.node, name)),
     r"gives up: (\w+) is leader": leads,
     r"(\w+) (?:has|had already) replaced it": leads,
-    r"^(\w+) and (\w+) (?:are both leaders|both believe they are leader)": lambda t, a, b: leads(t, a) and leads(t, b),
+    r"^(\w+) and (\w+) (?:are both leaders|both believe they are )": lambda t, a, b: leads(t, a) and leads(t, b),
     r"(\w+) will step down once it learns of term": Truth.up,
     r"^(\w+) is leader.*resets each follower's":
         lambda t, name: all(t.delivers(name, other) for other in t.running()),

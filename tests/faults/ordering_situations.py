@@ -288,6 +288,9 @@ CLAIMS = {
     rf"{TEXT} and {TEXT} are concurrent: each timestamp is higher in some entry\.": lambda t, a, b: (
         (True, True) in higher_entries(t, a, b)
     ),
+    rf"(\w+) wrote {TEXT} after seeing {TEXT}, but their timestamps are concurrent\.": lambda t, _, b, a: (
+        (True, True) in higher_entries(t, a, b)
+    ),
     rf"{TEXT} happened before {TEXT}: the second timestamp dominates the first\.": lambda t, a, b: (
         (False, True) in higher_entries(t, a, b)
     ),

@@ -181,5 +181,5 @@ def test_a_replaced_primary_is_told_to_be_unaware():
 def test_a_slow_confirmation_is_blamed_on_the_backup_only_if_it_was_down(faults):
     schedule = sorted([*failover.cases.ORDERS[:2], *faults], key=lambda action: action["at"])
     lab = Lab(failover.synchronous.cluster(), schedule=schedule, until=2_000)
-    (told,) = (line for line in story_lines(lab, lab._tree[lab.branch]) if "c1's order is confirmed" in line)
+    (told,) = (line for line in story_lines(lab, lab._tree[lab.branch]) if "c1's order b is confirmed" in line)
     assert ("n2 was down" in told) == bool(faults)

@@ -49,7 +49,7 @@ def test_a_write_a_read_and_a_repair_in_words():
     reasons = dict(said)
     assert reasons["n2 reads 2 for x"] == "After two replies, it picks version [2, 'n1'] and sends it to n3."
     assert reasons["n2's read repairs n3: x=2"] == "Its version is [2, 'n1']. The old value was 1."
-    assert reasons["n2 asks three replicas for x"] == "It waits for two replies and picks the newest version."
+    assert reasons["n2 asks three replicas for x"] == "It waits for two replies before it picks a version."
 
 
 def test_updates_and_merges_in_words():

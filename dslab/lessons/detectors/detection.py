@@ -104,7 +104,8 @@ def captions(run: Detection) -> list[Caption]:
                      f"Its timeout was {duration(last.timeout)}. In the period shown, n2 raised {alarms(len(false))}."))
 
     def chips(at: float) -> list[Chip]:
-        right = Chip("No false alarm in this picture", holds=all(wait.since + wait.timeout > at for wait in false))
+        scope = "so far" if at < max(time for time, _, _ in said) else "in this picture"
+        right = Chip(f"No false alarm {scope}", holds=all(wait.since + wait.timeout > at for wait in false))
         if run.wakes or at < noticed:
             return [right]
         return [right, Chip("Noticed in time", holds=last.timeout <= run.limit) if run.limit else

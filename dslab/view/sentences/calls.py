@@ -10,7 +10,7 @@ from dslab.sim import Event, MessageRecord
 from ..scene import changed_state
 from ..words import Said, as_written, say, shorten, unaware
 from .counters import how_often
-from .teller import SILENT, Facts, Teller, turning
+from .teller import SILENT, Facts, Teller, TurningPoint, turning
 
 _STATUSES = {
     "UNAVAILABLE": "The server cannot handle the request at the moment.",
@@ -94,7 +94,7 @@ class Calls(Teller):
         return tell(event, heard, sent[0] if sent else None)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if said is None or event.kind not in ("deliver", "timer"):
+        if said is None or isinstance(said, TurningPoint) or event.kind not in ("deliver", "timer"):
             return None
         heard = None if event.message is None else self.reading.messages[event.message]
         sent = next(iter(self.facts.sent_in.get(event.id, ())), None)
@@ -130,6 +130,9 @@ class Calls(Teller):
         if sent and sent.type == "Request":
             again = " again" if _number(sent) in self.requests_sent else ""
             self.requests_sent.add(_number(sent))
+            if again and heard and heard.type == "Call" and heard.copy_of is None:
+                said = say(f"The stub reuses the id {_id(sent)} for a new call", "An earlier call had the same id.")
+                return turning(said, "reuses id", major=True, why=True)
             if why := self.scene.obstacle(sent.source, sent.target):
                 return say(f"The stub sends request {_id(sent)}{again}", unaware(sent.source, why))
             return say(f"The stub sends request {_id(sent)}{again}",
@@ -137,6 +140,9 @@ class Calls(Teller):
                        "The call is still open." if self.open_call else "But no call is open.")
         ends = sent and sent.type == "Return" and self.open_call
         if heard and heard.type == "Reply":
+            if ends and self.open_call and _number(heard) not in self.open_call.requests:
+                return say("The stub ends the call with an old reply",
+                           f"The reply is to request {_id(heard)}, which was not sent for this call.")
             return say(f"The stub receives {_code(heard.fields['status'])}",
                        f"This is the reply to request {_id(heard)}. "
                        f"{'The stub ends the call' if ends else 'The stub does not pass it on'}.")

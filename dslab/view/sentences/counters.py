@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 
 from dslab.sim import Event, MessageRecord
@@ -32,7 +33,7 @@ class Counters(Teller):
                 if event.detail not in ("action", "loss") and (why := self.scene.obstacle(m.source, m.target)):
                     return say(f"The {what} is lost", f"{why}, and {m.source} is not told.")
                 return say(f"The {what} is lost", f"The network tells neither {m.source} nor {m.target}.")
-            return self._counter_reply(m) if me in self.nodes else self._counter_request(event, m)
+            return self._counter_reply(event, m) if me in self.nodes else self._counter_request(event, m)
         if event.kind == "timer" and event.detail == "expiry" and "table" in changed_state(event):
             said = say(f"{me} forgets a reply", "Its timer has expired. A late retry would look like a new request.")
             return turning(said, "forgets", major=True)
@@ -43,8 +44,10 @@ class Counters(Teller):
                        f"This is request {event.detail['number']}. The client now waits for the reply.")
         if event.kind == "timer" and event.detail == "retry":
             state = self.scene.nodes[me].state
+            number = next((m.fields.get("number") for m in self.facts.sent_in.get(event.id, ())), state.get("number"))
+            keeps = "is still request" if number == state.get("number") else "has the new number"
             return say(f"{me} sends {as_code(state.get('command'))} again",
-                       f"No reply arrived in time. The retry is still request {state.get('number')}.")
+                       f"No reply arrived in time. The retry {keeps} {number}.")
         if event.kind == "complete":
             return say(f"{me}'s request returns {as_code(event.detail['result'])}",
                        f"It is no longer waiting for a reply to request {event.detail['number']}.")
@@ -69,6 +72,8 @@ class Counters(Teller):
             reason = f"It runs {command}{' as a new request' if is_known else ''}. {reason}"
         elif is_known and sent:
             reason = f"It has seen this id before, so it replies without running {command}."
+        elif sent and re.fullmatch(r"`add -?[1-9]\d*`", command):
+            reason = f"This request is new, yet it replies without running {command}."
         return turning(say(said[0], reason), "counts", self._latest, is_known, major=True, why=True, times=4)
 
     def tell_situation(self) -> str | None:
@@ -92,10 +97,9 @@ class Counters(Teller):
         return say(f"{m.target} receives request {number} from {m.source}{again}",
                    f"The counter {'is now' if 'counter' in changed_state(event) else 'stays at'} {value}.")
 
-    def _counter_reply(self, m: MessageRecord) -> Said:
+    def _counter_reply(self, event: Event, m: MessageRecord) -> Said:
         number, result = shorten(as_written(m.fields.get("number")), 16), as_code(m.fields.get("result"))
-        waited = self.facts.before.get(m.target, {})
-        if waited.get("command") is not None and waited.get("number") == m.fields.get("number"):
+        if changed_state(event):
             return say(f"{m.target} receives the reply {result}", f"This is the reply to request {number}.")
         return say(f"{m.target} ignores the reply {result}", f"It is not waiting for a reply to request {number}.")
 

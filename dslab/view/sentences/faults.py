@@ -53,6 +53,11 @@ def uses_majorities(scene: Scene) -> bool:
     return any("role" in fields and not fields.keys().isdisjoint(("votes", "log", "ballot")) for fields in shown)
 
 
+def office(leader: NodeScene) -> str:
+    """What a leading server is in its own lesson's word: "leader", but "the primary"."""
+    return "leader" if leader.role == "leader" else f"the {leader.role}"
+
+
 def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
     node = scene.nodes[event.node or ""]
     if node.id in scene.clients:
@@ -72,7 +77,7 @@ def _crash(event: Event, scene: Scene, reading: Reading) -> Said:
         )
     if "role" not in node.fields or not uses_majorities(scene):
         if node.role in LEADING:
-            return say(f"{node.id}, the leader, crashes",
+            return say(f"{node.id}, the {node.role}, crashes",
                        "The other servers are not told. They simply stop hearing from it.")
         return say(f"{node.id} crashes", "It loses its timers and everything it has not saved to disk.")
     return _voter_crashes(node, scene)
@@ -86,11 +91,11 @@ def _voter_crashes(node: NodeScene, scene: Scene) -> Said:
         return say(crashes, f"{left} of {total} servers are still running, but none can reach a majority.")
     if node.role in ("leader", "primary"):
         term = f" in {term_words(node)}" if node.term else ""
-        headline = (f"{node.id}, the leader{term}, crashes", f"{node.id}, the leader, crashes")
+        headline = (f"{node.id}, the {node.role}{term}, crashes", f"{node.id}, the {node.role}, crashes")
         if other := next((leader for leader in scene.leaders() if leader.status == "up"), None):
             if other.era > node.era:
-                return say(crashes, f"It believed it was leader, but {other.id} had already replaced it.")
-            return say(headline, f"{other.id} still believes it is leader.")
+                return say(crashes, f"It believed it was {office(node)}, but {other.id} had already replaced it.")
+            return say(headline, f"{other.id} still believes it is {office(other)}.")
         return say(headline, "No server is sending heartbeats now, so a follower's timer will expire.")
     if node.role in STANDING:
         return say(f"{crashes} during its election", "Another server can start an election when its timer expires.")
@@ -142,7 +147,7 @@ def _resume(event: Event, scene: Scene, reading: Reading) -> Said:
     if node.leads and any(other.era > node.era for other in scene.leaders()):
         return say(
             f"{node.id} resumes",
-            "It has not heard of the new leader yet, so it believes it is still leader.",
+            f"It has not heard of the new {node.role} yet, so it believes it is still {office(node)}.",
         )
     return say(f"{node.id} resumes", "It now handles any messages that arrived during the pause.")
 
@@ -389,10 +394,11 @@ def _invoke(event: Event, scene: Scene, reading: Reading) -> Said:
         return say(headline, f"{to} is {'in' if server.role == 'middle' else 'at'} the {server.role} of the chain.")
     if server.leads:
         first = "appends the command to its log first" if "log" in server.fields else "handles the request itself"
-        return say(headline, f"{to} is leader, so it {first}.")
+        return say(headline, f"{to} is {office(server)}, so it {first}.")
     leader, primary = server.fields.get("leader"), server.fields.get("primary")
     if isinstance(primary or leader, str) and (why := scene.obstacle(to, str(primary or leader))):
-        return say(headline, f"{to} believes that {primary or leader} is leader, but {why}.")
+        believed = f"{primary} is the primary" if primary else f"{leader} is leader"
+        return say(headline, f"{to} believes that {believed}, but {why}.")
     if primary == to:
         return say(headline, f"{to} cannot order requests until its view has begun.")
     if primary:
@@ -413,11 +419,11 @@ def _doubt(server: NodeScene, scene: Scene) -> str | None:
     if not server.leads:
         return None
     if (newest := scene.leaders()[0]).era > server.era:
-        return f"{server.id} believes it is leader, but {newest.id} has replaced it."
+        return f"{server.id} believes it is {office(server)}, but {newest.id} has replaced it."
     if uses_majorities(scene) and not scene.reaches_majority(server.id):
-        return f"{server.id} believes it is leader, but it cannot reach a majority."
+        return f"{server.id} believes it is {office(server)}, but it cannot reach a majority."
     if rival := next((leader for leader in scene.leaders() if leader is not server and leader.era == server.era), None):
-        return f"{server.id} and {rival.id} both believe they are leader."
+        return f"{server.id} and {rival.id} both believe they are {office(server)}."
     return None
 
 

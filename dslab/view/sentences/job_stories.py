@@ -78,7 +78,9 @@ class Tasks(Teller):
             return turning(said, "lacks pairs", m.fields.get("worker"), why=True)
         if m.type == "Finished":
             self._is_finished = True
-            return turning(say(said[0], self._why_repeated() or said[1]), "job finished", major=True, why=True)
+            unreported = (f"But {task} has not been reported as done." for task in self._open if task.startswith("r"))
+            reason = next(unreported, None) or self._why_repeated() or "It may read the output files now."
+            return turning(say(said[0], reason), "job finished", major=True, why=True)
         if m.type == "Write" and m.fields.get("append"):
             headline = f"{m.source} appends directly to the file {m.fields['file']}"
             said = say(headline, "An append adds its line even if the file already contains it.")
@@ -127,7 +129,9 @@ class Tasks(Teller):
             )
         self._repeated[task] = None
         self._outages.add(next(filter(None, map(self.scene.condition, self.scene.servers)), None))
-        reason = f"{previous} has not reported back." if was_open else f"Its pairs were stored only on {previous}."
+        reason = f"{previous} has {'not' if was_open else 'already'} reported back."
+        if kind == "map" and not was_open:
+            reason = f"Its pairs were stored only on {previous}."
         reason += f" In fact, {self.scene.condition(previous) or f'{previous} is running'}."
         return turning(
             say(f"{task} is reassigned to {worker}", reason),

@@ -166,7 +166,7 @@ def _worker_timer(me: str, timer: str, sent: list[MessageRecord], task: object) 
 
 def _worker(me: str, m: MessageRecord, sent: list[MessageRecord], task: object) -> Said | None:
     if m.type == "Finished":
-        return say(f"{me} learns that the job is finished", "It may read the output files now.")
+        return say(f"{me} learns that the job is finished", "The coordinator has told it so.")
     if m.type == "Run":
         return say(f"{me} starts task {_code(m.fields['task'])}",
                    "A map task turns one line of input into key-value pairs." if str(m.fields["task"]).startswith("m")

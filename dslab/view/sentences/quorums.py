@@ -194,9 +194,7 @@ class Quorums(Teller):
         if name == "writes":
             self.quorums[write] = _names(call.get("acks"))
         elif value.endswith("siblings"):
-            # A student's store may also keep a sibling that another one has replaced.
-            is_stale = any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(call["value"], 2))
-            kept = value if is_stale else f"concurrent writes as {value}"
+            kept = value if _has_stale(call["value"]) else f"concurrent writes as {value}"
             self.results[request] = f"The store kept {kept}, which the client merges."
         elif write in self.overwritten:
             self.results[request] = self.overwritten[write]
@@ -242,7 +240,12 @@ class Quorums(Teller):
         has_session = client is not None and "seen" in client.state
         quorum = [] if has_session else self.quorums.get((str(call.get("key")), repr(version)), [])
         shared = [name for name in answers if name in quorum and name not in older]
-        if newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
+        ignored = [name for name in answers if _is_newer(answers[name][0], version)]
+        if ignored and not was.get("repairs"):      # answers that came during a write-back were too late
+            theirs, held = answers[ignored[0]]
+            how = "concurrent" if _is_newer(version, theirs) else "newer"
+            reason = f"It ignores {_held(held)}, which {ignored[0]} reported with a {how} version."
+        elif newer := self._newer_copy(call, [name for name in _names(call.get("asked")) if name not in answers]):
             reason = self._why_missed(event, call, *newer)
         elif was.get("repairs"):
             said = say(said[0], f"After the write-back, {listed(_names(call.get('acks')))} have confirmed the value.")
@@ -303,7 +306,7 @@ class Quorums(Teller):
             reason = (f"{takes} and sends it to {listed(others)}.", f"{takes}.") if others else f"{takes}."
             if call.get("value") in (None, []):
                 return say(f"{me} finds nothing for {key}", f"It has heard from {counted(len(answers), 'replica')}.")
-            if value.endswith("siblings"):
+            if value.endswith("siblings") and not _has_stale(call["value"]):
                 reason = "The writes were concurrent, so the client has to merge their values."
             return say((f"{me} reads {value} for {key}", f"{me} has read {key}"), reason)
         if call.get("state") != was.get("state") and call.get("state") == "failed":
@@ -332,7 +335,7 @@ class Quorums(Teller):
                        (f"{_its(version)} {have}", f"{_its(version)} {have.replace(' replicas', '')}", have))
         if call.get("acks") != was.get("acks"):
             replica = self.facts.sender(event) or "A replica"
-            return say(f"{replica} has stored what {me} sent it", f"It acknowledges storing {value} for {key}.")
+            return say(f"{replica} acknowledges what {me} sent it", f"That was {value} for {key}.")
         return None
 
     def _write(self, event: Event, me: str, call: dict[str, Any], was: dict[str, Any]) -> Said | None:
@@ -362,7 +365,7 @@ class Quorums(Teller):
         if not was:
             return say(
                 f"{me} starts the write {what}",
-                "It first asks the replicas for their versions so it can pick a newer one."
+                "It first asks the replicas for their versions. The write needs a newer one."
             )
         stored = [name for name in acks if name not in _names(was.get("acks"))]
         if stored:
@@ -411,7 +414,7 @@ class Quorums(Teller):
         values = [f"`{_short(_pair(item)[1])}`" for item in held]
         if len(held) > 1 and len(held) > len(had):
             keeps = f"{node.id} keeps {number_word(len(held))} siblings of `{_short(key)}`"
-            if any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(held, 2)):
+            if _has_stale(held):
                 said = say(keeps, "One sibling's vector dominates another's.")
             else:
                 said = say(keeps, (f"The writes of {listed(values)} were concurrent.", "The writes were concurrent."))
@@ -474,6 +477,11 @@ def _covers(one: Any, other: Any) -> bool:
     return bool(counts) and all(isinstance(a, int) and isinstance(b, int) and a >= b for a, b in counts)
 
 
+def _has_stale(siblings: list[Any]) -> bool:
+    """Whether one sibling has replaced another, which a student's store may keep nevertheless."""
+    return any(_covers(_pair(one)[0], _pair(other)[0]) for one, other in permutations(siblings, 2))
+
+
 def _loses(old: Any, new: Any) -> bool:
     """Whether a sibling that replaces another neither covers its vector nor includes its items."""
     (old_version, old_value), (version, value) = _pair(old), _pair(new)
@@ -524,10 +532,10 @@ def _have(items: Any, call: dict[str, Any], done: str) -> str:
 
 def _waits(need: Any) -> str:
     if not isinstance(need, int):
-        return "It uses the newest version among the replies."
+        return "It picks a version from the replies."
     if need == 1:
         return "It uses the first reply."
-    return f"It waits for {number_word(need)} replies and picks the newest version."
+    return f"It waits for {number_word(need)} replies before it picks a version."
 
 
 def _held(value: Any) -> str:

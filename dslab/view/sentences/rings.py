@@ -13,6 +13,7 @@ from .replicas import MOST_SURVEYED, table_in
 from .teller import SILENT, Facts, Teller, TurningPoint, is_routine, turning
 
 WHOLE = "The ring is whole again"
+APART = "separate rings"
 HEX_FROM_BITS = 24
 
 
@@ -28,15 +29,49 @@ class Rings(Teller):
         self.misled: set[tuple[str, str]] = set()   # who has taken which stopped server as its successor
         self.on_ring = [name for name in self.reading.servers if name in nodes]
         self.reasons: dict[int, str] = {}   # by event: the rule behind a turning point, which its caption lacks
+        self.newcomer: str | None = None    # has joined since the ring was last whole
+        self.written = ""                   # the key of the latest write
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
+        if event.kind == "join":
+            self.newcomer = event.node
+        elif event.kind == "invoke" and "=" in (command := str(event.detail.get("command"))):
+            self.written = command.partition("=")[0]
         if isinstance(said, TurningPoint) and said[1] == f"{WHOLE}.":
-            return said.retold(say(WHOLE, f"{said[0]}, so all neighbours agree."))
+            return self._taken_over() or said.retold(say(WHOLE, f"{said[0]}, so all neighbours agree."))
+        if isinstance(said, TurningPoint) and said[1].endswith(f"{APART}.") and (owners := self._owners_apart()):
+            return owners
         if isinstance(said, TurningPoint) and (reason := self.reasons.pop(event.id, None)):
             return said.retold(say(said[0], (reason, said[1])))
         if said is None and event.kind == "deliver" and self.reading.messages[event.message or 0].type == "Notify":
             return self._refusal(event)
         return None
+
+    def _taken_over(self) -> Said | None:
+        """Tells, once the ring is whole after a join, which of the stored keys the new server owns."""
+        newcomer, self.newcomer = self.newcomer, None
+        if newcomer is None:
+            return None
+        keys = [f"`{shorten(name, 16)}`" for name, item in stored_of(self.scene.nodes[newcomer].fields).items()
+                if self._true_owner(item[0]) == newcomer]
+        if not keys:
+            return None
+        said = say((f"{newcomer} is the new owner of {listed(keys)}", f"{newcomer} now owns {len(keys)} keys"),
+                   f"{WHOLE}, and {newcomer} comes first after {'these keys' if keys[1:] else 'this key'}.")
+        return turning(said, "new owner", newcomer, major=True, why=True)
+
+    def _owners_apart(self) -> Said | None:
+        """Tells which server of each separate ring owns the key that a client has written last."""
+        fields = {name: self.scene.nodes[name].fields for name in self.on_ring}
+        item = next(filter(None, (stored_of(shown).get(self.written) for shown in fields.values())), None)
+        if item is None:
+            return None
+        owners = [min(ring, key=lambda name: distance(item[0], positions_of(fields[name])[0], fields[name]))
+                  for ring in self._closed_rings()]
+        has = f"`{shorten(self.written, 16)}` has {counted(len(owners), 'owner')}"
+        said = say((f"{has}: {listed(owners)}", has),
+                   f"The servers form {len(owners)} {APART}, and each ring has its own owner.")
+        return turning(said, "several owners", owners, major=True, why=True)
 
     def _refusal(self, event: Event) -> Said | None:
         """Tells that a predecessor that no longer runs keeps a new one out."""
@@ -147,7 +182,7 @@ class Rings(Teller):
         """Says that the repair is over, or None."""
         rings = self._closed_rings()
         if len(rings) > 1:
-            return f"The servers form {len(rings)} separate rings"
+            return f"The servers form {len(rings)} {APART}"
         running = sum(map(self.scene.is_up, self.on_ring))
         return WHOLE if rings and 1 < len(rings[0]) == running else None
 

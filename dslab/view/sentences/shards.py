@@ -51,7 +51,9 @@ class Shards(Teller):
         if event.kind == "complete":
             took_ms = (event.time_us - self.facts.invoked[node.id, event.detail["number"]]) / 1000
             self._note_confirmation(event)
-            said = say(f"{node.id}'s commit is confirmed after {took_ms:.0f} ms", "")
+            confirmed = f"is confirmed after {took_ms:.0f} ms"
+            said = say((f"{node.id}'s {_code(event.detail['result']['wrote'])} {confirmed}",
+                        f"{node.id}'s commit {confirmed}"), "")
             return turning(said, "commits", event.id, major=True)
         changed = changed_state(event)
         if "proposal" in changed and (proposal := node.fields["proposal"]) and proposal[0] == "decided":
@@ -67,7 +69,9 @@ class Shards(Teller):
             self.logged.add((name, step, timestamp))
             if step == "prepared" and is_new:
                 self.prepared[name] = timestamp
-                said = say(said[0], f"It asks for a timestamp of at least {timestamp}, higher than any it has used.")
+                is_highest = timestamp > self.facts.before[node.id]["highest"]
+                higher = ", higher than any it has used" if is_highest else ""
+                said = say(said[0], f"It asks for a timestamp of at least {timestamp}{higher}.")
                 return turning(said, "prepares", name, why=True, times=2)
             if step == "decided" and is_new:
                 self._note_decision(name, timestamp)
@@ -87,6 +91,8 @@ class Shards(Teller):
         return round(event.time_us / 1000 + skew["offset"]) if skew["rate"] == 1 else None
 
     def _why_chosen(self, event: Event, name: str, timestamp: float) -> str:
+        if timestamp < self.prepared.get(name, timestamp):
+            return f"But the other group asked for at least {self.prepared[name]}."
         if timestamp == self.prepared.get(name):
             return "The other group's vote rules out anything lower."
         if timestamp == self.facts.before[str(event.node)]["highest"] + 1:
@@ -95,7 +101,8 @@ class Shards(Teller):
             return ""
         if (margin := round(timestamp) - clock) > 0:
             return f"It adds {margin} ms of uncertainty to clock time {clock}."
-        return f"Its clock reads {clock}, with no margin added."
+        return f"That is {-margin} ms before clock time {clock}." if margin else (
+            f"Its clock reads {clock}, with no margin added.")
 
     def _why_past(self, event: Event) -> Iterator[str]:
         """Compares the timestamp that a leader has waited for with its clock, and with the true time."""

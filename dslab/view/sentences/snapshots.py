@@ -20,6 +20,11 @@ class Snapshots(Teller):
         self._opening: dict[str, int] = {}
         self._saved_in: dict[str, int] = {}     # the event of each bank's record or latest checkpoint
         self._orphans: list[MessageRecord] = []
+        self._marked: set[tuple[str, str]] = set()      # the channels on which a marker has arrived
+
+    def tell_event(self, event: Event) -> None:
+        if event.kind == "deliver" and (m := self.reading.messages[event.message or 0]).type == "Marker":
+            self._marked.add((m.source, m.target))
 
     def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, fields, sent = node.id, node.fields, self.facts.sent_in.get(event.id, [])
@@ -27,7 +32,7 @@ class Snapshots(Teller):
         if got is not None and "amount" in got.fields:
             begun = any(bank.fields.get("recorded") is not None for bank in self.scene.nodes.values())
             return say(f"{me} receives {got.fields['amount']} from {got.source}",
-                       _booked(got.source, fields, old, begun))
+                       _booked(got.source, fields, old, begun, (got.source, me) in self._marked))
         markers = [m.target for m in sent if m.type == "Marker"]
         if fields.get("recorded") != old.get("recorded"):
             why = f"{got.source}'s marker has arrived." if got else "This starts the snapshot."
@@ -77,7 +82,7 @@ class Snapshots(Teller):
         received_inside, is_recorded = m.target not in self._saved_in, "channels" in changed
         headline, waiting = said[0], self.scene.nodes[m.target].fields.get("waiting")
         if self._saved_in and isinstance(waiting, list):
-            headline += f" {'before' if m.source in waiting else 'after'} {m.source}'s marker"
+            headline += f" {'after' if (m.source, m.target) in self._marked else 'before'} {m.source}'s marker"
         if sent_outside and (received_inside or is_recorded):
             reason = f"{m.source} recorded its balance before paying. This money is counted twice."
         elif is_recorded and not received_inside:
@@ -131,8 +136,8 @@ def _money(value: Any) -> int:
     return value if isinstance(value, int) else 0
 
 
-def _booked(sender: str, fields: dict[str, Any], old: dict[str, Any], begun: bool) -> str:
-    has, waiting = f"It now has {fields.get('balance')}", fields.get("waiting")
+def _booked(sender: str, fields: dict[str, Any], old: dict[str, Any], begun: bool, after_marker: bool) -> str:
+    has = f"It now has {fields.get('balance')}"
     if (more := _money(fields.get("channels")) - _money(old.get("channels"))) > 0:
         return f"{has}, and it records {more} as money in transit."
     if fields.get("checkpoints") and fields["checkpoints"] != old.get("checkpoints"):
@@ -141,6 +146,6 @@ def _booked(sender: str, fields: dict[str, Any], old: dict[str, Any], begun: boo
         return f"{has}."
     if fields.get("recorded") is None:
         return f"{has}, and it has not recorded its balance yet."
-    if isinstance(waiting, list) and sender not in waiting:
+    if after_marker:
         return f"{has}. {sender}'s marker came first, so this money is not recorded."
     return f"{has}, but it does not record this money."

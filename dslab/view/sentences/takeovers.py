@@ -19,6 +19,7 @@ class Takeovers(SoleTeller):
         super().__init__(facts, nodes)
         self._outlasted_crash: set[tuple[str, int]] = set()  # the requests that were waiting when the backup restarted
         self._misread_pause = False  # the backup took over while the primary was paused
+        self._confirmed: dict[tuple[str, int], tuple[Any, bool]] = {}  # by request: the order, and if it was copied
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
@@ -26,12 +27,13 @@ class Takeovers(SoleTeller):
                        "Its timer was forced to expire early." if self.facts.hurried(event) else
                        "No heartbeat arrived in time. It cannot tell if the other server crashed.")
         if event.message is None:
-            return None
+            return self._confirms(node, None)
         m = self.reading.messages[event.message]
         if m.source in self.scene.clients:
             return self._order(node, m.source, m.fields.get("command"))
         if m.type == "Stored" and "waiting" in node.state:
-            return self._acknowledgement(node, m.source)
+            return self._confirms(node, m.source) or say(f"{node.id} gets an acknowledgement",
+                                                         "No pending order is waiting for it.")
         if m.type == "Copy" and node.leads:
             said = say(f"{node.id} ignores a copy from {m.source}",
                        "It has taken over, so it no longer acknowledges copies.")
@@ -67,14 +69,19 @@ class Takeovers(SoleTeller):
         replier = self.facts.sender(self.reading.events[event.cause])
         return self._confirmation(event, first.id, backup.id) if replier == first.id else None
 
-    def _confirmation(self, event: Event, primary: str, backup: str) -> Said:
+    def _confirmation(self, event: Event, primary: str, backup: str) -> Said | None:
         """Tells how long a client has waited for a synchronous primary, and why."""
         request = str(event.node), event.detail["number"]
+        if request not in self._confirmed:
+            return None
+        order, was_copied = self._confirmed[request]
         ms = (event.time_us - self.facts.invoked[request]) / 1000
         reason = f"{primary} waited until {backup} had a copy."
-        was_down = request in self._outlasted_crash
-        said = say(f"{event.node}'s order is confirmed after {ms:.0f} ms",
-                   f"{reason} Meanwhile, {backup} was down." if was_down else reason)
+        if not was_copied:
+            reason = f"{primary} stopped waiting before {backup} had acknowledged a copy."
+        elif request in self._outlasted_crash:
+            reason += f" Meanwhile, {backup} was down."
+        said = say(f"{event.node}'s {_named(order)} is confirmed after {ms:.0f} ms", reason)
         return turning(said, "confirmed", request, major=True, why=True, times=2)
 
     def tell_situation(self) -> str | None:
@@ -103,13 +110,16 @@ class Takeovers(SoleTeller):
         differ = f": {primary.id} and {other.id} have different orders" if own != others else ""
         return f"This is a split brain{differ}."
 
-    def _acknowledgement(self, node: NodeScene, backup: str) -> Said:
+    def _confirms(self, node: NodeScene, backup: str | None) -> Said | None:
+        """Tells which waiting orders a primary confirms, on the word of a `backup` or else on its own."""
         before, now = _waiting(self.facts.state_before.get(node.id, {})), _waiting(node.state)
-        orders = [order for client, (_, order) in before.items() if client not in now]
-        if not orders:
-            return say(f"{node.id} gets an acknowledgement", "No pending order is waiting for it.")
+        ended = {(client, number): order for client, (number, order) in before.items() if client not in now}
+        self._confirmed |= {request: (order, backup is not None) for request, order in ended.items()}
+        if not (orders := list(ended.values())):
+            return None
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
-        said = say(f"{node.id} confirms {what}", f"It now knows that {backup} has a copy.")
+        said = say(f"{node.id} confirms {what}",
+                   f"It now knows that {backup} has a copy." if backup else "But no acknowledgement has arrived.")
         return turning(said, f"{node.id} confirms", orders, why=True, times=5)
 
     def _order(self, node: NodeScene, client: str, order: Any) -> Said:

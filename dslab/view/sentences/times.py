@@ -121,8 +121,8 @@ class Times(Teller):
             self._width = None
             return SILENT
         before, width, holds = self._width, display[1] - display[0], display[0] <= time <= display[1]
-        reason = ("A new reply has arrived." if self._has_news
-                  else "No new reply has arrived, and the clock may have drifted.")
+        drift = ", and the clock may have drifted" if before is not None and width > before else ""
+        reason = "A new reply has arrived." if self._has_news else f"No new reply has arrived{drift}."
         self._width, self._has_news = width, False
         self._situation = f"The client's last interval {'contained' if holds else 'missed'} the true time."
         # The server explains a miss only if its error is in the same direction, and large enough.

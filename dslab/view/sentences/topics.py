@@ -17,7 +17,7 @@ from .health_checks import HealthChecks
 from .job_stories import Appends, Tasks
 from .jobs import Jobs
 from .leaders import Leaders
-from .leases import Leases
+from .leases import Epochs, Leases
 from .local_reads import LocalReads
 from .lock_holders import LockHolders
 from .log_turns import LogTurns
@@ -79,6 +79,7 @@ TOPICS: dict[type[Teller], set[str]] = {
     Trees: {"tree"},
     Pings: {"pings"},
     Chains: {"chain", "primary_backup"},
+    Epochs: {"election"},
     Leaders: {"election"},
     LogTurns: {"log"},
     Walkthrough: {"walkthrough"},

@@ -1,11 +1,12 @@
 """The words for a transfer of money: two accounts vote, and commit or abort."""
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
+from dslab.sim.wording import listed
 
 from ..scene import NodeScene, changed_state
 from ..words import DECIDES, Said, say
 from .plain import tell_plainly
-from .teller import SoleTeller, turning
+from .teller import Facts, SoleTeller, turning
 from .transactions import commit_situation
 
 
@@ -14,17 +15,19 @@ class Transfers(SoleTeller):
 
     needs = ("state",)
 
+    def __init__(self, facts: Facts, nodes: list[str]) -> None:
+        super().__init__(facts, nodes)
+        self._agreed: set[str] = set()  # the accounts whose yes has reached the coordinator
+
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, state, changed = node.id, str(node.state["state"]), changed_state(event)
         sent = next(iter(self.facts.sent_in.get(event.id, [])), None)
         got = None if event.message is None else self.reading.messages[event.message]
         balance = f"Its balance {'is now' if 'balance' in changed else 'stays at'} {node.state.get('balance')}."
+        if got and got.type == "Vote" and got.fields.get("yes"):
+            self._agreed.add(got.source)
         if sent and sent.type == "Vote" and "yes" in sent.fields:
-            said = say(
-                f"{me} votes {'yes' if sent.fields.get('yes') else 'no'}",
-                self.facts.unless_stopped(me, sent.target, f"It is {state} and sends its vote to {sent.target}"),
-            )
-            return turning(said, "votes", me, major=not sent.fields["yes"])
+            return self._vote(node, sent, got)
         if "state" in changed and state in DECIDES:
             cause = f"It has heard from {got.source}." if got else "Its timer has expired."
             said = say(
@@ -50,6 +53,19 @@ class Transfers(SoleTeller):
                 f"It has already {state} the transfer." if state in DECIDES else "It has not decided yet.",
             )
         return tell_plainly(self.facts, event, node, values=False)
+
+    def _vote(self, node: NodeScene, vote: MessageRecord, request: MessageRecord | None) -> Said:
+        """Tells an account's vote, and what speaks against a yes."""
+        me, state, old = node.id, node.state["state"], self.facts.state_before.get(node.id, {})
+        headline, objection = f"{me} votes {'yes' if vote.fields['yes'] else 'no'}", ""
+        price = -request.fields.get("change", 0) if request else 0
+        if vote.fields["yes"] and str(old.get("state")) in DECIDES and state == "prepared":
+            objection = f"It had already {old['state']} the transfer, but is prepared again."
+        elif vote.fields["yes"] and old.get("state") == "new" and old.get("balance", price) < price:
+            objection = f"But its balance of {old['balance']} is too low to pay {price}."
+        sends = self.facts.unless_stopped(me, vote.target, f"It is {state} and sends its vote to {vote.target}")
+        said, is_odd = say(headline, objection or sends), bool(objection)
+        return turning(said, "votes", me, objection, major=is_odd or not vote.fields["yes"], why=is_odd)
 
     def tell_turn(self, event: Event, said: Said | None) -> Said | None:
         if said is None or event.node not in self.nodes:
@@ -78,13 +94,11 @@ class Transfers(SoleTeller):
                 f"{me} stops waiting and {DECIDES[str(state)]} on its own",
                 "It voted yes and does not know the decision.",
             )
-        elif (vote := got.get("yes")) is not None:
-            said = say(
-                said[0],
-                "Every account that it waited for voted yes."
-                if vote
-                else f"{sender} voted no, and a single no is enough to abort.",
-            )
+        elif state == "committed" and "yes" in got:
+            lacking = [name for name in self.nodes if name != me and name not in self._agreed]
+            said = say(said[0], f"But it has no yes from {listed(lacking)}." if lacking else "Every account voted yes.")
+        elif got.get("yes") is False:
+            said = say(said[0], f"{sender} voted no, and a single no is enough to abort.")
         else:
             return None
         return turning(said, "decides", me, state, major=True, why=True)

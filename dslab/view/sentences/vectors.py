@@ -34,7 +34,7 @@ class Vectors(Teller):
         text, stamp = quoted(line["text"]), line["stamp"]
         if "text" not in received:
             if "hold_back" not in node.shown_as:
-                self._compare(line)
+                self._compare(me, line, lines_of(old))
             return say(f"{me} writes {text}", f"The message carries the timestamp {stamp}.")
         if "hold_back" not in node.shown_as:
             said = say((f"{me} receives {text}, stamped {stamp}", f"{me} receives {text}"),
@@ -75,7 +75,7 @@ class Vectors(Teller):
                 return f"{holds}, despite having everything that {author.id} had seen."
         return self._relation
 
-    def _compare(self, line: dict[str, Any]) -> None:
+    def _compare(self, author: str, line: dict[str, Any], window: list[dict[str, Any]]) -> None:
         """Compares a new line's stamp with the one before, until two are concurrent."""
         last, self._last_written = self._last_written, line
         if not last or self._found_concurrent:
@@ -83,9 +83,12 @@ class Vectors(Teller):
         rises = {new > old for old, new in zip(last["stamp"], line["stamp"]) if new != old}
         first, second = quoted(last["text"]), quoted(line["text"])
         self._relation, self._found_concurrent = None, len(rises) == 2
-        if self._found_concurrent:
+        has_seen = last in window       # no line was written between the two, so nothing else can link them
+        if self._found_concurrent and has_seen:
+            self._relation = f"{author} wrote {second} after seeing {first}, but their timestamps are concurrent."
+        elif self._found_concurrent:
             self._relation = f"{first} and {second} are concurrent: each timestamp is higher in some entry."
-        elif rises == {True}:
+        elif rises == {True} and has_seen:
             self._relation = f"{first} happened before {second}: the second timestamp dominates the first."
 
     def _lacks(self, me: str, clock: Any, line: dict[str, Any]) -> str | None:

@@ -139,6 +139,8 @@ class Mutexes(Teller):
         if lock in wanted:
             reason = (f"Its own request has timestamp {request_stamp(fields, lock)}, and {sender}'s has timestamp "
                       f"{record.fields.get('time')}.")
+        elif ("deferred" in changed) != (lock in held):
+            reason = f"But it{reason.removeprefix('It')}"
         if "deferred" in changed:
             return turning(say(f"{me} defers its reply to {sender}", reason), "defers", me, why=True)
         if event.id not in self.facts.sent_in:

@@ -1,0 +1,110 @@
+"""Where a node departs from its protocol, a lab says what it did, and never what a correct node would have done."""
+
+from __future__ import annotations
+
+from importlib import import_module
+
+import pytest
+
+from dslab import Lab, System, at, show_detector
+from dslab.protocols import chord, failover, leases
+from dslab.protocols.failover import synchronous
+
+from .broken import broken_cells, runs_of, sentences
+from .stories import story_lines
+
+
+def told(lab: Lab) -> str:
+    """Returns all captions, turning points and situations of a lab's run."""
+    branch = lab._tree[lab.branch]
+    return "\n".join([*sentences(lab, branch), *story_lines(lab, branch)])
+
+
+@pytest.mark.parametrize(
+    ("topic", "without", "true", "false"),
+    [
+        ("failover", "R4", "n1, the primary, crashes", "leader"),
+        ("leases", "M2", "But token 33 was granted before.", "already seen"),
+        ("leases", "M3", "But it had already seen token 34.", "It had already seen"),
+        ("leases", "R7", "The storage sets its value to c / No write has arrived", "disk timer expires"),
+        ("transfer", "R7", "n2 votes yes / It had already committed the transfer", "no yes from"),
+        ("rpc", "A1", "The stub reuses the id 1 for a new call", "sends request 1 again"),
+        ("rpc", "A2", "The reply is to request 1, which was not sent for this call.", "reuses"),
+        ("lost_requests", "R2", "The retry has the new number 2.", "c1 ignores the reply 20"),
+        ("quorum", "R6", "It ignores 5, which n2 reported with a newer version.", "picks the newest"),
+        ("dynamo", "R3", "n3 acknowledges what n2 sent it", "n3 has stored"),
+        ("spanner", "R5", "But the other group asked for at least 191.", "rules out anything lower"),
+        ("mapreduce", "R4", "But r2 has not been reported as done.", "may read the output"),
+        ("causal_delivery", "R3", "Ben wrote “Yes!” after seeing “Lunch?”, but", "“Yes!” are concurrent"),
+        ("ntp", "R5", "keeps its width", "may have drifted"),
+    ],
+)
+def test_a_dropped_rule_is_told_as_it_happened(topic: str, without: str, true: str, false: str) -> None:
+    proof = import_module(f"dslab.protocols.{topic}.theory").PROOF
+    case, change = proof.without[without][:2]
+    words = told(Lab(proof.watched(case, **change), seed=case.seed, schedule=case.schedule, until=case.until))
+    assert true in words and false not in words
+
+
+def test_a_coordinator_that_commits_too_soon_is_not_said_to_have_all_votes() -> None:
+    proof = import_module("dslab.protocols.transfer.theory").PROOF
+    case, change = proof.without["R2"][:2]
+    system = proof.watched(case, **change)
+    system.always = ()  # a violation would give the reason in its own words
+    words = told(Lab(system, seed=case.seed, schedule=case.schedule, until=case.until))
+    assert "n1 commits the transfer / But it has no yes from n2." in words
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("mutant", "true"),
+    [
+        ("remember-replies-mutant-by-command", "This request is new, yet it replies without running add 5."),
+        ("defer-a-reply-mutant-no-state", "defers its reply to n1 / But it does not want lock A now."),
+        ("defer-a-reply-mutant-holder-replies", "immediately / But it holds lock A."),
+    ],
+)
+def test_a_wrong_answer_gets_an_objection_in_place_of_a_reason(mutant: str, true: str) -> None:
+    runs = (run for cell in broken_cells(mutant) for run in runs_of(cell, rounds=1))
+    assert any(true in sentence for lab, branch in runs for sentence in sentences(lab, branch))
+
+
+def test_a_primary_that_stops_waiting_is_not_said_to_have_waited() -> None:
+    class Impatient(synchronous.WaitingPrimary):
+        def on_heartbeat_timeout(self) -> None:
+            self.on_stored("n2", synchronous.Stored(tuple(self.orders)))
+            super().on_heartbeat_timeout()
+
+    system = System({"n1": Impatient, "n2": synchronous.AcknowledgingBackup}, clients=1, client=failover.Customer)
+    schedule = [at(10, "crash", node="n2"), at(20, "request", client="c1", to="n1", command="a")]
+    words = told(Lab(system, schedule=schedule, until=300))
+    assert "n1 confirms order a / But no acknowledgement has arrived." in words
+    assert "c1's order a is confirmed after" in words and "n1 stopped waiting before n2" in words
+    assert "waited until" not in words and "leader" not in words
+
+
+@pytest.mark.parametrize(("resumed", "effect"), [(1_400, "It repeats what"), (4_000, "It overwrites x=2, which")])
+def test_an_old_leaders_write_names_what_it_replaces(resumed: int, effect: str) -> None:
+    first, second = leases.elected.WRITES
+    faults = [at(300, "pause", node="n3"), at(resumed, "resume", node="n3")]
+    schedule = sorted([first, {**second, "at": 2_500}, *faults], key=lambda action: action["at"])
+    words = told(Lab(leases.elected.cluster(ask_store=False), schedule=schedule, until=resumed + 100))
+    assert f"store accepts x=1 from the old leader n3 / {effect} n2 wrote in the newer epoch 2." in words
+
+
+def test_a_chart_that_has_not_ended_promises_nothing_of_the_rest() -> None:
+    *earlier, last = show_detector(failover.recordings.five_minutes()).drawing.captions
+    assert {caption.chips[0].words for caption in earlier} == {"No false alarm so far"}
+    assert last.chips[0] == ("No false alarm in this picture", False)
+
+
+@pytest.mark.slow
+def test_a_ring_names_the_owners_after_a_join_and_a_partition() -> None:
+    schedule = [
+        at(100, "request", client="c1", to="n1", command="song=1"),
+        at(500, "join", node="n8", to="n1"),
+        at(1_500, "partition", groups=[["n1", "n2", "n3", "n4"]]),
+    ]
+    words = told(Lab(chord.dht.ring(), seed=1, schedule=schedule, until=6_000))
+    assert "! n8 is the new owner of blues / The ring is whole again" in words
+    assert "! song has two owners: n1 and n5 / The servers form 2 separate rings" in words
