@@ -10,6 +10,7 @@ from dslab.authoring.source import parse_source
 from .assertions import expect
 
 NOTEBOOK = "folded.ipynb"
+CONTENT = "jupyterapp.shell.currentWidget.content"
 SOURCE = """# %% name="imports"
 from dslab import Lab, raft
 
@@ -55,3 +56,17 @@ def test_without_the_extension_its_first_line_says_how_to_start_it(page, lab_url
     page.keyboard.press("Shift+Enter")
     expect(cell.locator(".dslab-node[data-node=n1]")).to_be_visible()
     expect(cell.locator(".cm-content")).to_be_hidden()
+
+
+def test_the_arrow_keys_stop_at_folded_labs_and_checks(page, lab_url):
+    page.goto(f"{lab_url}/lab/workspaces/arrows/tree/00-start-here.ipynb?reset")
+    page.locator(".jp-MarkdownCell").first.click(position={"x": 300, "y": 5})
+    page.locator(".dslab-check").first.wait_for(state="attached")
+    stops = page.evaluate(f"{CONTENT}.widgets.flatMap((cell, at) => (cell.isHidden ? [] : [[at, cell.inputHidden]]))")
+    assert sum(is_folded for _, is_folded in stops) >= 2
+    for key, way in ("ArrowDown", stops[1:]), ("ArrowUp", stops[-2::-1]):
+        for at, _ in way:
+            page.keyboard.press(key)
+            assert page.evaluate(f"{CONTENT}.activeCellIndex") == at
+            expect(page.locator(".jp-Cell.jp-mod-active")).to_be_focused()
+            expect(page.locator(".jp-Cell.jp-mod-active")).to_be_in_viewport()

@@ -72,9 +72,27 @@ function runButton(run) {
   return button;
 }
 
+/** Lets the arrow keys stop at folded cells. JupyterLab passes every cell whose code is hidden. */
+function stopAtFolds(NotebookActions) {
+  const isStop = (cell) => !cell.isHidden && (!cell.inputHidden || cell.hasClass("dslab-folded"));
+  for (const name of ["selectAbove", "selectBelow"]) {
+    const select = NotebookActions[name];
+    NotebookActions[name] = (notebook) => {
+      const { widgets, activeCellIndex: at } = notebook;
+      const next = name === "selectAbove" ? widgets.slice(0, at).findLast(isStop) : widgets.slice(at + 1).find(isStop);
+      if (!next?.inputHidden || document.activeElement === notebook.layout.footer?.node) return select(notebook);
+      notebook.activeCellIndex = widgets.indexOf(next);
+      notebook.deselectAll();
+      notebook.activate();
+      return notebook.scrollToItem(notebook.activeCellIndex, "auto", 0).catch(() => {});
+    };
+  }
+}
+
 /** @type {import("./cells.js").Feature} */
 export function activate({ app, NotebookActions, onNotebook, addStyle }) {
   addStyle(STYLE);
+  stopAtFolds(NotebookActions);
   const folded = new WeakSet();
 
   /** Runs an exercise's checks until one fails, and shows the last verdict unless the student has gone elsewhere. */
