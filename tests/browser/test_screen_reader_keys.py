@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -10,6 +12,11 @@ from dslab import Lab, chord, raft, transfer
 from .beside_python import answer, show
 from .perform_steps import Student
 from .test_performed_steps import choose_by_keys, press_until
+
+LISTEN = """region => {
+  window.heard = [];
+  new MutationObserver(() => heard.push(region.textContent)).observe(region, { childList: true });
+}"""
 
 
 @pytest.fixture(autouse=True)
@@ -129,3 +136,25 @@ def test_the_reply_is_delayed_past_the_retry_by_keys(page):
     press(page, "Enter", "ArrowDown", "Enter", *"300", "Enter")
     answer(page, student.lab)
     student.perform(0, "")
+
+
+@pytest.mark.parametrize("motion", ["reduce", "no-preference"])
+def test_a_crash_is_announced_once(page, motion):
+    page.emulate_media(reduced_motion=motion)
+    lab = at_server(page, raft.cluster(3), start=400)
+    page.locator(".dslab-lab > [aria-live]").evaluate(LISTEN)
+    press(page, "k")
+    answer(page, lab)
+    page.wait_for_function("heard.join().includes('crashes')")
+    if motion == "reduce":
+        press(page, " ")
+    page.wait_for_function("/election|wins|becomes leader/.test(heard.join())")
+    assert " ".join(page.evaluate("heard")).count("crashes") == 1
+
+
+@pytest.mark.parametrize(("cell", "name"), [("dead-wait", "n1, primary"), ("rpc-own", "n1, ")])
+def test_the_name_of_a_server_has_no_raw_field(page, cell, name):
+    student = Student(page, cell, plays_first=True)
+    server = student.page.locator(".dslab-node[data-node=n1]:visible")
+    assert server.get_attribute("aria-label").startswith(name)
+    expect(server).not_to_have_accessible_name(re.compile(r"[][{}_]|\bhas\b.*\bhas\b"))

@@ -39,7 +39,7 @@ def test_a_worker_has_its_values_and_no_view_of_a_protocol(page: Page, tmp_path:
     show(page, Lab(System(OWN["Worker"], 3), until=100, start=20, picture="Cluster"), tmp_path / "lab.html")
     expect(page.locator(".ds-node-value")).to_have_text(["ready: True", "log: [loaded]"] * 3)
     expect(page.locator("[data-tab]", has_text=re.compile("Log|Views"))).to_have_count(0)
-    page.get_by_role("button", name="n1, ready: True, log: [loaded]").focus()
+    page.get_by_role("button", name="n1, ready: yes, log: loaded").focus()
     page.keyboard.press("/")
     expect(page.get_by_label("Field", exact=True).locator("option")).to_have_text(["ready", "log", "status"])
     page.keyboard.type("len(n1.log) == 2\n")

@@ -117,6 +117,15 @@ test("the live region says at most one sentence a second and counts heartbeats",
   assert.equal(el.textContent, "First.");
   run(1000);
   assert.equal(el.textContent, "4 heartbeats; n2 became candidate, term 4.");
+  speaker.say("In branch B, n1 crashes");
+  speaker.tell("n1 crashes. You crashed n1.");
+  run(2000);
+  assert.equal(el.textContent, "In branch B, n1 crashes; You crashed n1.");
+  speaker.tell("c1 retries");
+  run(3000);
+  speaker.tell("c1 retries. It has no reply.");
+  run(4000);
+  assert.equal(el.textContent, "c1 retries. It has no reply.");
 });
 
 test("layout by em, theme by luminance", () => {

@@ -30,6 +30,9 @@ export function keyIsTaken(target, key) {
   return false;
 }
 
+/** A sentence without the name of its branch, and without its capital, for comparing. */
+const gistOf = (text) => text.replace(/^In branch \w+, /, "").toLowerCase();
+
 /**
  * A live region that says at most one sentence a second. What piles up meanwhile is joined: the last sentences win, and
  * heartbeats are only counted.
@@ -40,6 +43,7 @@ export function createSpeaker(el, win, everyMs = 1000) {
   let heartbeats = 0;
   let timer = 0;
   let last = -Infinity;
+  let latest = "";                // the last sentence, unless that was a turning point
   const now = () => win.performance.now();
 
   function speak() {
@@ -62,6 +66,7 @@ export function createSpeaker(el, win, everyMs = 1000) {
 
   function say(text) {
     if (!text) return;
+    latest = text;
     if (text.startsWith(`${queue.at(-1)}.`)) queue.pop(); // the same headline, now with its reason
     if (queue.at(-1) !== text) queue.push(text.replace(/\.$/, ""));
     schedule();
@@ -69,10 +74,12 @@ export function createSpeaker(el, win, everyMs = 1000) {
 
   return {
     say,
-    /** Says a turning point. More of these may pile up before one is dropped. */
+    /** Says a turning point. More of these may pile up before one is dropped. Of one whose headline was just said, only the reason is new. */
     tell(text) {
       most = JOINED.turns;
-      say(text);
+      const headline = `${gistOf(latest)}.`;
+      say(`${text}.`.toLowerCase().startsWith(headline) ? text.slice(headline.length).trim() : text);
+      latest = "";
     },
     heartbeat() {
       heartbeats += 1;

@@ -116,8 +116,11 @@ export function cutToLetters(text, most) {
   return text.length <= most ? text : `${[...text.slice(0, 2 * most)].slice(0, Math.max(1, most - 1)).join("")}…`;
 }
 
+/** A name and its value for a screen reader, which would spell out brackets and underscores. */
+export const spokenValue = (value) => valueLine(inPlainWords(value));
+
 /** The first values as one text, and how many more there are. */
-export function valueSummary(values) {
+export function valueSummary(values, written = valueLine) {
   const more = values.length > LISTED_VALUES ? [`+${values.length - LISTED_VALUES} more`] : [];
-  return [...values.slice(0, LISTED_VALUES).map((value) => valueLine(value)), ...more].join(", ");
+  return [...values.slice(0, LISTED_VALUES).map((value) => written(value)), ...more].join(", ");
 }
