@@ -78,6 +78,7 @@
  * @property {string} [picture] the one that the cell or the reader has chosen: Cluster, Ring or Lanes
  * @property {boolean} [unfiltered] at this disagreement, the reader wants the whole picture
  * @property {boolean} [viewAsked] in presenter mode, the first view stays although lanes could use its room
+ * @property {boolean} [lanesAsked] beside a proof, the reader wants the lanes although the first view must give way
  * @property {string | null} [beside] the field that is written beside every server
  */
 
