@@ -37,6 +37,18 @@ AMISS = """(height) => {
     text.querySelectorAll(`[data-line="${line?.dataset.line}"]`).length > 1 && `${line.dataset.line} is ambiguous`];
 }"""
 
+# The texts whose type is smaller than 11 px on the screen, and the tables that are cut at the side.
+CRAMPED = """() => {
+  const shown = [...document.querySelectorAll('.dslab-proof :not(.ds-vh, .ds-vh *)')].filter(
+    el => el.checkVisibility({ visibilityProperty: true }));
+  const hasText = el => [...el.childNodes].some(node => node.nodeType === Node.TEXT_NODE && node.data.trim());
+  const scale = ({ a, b } = { a: 1, b: 0 }) => Math.hypot(a, b);
+  const size = el => (parseFloat(getComputedStyle(el).fontSize) * scale(el.getScreenCTM?.())).toFixed(1);
+  return [...shown.filter(el => hasText(el) && size(el) < 11).map(el => `${el.textContent} has ${size(el)} px`),
+    ...shown.filter(el => el.matches('.ds-inset-scroll, .ds-lane-stage') && el.scrollWidth > el.clientWidth + 1).map(
+      el => `${el.className} lacks ${el.scrollWidth - el.clientWidth} px`)];
+}"""
+
 
 def page_of(part, proof, label):
     """The exported page of the run, with the proof around it."""
@@ -68,7 +80,8 @@ def pictures(page, part, every):
             for track in page.locator(".ds-chart-track:visible").all():
                 track.press("End")
             yield Image.open(io.BytesIO(page.screenshot()))
-            print(part.number, label, "; ".join(filter(None, page.evaluate(AMISS, HEIGHT))), flush=True)
+            amiss = [*page.evaluate(AMISS, HEIGHT), *page.evaluate(CRAMPED)]
+            print(part.number, label, "; ".join(filter(None, amiss)), flush=True)
 
 
 def main():

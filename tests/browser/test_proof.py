@@ -2,8 +2,13 @@
 
 import re
 
+import pytest
+
+from dslab.authoring.parts import parts_in
+
 from .accessibility import axe_violations
 from .assertions import expect
+from .proof_sheets import CRAMPED, HEIGHT, WIDTH, pictures
 
 PAXOS = 'from dslab import paxos, show_without\nshow_without(paxos.theory.PROOF, "A3")'
 OWN = '''from IPython.display import HTML
@@ -55,3 +60,31 @@ def test_a_proof_needs_neither_notes_nor_the_simulator(page, write_notebook, run
     for label, words in ("A1", "kept: True"), ("A2", "division by zero"), ("A3", "Every line"), ("A1", "kept: False"):
         proof.get_by_role("switch", name=label).click()
         expect(proof).to_contain_text(words)
+
+
+@pytest.fixture
+def sheet(browser):
+    """The room of a widget beside the panel. The policy of an exported lab would block the proof's script."""
+    page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT}, bypass_csp=True)
+    yield page
+    page.close()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", ["2.2", "2.5", "2.7", "3.2", "4.1", "4.5"])
+def test_beside_the_panel_no_text_is_small_and_no_table_is_cut(sheet, number):
+    (part,) = [part for part in parts_in() if part.number == number]
+    cramped = [sheet.evaluate(CRAMPED) for _ in pictures(sheet, part, every=True)]
+    assert cramped and not any(cramped), cramped
+
+
+@pytest.mark.slow
+def test_lanes_and_a_table_take_turns_where_only_one_fits(sheet):
+    next(pictures(sheet, next(part for part in parts_in() if part.number == "2.2"), every=False))
+    table, lanes = sheet.locator(".ds-acceptors"), sheet.locator(".ds-lane-stage")
+    for button, shown, hidden in ("Lanes", lanes, table), ("Cluster", table, lanes):
+        sheet.get_by_role("button", name=button).click()
+        expect(shown).to_be_visible()
+        expect(hidden).to_be_hidden()
+        expect(sheet.locator(".ds-headline")).to_be_visible()
+        assert sheet.evaluate(CRAMPED) == []

@@ -18,6 +18,7 @@ import { createChartTurns } from "./chartturns.js";
 import { createChartWishes } from "./chartwishes.js";
 import { chartTable, createChartBusy, createChartHead } from "./chartwords.js";
 
+const LEAST_PROOF_ZOOM = 0.92;      // type of 11 px
 const LEAST_ZOOM = 0.85, ZOOMS_FROM_PX = 760;      // a wide figure shrinks a little, so that all of the chart is in sight
 const FILLING_PX = 960;      // a chart that fills the window is drawn no wider, and then enlarged
 const BACK_ROW_PX = 762;      // BACK_ROW of view/charts/drawing.py; a narrower figure puts its parts below each other
@@ -51,7 +52,8 @@ function chartZoom(root, body, turns, chart, room, fill) {
   });
   if (asked) asked.hidden = zooms && wanted() < LEAST_ZOOM;      // the question gives way to its replies
   root.classList.toggle("is-cramped", zooms && wanted() < LEAST_ZOOM);
-  return zooms ? clamped(wanted(), LEAST_ZOOM, fill.isOn() ? Infinity : 1) : 1;
+  const least = root.closest(".dslab-proof") ? LEAST_PROOF_ZOOM : LEAST_ZOOM;
+  return zooms ? clamped(wanted(), least, fill.isOn() ? Infinity : 1) : 1;
 }
 
 /** Chooses the frame for this room, and returns the width at which the figure is to be drawn. */

@@ -1,6 +1,6 @@
 // Gives the frame its sizes, and has the stage and the time line drawn for the boxes that the style sheet then gives them.
 
-import { legibleLaneWidth } from "../lanes/fit.js";
+import { fullLaneWidth, legibleLaneWidth } from "../lanes/fit.js";
 import { designPixel, rememberedLayout } from "../shared/host.js";
 import { frameSizes } from "./fitting.js";
 import { wantedLanes } from "./pictures.js";
@@ -11,6 +11,8 @@ const MORE_LANES_FROM_PX = 600; // the height of a lab whose time line shows the
 const BRANCH_LANES = { presented: 2, usual: 3, most: 5 };
 const SLIM_COLUMN = 130; // px that presented lanes leave to the sentence
 const BESIDE_CODE = { lanes: 402, leastCode: 440 }; // px; at this width, up to seven lanes are legible
+const PROOF_COLUMN = 300; // px that lanes beside a proof leave to the sentence and the view
+const BROAD_TABLES = ["ballots", "phases", "quorum"]; // beside a proof, they need the wider column; see proof.css
 const UNMEASURED_ROW = { width: 430, height: 76 }; // what the row for time takes, where the page has no layout
 const EVIDENCE = ".is-at-outcome:not([hidden]) ~ .ds-side, .is-at-outcome:not([hidden]) ~ .ds-side .ds-inset-scroll";
 
@@ -81,13 +83,29 @@ export function createBoxes(
     return room.width >= BESIDE_CODE.lanes + BESIDE_CODE.leastCode ? BESIDE_CODE.lanes : 0;
   }
 
+  const isInProof = () => !room.presenting && room.mode !== "small" && root.matches(".dslab-proof :not(.is-filling)");
+
+  /**
+   * The width that lanes take beside a proof, or 0 if they get none. On a laptop, there is room for the lanes or for
+   * the column. The column keeps it if it has a table, until the reader asks for the lanes.
+   */
+  function widthInProof() {
+    const lanes = isInProof() && wantedLanes(store);
+    if (!lanes || tabs.shown() !== tabs.home) return 0;
+    const width = fullLaneWidth(lanes) + 2; // boxes are rounded
+    if (width + PROOF_COLUMN <= room.width) return width;
+    return tabs.home === "sofar" || store.lanesAsked ? room.width : 0;
+  }
+
   function relayout() {
     if (!room) return;
     const need = tabs.need();
-    const widens = crowded && ["sentence", "picture", "table"].includes(need);
+    const hasBroadTable = root.classList.toggle("has-broad-table", isInProof() && BROAD_TABLES.includes(tabs.home));
+    const widens = (crowded || hasBroadTable) && ["sentence", "picture", "table"].includes(need);
     const { labHeight, stacked, left: usual } = frameSizes(room, widens ? "words" : need);
     const presented = widthForLanes();
-    const left = Math.max(usual, presented, widthBesideCode());
+    const left = Math.max(usual, presented, widthBesideCode(), widthInProof());
+    root.classList.toggle("has-lanes-alone", widthInProof() === room.width);
     root.classList.toggle("is-crowded", crowded);
     root.classList.toggle("has-slim-column", presented > usual);
     for (const [name, px] of Object.entries({ left, height: labHeight, picture: stacked })) {
@@ -116,7 +134,9 @@ export function createBoxes(
     const taken = (under?.view.el.offsetHeight ?? 0) / designPixel(root);
     const box = { width: Math.floor(width), height: Math.floor(height - taken) };
     const legible = isForBackRow() || (room.mode !== "small" && ["broad", "whole"].includes(tabs.need()));
-    const size = { ...box, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting, legible };
+    const [inProof, lanes] = [isInProof(), wantedLanes(store)];
+    const proof = { inProof, lacksLaneRoom: inProof && Boolean(lanes) && !widthInProof() };
+    const size = { ...box, ...proof, mode: room.mode, shape: shapeMemory.get(), bare: room.presenting, legible };
     for (const stage of stages()) if (isNew(stage, size)) stage.relayout(size);
   }
 

@@ -114,6 +114,7 @@ function showItems({ spec, store, showTab }, { arrangement: { tabs, calm, questi
     icon: id === tabs.shown() ? "check" : undefined,
     run: () => {
       store.viewAsked = store.presenting && id === tabs.home;
+      store.lanesAsked = false;
       showTab(id);
     },
   }));

@@ -5,7 +5,7 @@ import { boldWidth, labelWidth } from "../stage/labelboxes.js";
 /** @import { LaneFit, LaneLayout, LaneMark } from "./types.js" */
 
 export const LANE_LINE = 13; // px of a line of text
-const LANE_ZOOM = { least: 0.52, legible: 0.7, large: 1.1, usual: 1.19, most: 1.25 }; // usual: type of 13 px
+const LANE_ZOOM = { least: 0.52, legible: 0.7, full: 1, large: 1.1, usual: 1.19, most: 1.25 }; // type of 11 px if full, of 13 if usual
 const LANES_GROW_FROM = 450; // px of height
 const MOST_LANE_SPREAD = 2.2;
 const SPARE_LANE_LENGTH = 60; // px below a run, for messages in flight and for the timeout that a drag brings about
@@ -69,6 +69,14 @@ export function legibleLaneWidth(layout, isPresented) {
 }
 
 /**
+ * The width from which these lanes need not shrink their type.
+ * @param {LaneLayout} layout
+ */
+export function fullLaneWidth(layout) {
+  return Math.ceil(LANE_ZOOM.full * leastLaneWidth(layout));
+}
+
+/**
  * @param {LaneLayout} layout
  * @param {StageSize} size
  * @returns {LaneFit}
@@ -76,9 +84,9 @@ export function legibleLaneWidth(layout, isPresented) {
 export function fitLanes(layout, size) {
   const leastWidth = leastLaneWidth(layout);
   const usual = Math.max(LANE_ZOOM.usual, Math.min(LANE_ZOOM.most, size.height / LANES_GROW_FROM));
-  const wanted = size.bare ? LANE_ZOOM.large : usual;
+  const wanted = size.bare || size.inProof ? LANE_ZOOM.large : usual;
   // Below the least zoom, the stage scrolls sideways.
-  const zoom = Math.max(LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
+  const zoom = Math.max(size.inProof ? LANE_ZOOM.full : LANE_ZOOM.least, Math.min(wanted, size.width / leastWidth));
   const width = Math.max(leastWidth, size.width / zoom);
   const stretch = (width - LANE_SCROLLBAR) / layout.width;
   const xOf = new Map(layout.lanes.map(({ node, x }) => [node, x * stretch]));

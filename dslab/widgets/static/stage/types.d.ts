@@ -61,6 +61,10 @@ export interface StageSize {
   bare?: boolean;
   /** Lanes that could not be read at this width give way to the lab's own picture. */
   legible?: boolean;
+  /** Beside a proof, lanes never shrink their type. */
+  inProof?: boolean;
+  /** Lanes give way to the lab's own picture, because a view has their room. */
+  lacksLaneRoom?: boolean;
   /** ring or rows */
   shape?: string;
 }
