@@ -134,7 +134,9 @@ class Student:
         state = self.watch(step=step)
         unticked = [k + 1 for k in range(step + 1) if self.task.conditions[k] and k not in state.ticked]
         assert not unticked, f"at {state.ms:g} ms, play is over, but there is no tick for {unticked}"
-        assert not state.playing, f"at {state.ms:g} ms, the lab still plays, although the step is done"
+        condition = self.task.conditions[step]
+        is_only_gesture = condition.startswith("did(") and " then " not in condition  # its effect is the next step
+        assert is_only_gesture or not state.playing, f"the step is done, but the lab plays on at {state.ms:g} ms"
 
     def _turn_to(self, step: int) -> None:
         for _ in range(step - self.state().shown):
