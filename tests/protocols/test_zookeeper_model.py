@@ -102,8 +102,9 @@ def test_only_fencing_stops_a_paused_holder(lock, fencing):
 
 
 @pytest.mark.parametrize(("lock", "wakeups"), [("simple", 0), ("herd", 4 + 3 + 2 + 1), ("line", 4)])
-def test_wake_ups(lock, wakeups):
-    scene = scenes.herd(lock=lock)
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_wake_ups(lock, wakeups, nodes):
+    scene = scenes.herd(lock=lock, nodes=nodes)
     trace = simulate(scene["system"], seed=1, schedule=scene["schedule"], until=scene["until"])
     assert sum(final(trace, client)["wakeups"] for client in trace.clients) == wakeups
     assert sorted(outcome(trace).holders) == trace.clients

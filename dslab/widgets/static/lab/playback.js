@@ -258,7 +258,7 @@ function stopSince(from, store, spec, progress) {
   const { cursor, trace, feedback, autoSpeed: auto } = store;
   if (spec.live?.steered) return null;
   const reveal = spec.predict && decisiveUs(spec, feedback);
-  if (from.time_us < reveal) return cursor.time_us >= reveal && { us: reveal };
+  if (from.time_us < reveal) return progress?.stop() ?? (cursor.time_us >= reveal && { us: reveal });
   const stops = [...failureStops(from, store, progress), progress?.stop()].filter(Boolean);
   if (stops.length) return stops.sort((a, b) => a.us - b.us)[0];
   if (!auto || cursor.event < trace.n - 1 || spec.live?.growing) return null;

@@ -29,13 +29,13 @@ from dslab.lessons.zookeeper import herd, lessons
 # Now a client that can't create `/lock` sets a watch on it and goes to sleep. When the watch fires, the client wakes up
 # and tries again.
 #
-# In this model, a watch is shown as an eye.
+# In this model, ZooKeeper has a single server, z1, and a watch is shown as an eye.
 #
 # 1. Press *Start over*. Click c1 and choose *Crash*. The others sleep until its session expires.
 # 2. Press *Start over*. Click c3 and choose *Pause*. The others overtake it.
 
 # %% name="line-predict" tags=["predict"] done=["did('crash', 'c1' where state.holding) then c2.wakeups >= 1 and c3.wakeups >= 1 and c4.wakeups >= 1 and c5.wakeups >= 1", "did('pause', 'c3') then c3.job == 'waiting' and c4.written >= 1 and c5.written >= 1"] fold=true targets=["*Start over*; c1", "*Start over*; c3"]
-Lab(**scenes.herd(), tab="Tree", predict=Prediction(**questions.HERD_WAKES))
+Lab(**scenes.herd(nodes=1), tab="Tree", predict=Prediction(**questions.HERD_WAKES))
 
 # %% [markdown] name="line-break-task" tags=["play"]
 # ### Tell me when it changes

@@ -1,0 +1,110 @@
+"""A lab at rest shows only marks that belong to its moment, and its timeline explains itself."""
+
+from __future__ import annotations
+
+import json
+from importlib.resources import files
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from dslab import Lab, Trace, at, pbft, raft, show_recording
+
+from .accessibility import axe_violations
+from .acts import inspect
+from .beside_python import show
+from .course_labs import edited_lab
+from .lanes import seek
+
+RING = ".dslab-node[data-node=n2] .ds-focus-ring"
+
+
+def on_a_laptop(page: Page, lab: Lab) -> None:
+    page.set_viewport_size({"width": 935, "height": 535})
+    show(page, lab)
+
+
+def overflow(words: Locator, box: Locator) -> float:
+    """By how many px the words reach beyond the left or the right edge of their box."""
+    inner, outer = words.bounding_box(), box.bounding_box()
+    return max(outer["x"] - inner["x"], inner["x"] + inner["width"] - outer["x"] - outer["width"])
+
+
+@pytest.mark.parametrize("details", [False, True], ids=["calm", "details"])
+def test_a_calm_lab_drops_the_ring_of_a_click_once_it_has_moved_on(page: Page, details: bool) -> None:
+    on_a_laptop(page, Lab(raft.cluster(3), seed=1, start=500, details=details))
+    node = page.locator(".dslab-node[data-node=n2]")
+    node.click()
+    page.keyboard.press("Escape")
+    expect(node).to_have_attribute("aria-current", "true")
+    page.get_by_role("button", name="Step", exact=True).click()
+    expect(page.locator(RING)).to_be_visible(visible=details)
+
+
+def test_an_inspected_server_keeps_its_ring(page: Page) -> None:
+    on_a_laptop(page, Lab(raft.cluster(3), seed=1, start=500, details=False))
+    inspect(page, "n2")
+    page.get_by_role("button", name="Step", exact=True).click()
+    expect(page.locator(RING)).to_be_visible()
+
+
+def test_a_failure_shows_the_aligned_logs_and_hides_routine_dots_until_they_are_pointed_at(page: Page) -> None:
+    lab = edited_lab("commit-break", "title=", "details=False, title=")
+    lab.crash("n1", at=352)
+    on_a_laptop(page, lab)
+    failures = [verdict for verdict in lab.branches[-1]["verdicts"] if verdict["status"] == "violated"]
+    seek(page, min(verdict["time_us"] for verdict in failures))
+    expect(page.locator(".ds-log-head:visible")).to_have_count(5)
+    expect(page.locator(".ds-logslot")).to_have_count(0)
+    dot = page.locator(".dslab-message.is-routine").first
+    expect(dot).to_have_css("opacity", "0")
+    page.locator(".ds-stage").hover()
+    expect(dot).not_to_have_css("opacity", "0")
+
+
+def test_no_round_of_many_arrows_is_left_standing(page: Page) -> None:
+    lab = Lab(pbft.cluster(), schedule=[at(0, "request", command="x=1")], until=200, picture="Cluster", details=False)
+    on_a_laptop(page, lab)
+    counts = []
+    for ms in range(0, 200, 10):
+        seek(page, 1000 * ms)
+        counts.append(page.locator(".ds-cause > path").count())
+    assert 0 < max(counts) <= 8
+
+
+@pytest.mark.parametrize(
+    ("schedule", "name"),
+    [
+        ([at(300, "crash", node="n1")], "n1 down"),
+        ([at(950, "pause", node="n2")], "n2 paused"),
+        ([at(300, "partition", groups=[["n1"], ["n2", "n3"]])], "partition"),
+        ([at(300, "crash", node="n1"), at(400, "pause", node="n2")], "faults"),
+    ],
+)
+def test_the_hatching_on_the_timeline_is_named(page: Page, schedule: list, name: str) -> None:
+    on_a_laptop(page, Lab(raft.cluster(3), seed=1, schedule=schedule, until=1000, details=False))
+    expect(page.locator(".ds-fault-name")).to_have_text(name)
+    assert overflow(page.locator(".ds-fault-name text"), page.locator(".ds-time-svg")) < 0
+
+
+def test_a_long_run_offers_the_way_back_and_its_time_fits(page: Page, axe) -> None:
+    on_a_laptop(page, Lab(raft.cluster(1), seed=1, until=13_000, details=False))
+    back = page.locator(".ds-time").get_by_role("button", name="To start")
+    expect(back).to_be_hidden()
+    seek(page, 12_888_000)
+    assert overflow(page.locator(".ds-ph-pill + text"), page.locator(".ds-ph-pill")) < -2
+    page.add_script_tag(path=axe)
+    assert axe_violations(page, ".ds-time") == []
+    back.press("Enter")
+    expect(page.locator(".dslab-lab")).to_have_attribute("data-time-us", "0")
+    expect(back).to_be_hidden()
+    expect(page.get_by_role("slider", name="Time")).to_be_focused()
+
+
+def test_the_box_of_a_client_holds_its_name(page: Page) -> None:
+    recording = json.loads((files("dslab.lessons.kafka") / "recorded/crash_in_a_transaction.json").read_text("utf-8"))
+    on_a_laptop(page, show_recording(Trace.from_json(json.dumps(recording["trace"]).replace('"c2"', '"shop"'))))
+    page.locator(".dslab-lab").press("End")
+    for name in ("c1", "shop"):
+        words, box = f".ds-caption[data-of={name}] text:visible", f"[data-node={name}] rect.ds-nf:visible"
+        assert overflow(page.locator(words), page.locator(box)) < -1
