@@ -11,7 +11,7 @@ from typing import Any
 
 from dslab.sim import MessageRecord
 
-from .consensus_situations import having, is_chosen, same
+from .consensus_situations import having, is_chosen, past, same
 from .truth import Truth
 
 NUMBERS = ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"]
@@ -73,7 +73,7 @@ PAXOS: dict[str, Callable[..., bool]] = {
     r"proposes its own value|no value was reported|No promise reported": lambda t, me: not _reports(t, me),
     r"It has enough promises and": _has_majority_of_promises,
     r"An acceptor reported (.*), which may": lambda t, me, value: _has_reported(t, me, None, value),
-    r"(\w+) reported (.*) with the highest ballot": _is_highest,
+    r"(\w+) reported ([^/]*) with the highest ballot": _is_highest,
     r"adopt (.*), since (\w+)'s report has the highest": lambda t, me, value, who: _is_highest(t, me, who, value),
     r"proposes (.*), although (\w+) reported (.*?)(?: /|$)": lambda t, me, own, who, value: (
         same(own, t.get(me, "value")) and _is_highest(t, me, who, value)
@@ -193,6 +193,10 @@ PBFT: dict[str, Callable[..., bool]] = {
     r"It counts (\w+)'s \w+, although that is for (.*?)\.": lambda t, me, who, request: (
         _got(t).source == who and _got(t).fields["digest"] != _slot(t, me)["digest"]
     ),
+    r"^All (?:correct )?replicas execute": lambda t, me: all(
+        len({digest for _, digest in runs}) <= 1 for runs in past(t).executed.values()
+    ),
+    r"^\w+ executes .*sequence number": lambda t, me: any(change[0] == "last_executed" for change in t.event.patch),
     r"is stuck at sequence number (\d+)": _is_stuck,
     r"The primary (\w+) sent (.*) to (\w+) but (.*) to (\w+)\.": lambda t, me, primary, first, one, second, other: all(
         any(m.source == primary and m.fields["digest"].endswith(request) for m in _received(t, name, "PrePrepare"))

@@ -12,98 +12,11 @@ from dslab.sim.wording import listed
 from ..scene import LEADING, NodeScene, Scene, changed_state, index_of
 from ..words import Said, number_word, say, with_pronoun
 from .leaders import out_of_reach
-from .teller import SILENT, Facts, Teller, TurningPoint, turning
+from .teller import Facts, Teller, TurningPoint, turning
 
 CHANGING = "changing view"
 REQUEST_ID = re.compile(r"(?<=`)\w+\.\d+ ")     # the client and number with which a digest begins
 STATES = ("empty", "pre-prepared", "prepared", "committed", "executed")
-
-
-class ViewChanges(Teller):
-    """Tells changes of `view` and `role`."""
-
-    def __init__(self, facts: Facts, nodes: list[str]) -> None:
-        super().__init__(facts, nodes)
-        self.prepared: dict[tuple[str, int], dict[int, Any]] = {}  # by replica and view asked for: digests by number
-
-    def tell_change(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
-        if "view" not in node.fields or not ("role" in changed or "view" in changed):
-            return None
-        me, view, was, now = node.id, f"{{term:{node.term}}}", old.get("role"), node.role
-        if "view" in changed:
-            slots = slots_of(old.get("slots")).items()
-            self.prepared[me, node.term] = {int(n): slot["digest"] for n, slot in slots if slot["state"] in STATES[2:]}
-        if now == CHANGING and (was != CHANGING or old.get("view") != node.term):
-            said = say(f"{me} asks for view {view}", self._why_it_asks(event, me))
-            return turning(said, "asks for view", view, why=was != CHANGING, times=2)
-        if was == CHANGING and now in LEADING:
-            said = say(f"{me} starts view {view}", self._what_was_reported(event))
-            return turning(said, "begins view", view, major=True, why=True)
-        enters = f"{me} enters view {view}"
-        if now not in LEADING and (dropped := self._left_out(event)):
-            reason = f"It accepts the `NewView`, although that leaves out the reported {request(dropped)}."
-            return turning(say(enters, reason), "trusts view", view, major=True, why=True)
-        if was == CHANGING and now != CHANGING:
-            return say(enters, f"{self.facts.sender(event)} has shown that a quorum asked for this view.")
-        return None
-
-    def tell_turn(self, event: Event, said: Said | None) -> Said | None:
-        if event.node not in self.nodes or "view" not in changed_state(event):
-            return None
-        node = self.scene.nodes[event.node]
-        reports = self._sent(event, "ViewChange")
-        if node.role != CHANGING or not reports or not (omitted := self._omitted(reports[0])):
-            return None
-        number, asks = min(omitted), f"{node.id} asks for view {{term:{node.term}}}"
-        said = say(
-            (f"{asks} without reporting {request(omitted[number])}", asks),
-            f"It was prepared for {request(omitted[number])} at sequence number {number}, and must report that.",
-        )
-        return turning(said, "omits", node.term, major=True, why=True)
-
-    def _why_it_asks(self, event: Event, me: str) -> str:
-        servers = self.scene.servers
-        if event.kind != "timer":
-            if 3 * sum(self.scene.nodes[name].traitor for name in servers) >= len(servers):
-                return "It joins the other replicas that have asked for a new view."
-            return "So many replicas want a new view that they cannot all be faulty."
-        if self.facts.hurried(event):
-            return "Its timer was forced to expire early."
-        heard = sum(not self.scene.is_cut(name, me) for name in self.scene.running())
-        if 3 * heard <= 2 * len(servers):
-            return f"A request has timed out. {me} can hear from {replicas(self.scene, heard)}."
-        return f"A request has waited too long, so {me} wants a new primary."
-
-    def _what_was_reported(self, event: Event) -> str:
-        new_views = self._sent(event, "NewView")
-        reports = new_views[0].get("proofs", []) if new_views else []
-        for report in reports:
-            if omitted := self._omitted(report):
-                return f"{report['replica']} was prepared for {request(omitted[min(omitted)])}, but did not report it."
-        if any(report["prepared"] for report in reports):
-            return "Enough replicas asked for the view and reported their prepared requests."
-        return f"Enough replicas asked for the view{', and none reported a prepared request' if reports else ''}."
-
-    def _omitted(self, report: dict[str, Any]) -> dict[int, Any]:
-        """By number, what a replica was prepared for, and what neither its report nor its checkpoint covers."""
-        prepared = self.prepared.get((report["replica"], report["view"]), {})
-        reported = {certificate["sequence"] for certificate in report["prepared"]}
-        return {n: digest for n, digest in prepared.items() if n not in reported and n > report["stable"]["sequence"]}
-
-    def _left_out(self, event: Event) -> Any:
-        """A request that the reports in a delivered `NewView` name, and whose number its proposals skip."""
-        fields = {} if event.message is None else self.reading.messages[event.message].fields
-        new_view = fields.get("new_view", fields)
-        reports = new_view.get("proofs", [])
-        proposed = {proposal["sequence"] for proposal in new_view.get("proposals", [])}
-        stable = max((index_of(report["stable"]["sequence"]) for report in reports), default=0)
-        certificates = [one for report in reports for one in report["prepared"] if one["sequence"] > stable]
-        return next((one["digest"] for one in certificates if one["sequence"] not in proposed), None)
-
-    def _sent(self, event: Event, kind: str) -> list[dict[str, Any]]:
-        """The fields of the messages of one type that an event has sent, as they were before any lie."""
-        sent = self.facts.sent_in.get(event.id, [])
-        return [record.fields | (record.forged or {}) for record in sent if record.type == kind]
 
 
 class Agreement(Teller):
@@ -112,6 +25,7 @@ class Agreement(Teller):
     def __init__(self, facts: Facts, nodes: list[str]) -> None:
         super().__init__(facts, nodes)
         self.lied_about: set[str] = set()     # the numbers for which the first primary has sent different requests
+        self.executed: set[tuple[str, Any]] = set()     # each number and digest that a correct replica has executed
         self.quorum: int | None = None        # its size, once the run has shown it
 
     @cached_property
@@ -127,6 +41,8 @@ class Agreement(Teller):
         new = [number for number in slots if slots[number] != before.get(number)]
         if not new:
             return self._forgets(node, before, slots) if before and before != slots else None
+        if not node.traitor:
+            self.executed |= {(n, slots[n]["digest"]) for n in new if slots[n]["state"] == "executed"}
         # what has come furthest in this event is the news
         number = max(new, key=lambda n: STATES.index(slots[n]["state"]))
         slot, was = slots[number], before.get(number, {"state": "empty", "prepares": {}, "commits": {}})
@@ -143,8 +59,6 @@ class Agreement(Teller):
             return odd
         if not isinstance(said, TurningPoint):
             return None
-        if said.kind == "executes" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
-            return SILENT     # a new view has only confirmed what was executed before
         if said.kind == "executes" and (agreed := self._all_executed(self.scene.nodes[event.node])):
             return turning(agreed, "all execute", agreed, major=True, why=True)
         headline, reason = said.told
@@ -164,7 +78,8 @@ class Agreement(Teller):
     def _too_few(self, what: str, count: int) -> str | None:
         if self.quorum is None or count >= self.quorum:
             return None
-        return f"It has `{what}` from only {replicas(self.scene, count)}, but a quorum takes {number_word(self.quorum)}."
+        needed = number_word(self.quorum)
+        return f"It has `{what}` from only {replicas(self.scene, count)}, but a quorum takes {needed}."
 
     def _goes_wrong(self, event: Event, node: NodeScene) -> Said | None:
         """Tells of a correct replica that counts a vote for another request, or is held up by an earlier number."""
@@ -195,7 +110,7 @@ class Agreement(Teller):
         slots = last.fields["slots"]
         order = [slots[number]["digest"] for number in sorted(slots, key=int)]
         requests = [REQUEST_ID.sub("", f"`{digest}`") for digest in order if digest != "null"]
-        if len(requests) not in (1, 2) or last.state["last_executed"] != len(order):
+        if len(requests) not in (1, 2) or not last.state["last_executed"] == len(order) == len(self.executed):
             return None
         correct = [self.scene.nodes[name] for name in self.nodes if not self.scene.nodes[name].traitor]
         done = {number: (slot["digest"], "executed") for number, slot in slots.items()}
@@ -264,6 +179,9 @@ class Agreement(Teller):
     def _advances(self, event: Event, node: NodeScene, number: str, slot: dict[str, Any]) -> Said:
         me, digest, state = node.id, slot["digest"], slot["state"]
         same = {phase: len(_backers(slot, phase)) for phase in ("prepares", "commits")}
+        if state == "executed" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
+            return say(_numbered(f"{me} commits", digest, number),
+                       "It has executed this number before, so it runs nothing.")
         if state == "executed":
             headline = _numbered(f"{me} executes", digest, number)
             does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"

@@ -272,8 +272,8 @@ class Ballots(Teller):
         if values.count(commonest) > values.count(highest):
             return say(headline, (f"More promises report `{brief(commonest)}`, but {rule}", rule))
         if value != highest:
-            return say(headline, (f"It should adopt `{brief(highest)}`, since {witness}'s report has the highest ballot.",
-                                  rule))
+            should = f"It should adopt `{brief(highest)}`, since {witness}'s report has the highest ballot."
+            return say(headline, (should, rule))
         return say(headline, rule if wish in (None, highest) else (f"It wanted `{brief(wish)}`, but {rule}", rule))
 
     def _why_chosen(self, proposer: NodeScene, voters: list[str], headline: str) -> Said:

@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
-from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, changed_state, granted, index_of, term_of
+from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, granted, index_of, term_of
 from ..words import Said, payload, say
 from .ballots import named
 from .faults import uses_majorities
@@ -58,23 +58,7 @@ class Elections(Teller):
         vote = node.fields.get("voted_for")
         if vote is not None and ("voted_for" in changed or (term_grew and vote == self.facts.sender(event))):
             return self._votes(event, node)
-        return self._fenced_write(event, node) if now is None and "epoch" in node.fields else None
-
-    def _fenced_write(self, event: Event, store: NodeScene) -> Said | None:
-        """Tells what a storage does with the write of a leader, which may have been replaced."""
-        write = None if event.message is None else self.reading.messages[event.message]
-        if write is None or write.type != "Write" or "command" not in write.fields:
-            return None
-        does = "accepts" if changed_state(event) else "rejects"
-        said = say(f"{store.id} {does} `{payload(write.fields['command'])}` from {write.source}",
-                   f"The write carries epoch {{term:{term_of(write.fields)}}}, and the newest seen so far is "
-                   f"{term_words(store)}.")
-        stale = term_of(write.fields) < store.term
-        match store.state.get("written"):
-            case [*_, [int(epoch), value, _], _] if does == "accepts" and epoch > term_of(write.fields):
-                said = say(f"{store.id} accepts a write from the old leader {write.source}",
-                           f"The newer value `{payload(value)}` is overwritten.")
-        return turning(said, "stale write" if stale else "write", said, major=stale, why=True, times=2)
+        return None
 
     def _why_down(self, event: Event, node: NodeScene) -> str:
         if node.id not in self.scene.voters:

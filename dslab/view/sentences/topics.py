@@ -1,6 +1,6 @@
 """Chooses the tellers of a run by the words that its classes declare in `shown_as`."""
 
-from .agreement import Agreement, Orders, ViewChanges
+from .agreement import Agreement, Orders
 from .ballots import Ballots, Choices
 from .broadcasts import Broadcasts
 from .brokers import Brokers
@@ -43,6 +43,7 @@ from .transactions import Transactions
 from .transfers import Transfers
 from .two_generals import TwoGenerals
 from .vectors import Vectors
+from .view_changes import ViewChanges
 from .waits import Mutexes, TotalOrders
 from .walkthrough import Walkthrough
 
