@@ -61,6 +61,15 @@ function createBranchTags({ doc, store }, open) {
   return { el: tags, draw };
 }
 
+// A click on a station, commit, flag or bookmark means that event; one on the question means its moment.
+function snappedPlace({ store: { branch }, spec }, scale, px) {
+  const points = [...(branch.stations ?? []), ...(branch.bookmarks ?? []),
+    ...(branch.verdicts ?? []).filter((v) => v.status === "violated").map((v) => ({ us: v.time_us, event: v.event }))];
+  const near = points.find(({ us, event }) => event != null && Math.abs(scale.x(us) - px) < SNAP_PX);
+  if (spec.predict && Math.abs(scale.x(spec.start_us) - px) < SNAP_PX) return { us: spec.start_us };
+  return near ? { event: near.event } : null;
+}
+
 /**
  * The button that leads back to the start of a run, once the timeline has turned the page.
  * @param {Document} doc
@@ -199,17 +208,7 @@ export function createTimeline(ctx, handlers) {
       handlers.seek({ us: Math.max(0, Math.min(run, ((px - plot.left) / (plot.right - plot.left)) * run)) });
       return;
     }
-    handlers.seek(snapped(px) ?? { us: Math.max(0, Math.min(run, scale.timeAt(Math.max(plot.left, Math.min(plot.right, px))))) });
-  }
-
-  // A click on a station, commit, flag or bookmark means that event; one on the question means its moment.
-  function snapped(px) {
-    const { branch } = store;
-    const points = [...(branch.stations ?? []), ...(branch.bookmarks ?? []),
-      ...(branch.verdicts ?? []).filter((v) => v.status === "violated").map((v) => ({ us: v.time_us, event: v.event }))];
-    const near = points.find(({ us, event }) => event != null && Math.abs(scale.x(us) - px) < SNAP_PX);
-    if (spec.predict && Math.abs(scale.x(spec.start_us) - px) < SNAP_PX) return { us: spec.start_us };
-    return near ? { event: near.event } : null;
+    handlers.seek(snappedPlace(ctx, scale, px) ?? { us: Math.max(0, Math.min(run, scale.timeAt(Math.max(plot.left, Math.min(plot.right, px))))) });
   }
 
   track.addEventListener("pointerdown", (event) => {
