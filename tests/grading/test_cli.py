@@ -140,7 +140,7 @@ def test_whatever_ends_it_nothing_is_left(make, wait_until, ended, how, own):
     """No process, no folder: in the middle of an answer that never ends, of a class or of a student's own notebook."""
     school = make()
     path = school.course.write("anna.ipynb", {"add": "while True: pass"})
-    command = [str(path)] if own else school.arguments()
+    command = [str(path), "--allow-reduced"] if own else school.arguments()
     run = school.run("-m", "dslab", "grade", "--timeout", "600", *command)
     program = psutil.Process(run.pid)
 

@@ -3,6 +3,7 @@
 import csv
 import io
 import json
+import re
 import shutil
 import sys
 
@@ -124,10 +125,13 @@ def test_f6_points_go_into_the_platforms_own_column(tmp_path, reports, book):
     ("gradescope", "moodle.csv", ("4001", "4002")),
     ("moodle-onlinetext", "moodle.csv", ("Anna", "Ben")),
     ("nbgrader-submitted", "blackboard.csv", ("anna.ek", "ben.li"))])
-def test_f6_each_hand_in_of_a_zip_finds_its_row_and_the_last_attempt_counts(tmp_path, archive, book, counted):
+def test_f6_each_hand_in_of_a_zip_finds_its_row_and_the_last_attempt_counts(tmp_path, tmp_path_factory, archive, book,
+                                                                            counted):
     assert grade(tmp_path, INPUTS / "median/assignment.ipynb", INPUTS / f"zips/{archive}.zip") == 0
     (anna,), (ben,) = ([one["points"] for name, one in results(tmp_path).items() if part in name] for part in counted)
-    assert filled(tmp_path, tmp_path, book) == {"anna": anna, "ben": ben} and anna == 5
+    out_of_five = tmp_path_factory.mktemp("book") / book  # a column with another maximum gets no upload
+    out_of_five.write_bytes(re.sub(rb"(MaxPoints:|Total Pts: |10\.00,)12", rb"\g<1>5", (BOOKS / book).read_bytes()))
+    assert filled(tmp_path, tmp_path, str(out_of_five)) == {"anna": anna, "ben": ben} and anna == 5
     zips = [] if archive == "gradescope" else [f"{archive.partition('-')[0]}-feedback.zip"]
     assert [file.name for file in tmp_path.glob("*.zip")] == zips
 

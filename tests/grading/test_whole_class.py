@@ -108,8 +108,9 @@ def test_everybody_is_in_the_reports_with_fair_points(graded):
             wanted = hand_in.statuses.get(check["id"], "passed").split("|")
             assert check["status"] in wanted, (hand_in.name, check)
     with (folder / "one" / "grades.csv").open(encoding="utf-8", newline="") as file:
-        table = {row["student_id"]: float(row["score"]) for row in csv.DictReader(file)}
-    assert table == {name: result["points"] for name, result in found.items()}
+        table = {row["student_id"]: row["score"] and float(row["score"]) for row in csv.DictReader(file)}
+    held = {name for name, result in found.items() if "problem" in result} | {"frames-in-function"}  # not judged
+    assert table == {name: "" if name in held else result["points"] for name, result in found.items()}
     assert len(list((folder / "one" / "students").glob("*.html"))) == len(found)
 
 

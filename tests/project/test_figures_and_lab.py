@@ -60,9 +60,9 @@ def test_the_figures_come_before_the_search_and_can_stand_alone(tmp_path, capsys
     monkeypatch.setattr(Examiner, "begin_search", interrupt)
     monkeypatch.setattr(cli, "_isolation", lambda: "")
     team = read_team(write_project(tmp_path, LATE_BACKUP.replace("< 300", "< 10**6")))
-    cli.main([str(tmp_path)])
+    cli.main([str(tmp_path), "--allow-reduced"])
     before_search = capsys.readouterr().out
-    assert cli.main([str(tmp_path), "--figures"]) == 1
+    assert cli.main([str(tmp_path), "--figures", "--allow-reduced"]) == 1
     printed = capsys.readouterr().out
     assert printed.startswith(before_search + "Safety was not judged") and printed.count("Yours: ") == 8
     assert "Heartbeat (100%)" in printed and not (tmp_path / "report.html").exists()

@@ -173,7 +173,9 @@ def test_a_class_is_judged_in_the_sandbox_and_reaches_the_gradebook(tmp_path):
     out = tmp_path / "out"
     assert "Play the failing run" in (out / "students" / "smuggles.html").read_text("utf-8")
     assert ">strong<" in (out / "class.html").read_text("utf-8")
-    (tmp_path / "marks.csv").write_text("student,question,points\nstrong,protocol,7\n")
+    others = ("needs", "alternatives", "failures", "measurements", "operation", "defence")
+    rows = ["student,question,points", "strong,protocol,7", *(f"strong,{question},0" for question in others)]
+    (tmp_path / "marks.csv").write_text("\n".join(rows))
     (tmp_path / "class.csv").write_text("name,Project\nstrong,\n")
     assert main(["gradebook", str(out), str(tmp_path / "class.csv"), "--column", "Project", "--out",
                  str(tmp_path / "filled.csv"), "--marks", str(tmp_path / "marks.csv")]) == 0

@@ -141,4 +141,5 @@ def test_what_counts_for_nobody_is_named(tmp_path):
     write(tmp_path / "in", {"ben.pdf": ""})
     counted, notes = read(tmp_path, "in")
     assert "all match this student" in counted["Anna Ek", QUORUM][0].problem
-    assert "zoe: nobody in the class list" in notes[0] and "ben.pdf" in notes[1]
+    assert "this is not a notebook" in counted["Ben Lind", QUORUM][0].problem
+    assert len(notes) == 1 and "zoe: nobody in the class list" in notes[0]
