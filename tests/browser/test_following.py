@@ -92,7 +92,7 @@ def test_a_dead_end_and_a_broken_assumption_can_be_read_whole(page: Page) -> Non
     lab.seek(4_000)
     show(page, lab)
     add_steps(page, {"Play.": ""})
-    page.locator(".dslab-chip.ds-banner").click()
+    page.locator(".ds-chips .dslab-chip").click()
     expect(page.locator(".ds-assumption")).to_be_in_viewport(ratio=1)
 
 

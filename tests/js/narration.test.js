@@ -153,6 +153,13 @@ test("a newer turn stands apart from the heading and its reason, and waits in a 
   assert.equal(leadAfter(turns, { playing: 0 }), "Order b is confirmed / n2 has it.");
 });
 
+test("a minor turn gives way to the situation once the picture has moved on", () => {
+  const turns = [["n1 starts"], ["The interval widens", "No reply has come."], ["a"], ["b"], ["c"]];
+  const options = { situations: [[0, "The server is down. c1 waits."]], playing: 0 };
+  assert.equal(leadAfter(turns.slice(0, 3), options), "The interval widens / No reply has come.");
+  assert.equal(leadAfter(turns, options), "The server is down / c1 waits.");
+});
+
 test("a situation takes a turn as its reason only if that turn has brought it about", () => {
   const turns = [["n1 starts"], ["n1 lies to n4", "It sends y."]];
   const lead = (...situations) => leadAfter(turns, { situations, playing: 0 });

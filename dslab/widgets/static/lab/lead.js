@@ -6,6 +6,8 @@ import { isPresentFailure, situationIndex } from "../time/story.js";
 /** @import { Store } from "../shared/context.js" */
 /** @import { Turn } from "../time/story.js" */
 
+const RECENT_US = 100_000; // about one exchange of messages
+
 /** @typedef {[heading: string, line: string, aside?: string]} Lead */
 
 /** @param {...(string | undefined)} texts */
@@ -25,6 +27,19 @@ const sentencesOf = (text) => text.split(/(?<=\.) /).map((sentence) => sentence.
  */
 function isBookkeeping({ trace }, { event, major, reason }) {
   return !major && (!reason || ["invoke", "complete"].includes(trace.kind(event)));
+}
+
+/**
+ * The last turn that is not bookkeeping, while it is news. A minor one goes stale when the story has moved on.
+ * So does a violation that has no words of its own.
+ * @param {Store} store
+ * @param {Turn[]} turns
+ */
+function mainTurn(store, turns) {
+  const turn = turns.findLast((each) => !isBookkeeping(store, each));
+  if (!turn || turn.isVerdict) return undefined;
+  const isRecent = store.trace.time(turns.at(-1).event) - store.trace.time(turn.event) <= RECENT_US;
+  return turn.major || isRecent ? turn : undefined;
 }
 
 /**
@@ -49,7 +64,8 @@ function standingFailure(store, sumsUp) {
  */
 function causeOf({ branch: { story }, trace }, event) {
   const together = story.turns.filter((each) => each.event <= event && trace.time(each.event) === trace.time(event));
-  const begun = trace.kind(event) === "timer" && together.find((each) => each.major && trace.kind(each.event) === "timer");
+  const begun =
+    trace.kind(event) === "timer" && together.find((each) => each.major && trace.kind(each.event) === "timer");
   const turn = begun || together.at(-1);
   const [since, situation] = story.situations[situationIndex(story, event)] ?? [];
   if (turn?.reason || turn?.event < event || !situation) return ["", asLine(turn?.headline, turn?.reason)];
@@ -57,7 +73,7 @@ function causeOf({ branch: { story }, trace }, event) {
 }
 
 /**
- * The newer of the situation and the last turn that is not bookkeeping, with the event from which it stems.
+ * The newer of the situation and the main turn, with the event from which it stems.
  * If a minor turn has brought the situation about, the situation is the news and the turn is its reason.
  * @param {Store} store
  * @param {Turn[]} turns
@@ -69,10 +85,10 @@ function newsAt(store, turns, situation) {
   const index = situationIndex(story, store.cursor.event);
   const since = situation ? story.situations[index][0] : -Infinity;
   const [heading, ...rest] = sentencesOf(situation);
-  const main = turns.findLast((turn) => !isBookkeeping(store, turn));
+  const main = mainTurn(store, turns);
   if (situation && (!main || since > main.event)) return { event: since, heading, line: asLine(...rest) };
 
-  const turn = main && !main.isVerdict ? main : turns.at(-1);
+  const turn = main ?? turns.at(-1);
   const told = { event: turn.event, heading: turn.headline, line: turn.reason, turn };
   if (since !== turn.event) return told;
   if (turn.major) {

@@ -55,6 +55,17 @@ function comingFailureChip(doc, breaksUs, stalledUs) {
   return h(doc, "span", { class: "ds-chip ds-chip-ahead" }, icon(doc, "next"), h(doc, "span", {}, h(doc, "b", {}, news), more));
 }
 
+/** In a calm lab, a violation that the picture does not show must not outshout the sentence about the picture. */
+const isQuiet = (store, failure) => Boolean(store.calm && failure) && !isPresentFailure(store, failure.verdict);
+
+function quietLink({ doc, store }, { property, verdict }, activate) {
+  const tense = verdict.event < store.cursor.event ? "was" : "will be";
+  return h(doc, "button", {
+    class: "dslab-chip ds-chip ds-chip-elsewhen", type: "button", "data-property": property.name, "data-status": STATUS_NAMES.violated,
+    title: "Go to the violation", onclick: () => activate(property.name),
+  }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), `“${property.title}” ${tense} violated at ${clockText(verdict.time_us)} s`);
+}
+
 /** @param {Context} ctx */
 export function createChips(ctx) {
   const { doc, store, spec } = ctx;
@@ -89,19 +100,8 @@ export function createChips(ctx) {
     }, isBanner ? failureFace(doc, verdict, failureTime(verdict, store.cursor)) : chipFace(doc, status === "reached" ? "past" : status, property.title, when));
   }
 
-  /** In a calm lab, a violation that the picture does not show must not outshout the sentence about the picture. */
-  const isQuiet = (failure) => Boolean(store.calm && failure) && !isPresentFailure(store, failure.verdict);
-
-  function quietLink({ property, verdict }) {
-    const tense = verdict.event < store.cursor.event ? "was" : "will be";
-    return h(doc, "button", {
-      class: "dslab-chip ds-chip ds-chip-elsewhen", type: "button", "data-property": property.name, "data-status": STATUS_NAMES.violated,
-      title: "Go to the violation", onclick: () => activate(property.name),
-    }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")), `“${property.title}” ${tense} violated at ${clockText(verdict.time_us)} s`);
-  }
-
   function banner(first, items) {
-    if (isQuiet(first)) return [quietLink(first)];
+    if (isQuiet(store, first)) return [quietLink(ctx, first, activate)];
     const breaksUs = comingFailureUs(items);
     const others = items.filter(({ status }) => status === "violated").length - 1;
     return [
@@ -146,7 +146,7 @@ export function createChips(ctx) {
     const items = statuses();
     const first = toldFailure(items, store.cursor, chosen());
     const subject = items.find((item) => item.property.name === chosen());
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, isQuiet(first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);
