@@ -177,3 +177,19 @@ def test_the_requested_key_stays_in_view_in_a_short_table(page: Page, lab: Lab, 
     for top in 0, 500:
         page.locator(".ds-dht .ds-inset-scroll").evaluate("(table, top) => { table.scrollTop = top; }", top)
         expect(row).to_be_in_viewport(ratio=0.9)
+
+
+def test_a_clicked_hop_shows_its_reason_without_details(page: Page):
+    lab = dict(course_labs("chord-play-lookup"))["chord-play-lookup"]
+    page.set_viewport_size({"width": 935, "height": 650})
+    show(page, lab)
+    add_steps(page, {"Click a hop.": ""})
+    use_control(page, "end")
+    expect(page.locator(".ds-side")).to_be_hidden()
+    heading, line = page.locator(".ds-say .ds-headline"), page.locator(".ds-say > p")
+    for number, asked, finger in (1, "n7", "n2's finger 5"), (2, "n9", "n7's finger 3"):
+        page.locator(".ds-hopn").nth(number - 1).click(force=True)  # its digit lies on top of it
+        expect(heading).to_have_text(f"Hop {number}: {asked}")
+        expect(line).to_contain_text(f"{finger} goes furthest without passing the key")
+    use_control(page, "stepback")
+    expect(heading).not_to_contain_text("Hop")

@@ -69,9 +69,9 @@ def false_claims(truth: Truth, text: str) -> Iterator[str]:
             yield "the belief is right"
     if (claim := re.search(r"With (\d+) (running )?server", text)) and int(claim[1]) != len(_members(truth)):
         yield f"{len(_members(truth))} servers are in the ring"
-    if claim := re.search(r"^(\w+) is the new owner of (\w+)", text):
-        if (owner := _owner(truth, truth.get(claim[1], "stored")[claim[2]][0])) != claim[1]:
-            yield f"{owner} owns {claim[2]}"
+    claim = re.search(r"^(\w+) is the new owner of ([^\s,]+)", text)
+    if claim and (owner := _owner(truth, truth.get(claim[1], "stored")[claim[2]][0])) != claim[1]:
+        yield f"{owner} owns {claim[2]}"
     if "The ring is whole" in text:
         for name in truth.running():
             following = _owner(truth, truth.get(name, "position") + 1)

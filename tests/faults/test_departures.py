@@ -7,8 +7,9 @@ from importlib import import_module
 import pytest
 
 from dslab import Lab, System, at, show_detector
-from dslab.protocols import chord, failover, leases
+from dslab.protocols import chord, failover, leases, transfer
 from dslab.protocols.failover import synchronous
+from dslab.widgets.edits import explain_move
 
 from .broken import broken_cells, runs_of, sentences
 from .stories import story_lines
@@ -90,6 +91,14 @@ def test_an_old_leaders_write_names_what_it_replaces(resumed: int, effect: str) 
     schedule = sorted([first, {**second, "at": 2_500}, *faults], key=lambda action: action["at"])
     words = told(Lab(leases.elected.cluster(ask_store=False), schedule=schedule, until=resumed + 100))
     assert f"store accepts x=1 from the old leader n3 / {effect} n2 wrote in the newer epoch 2." in words
+
+
+def test_a_moved_decision_is_called_as_its_arrow_is_labelled() -> None:
+    calm = Lab(transfer.bank(), until=300)._run(None)
+    decision = next(m for m in calm.trace.messages if m.type == "Decision")
+    crash = at(decision.sent_us / 1000 + 1, "crash", node=decision.target)
+    crashed = Lab(transfer.bank(), schedule=[crash], until=300)._run(None)
+    assert explain_move(calm, crashed, decision.id) == [f"That Commit is lost: {decision.target} is not running."]
 
 
 def test_a_chart_that_has_not_ended_promises_nothing_of_the_rest() -> None:

@@ -5,5 +5,6 @@
  * With `overlay(ctx)` it adds to the space-time diagram; see spacetime/model.js.
  * With `underStage(ctx)`, {tab, view}, a view stands under the stage while that tab is closed.
  * With `underServers(ctx)`, a layer of the cluster diagram takes the place of its view in a calm lab; see stage/stage.js.
+ * With `lead(store)`, a calm lab explains what is selected in the part, in place of its own sentence.
  */
 export const parts = {};

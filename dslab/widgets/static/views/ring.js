@@ -7,6 +7,7 @@ import { createStage } from "../stage/stage.js";
 import { parts } from "../shared/parts.js";
 import { hasRing } from "./ring/data.js";
 import { createRingPicture } from "./ring/picture.js";
+import { hopLead } from "./ring/selection.js";
 import { ringTabs, ringViews } from "./ring/tabs.js";
 /** @import { Context } from "../shared/context.js" */
 /** @import { Frame, Stage, StageHandlers } from "../stage/types.js" */
@@ -17,6 +18,7 @@ parts.ring = {
   tabs: (spec) => (hasRing(spec) ? ringTabs() : []),
   views: (ctx) => (hasRing(ctx.spec) ? ringViews(ctx) : {}),
   stage: (ctx, handlers) => (hasRing(ctx.spec) ? createRing(ctx, handlers) : null),
+  lead: hopLead,
   keys: (spec) => (hasRing(spec) ? [["F", "follow the lookup: arrows step through its hops"], ["J O", "make the node join, leave"]] : []),
 };
 

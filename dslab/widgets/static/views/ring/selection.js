@@ -1,7 +1,8 @@
 // Which lookup, hop, race or node is on show; the picture and the tabs both follow it.
 
+import { cursorMoment } from "../../shared/marked.js";
 import { hopChoice } from "./choice.js";
-import { lookupsAt, positionFor, ringHistory } from "./data.js";
+import { explainHop, hopTitle, lookupsAt, positionFor, ringHistory } from "./data.js";
 import { TICKS_FROM } from "./shapes.js";
 /** @import { Store } from "../../shared/context.js" */
 /** @import { Frame } from "../../stage/types.js" */
@@ -15,6 +16,20 @@ export function shownLookup(store, frame) {
   const { kind, id } = store.selection ?? {};
   const chosen = kind === "hop" && String(id).startsWith(`${lookup.id}#`) ? Number(String(id).slice(lookup.id.length + 1)) : null;
   return { lookups, lookup, hop: chosen !== null && chosen < lookup.hops.length ? chosen : lookup.hops.length - 1 };
+}
+
+/**
+ * The heading and the line that explain a hop which was chosen by hand, until time moves on.
+ * @param {Store} store
+ * @returns {[string, string] | null}
+ */
+export function hopLead(store) {
+  if (store.selection?.kind !== "hop" || store.playing || store.selectedAt !== cursorMoment(store)) return null;
+  const { lookup, hop } = shownLookup(store, store.cursor);
+  const chosen = lookup?.hops[hop];
+  if (!chosen) return null;
+  const { why } = explainHop(lookup, chosen, ringHistory(store.trace));
+  return [`${hopTitle(lookup, hop)}: ${chosen.name}`, `${why.replace(/^[a-z]+\b/, (word) => word[0].toUpperCase() + word.slice(1))}.`];
 }
 
 /**
