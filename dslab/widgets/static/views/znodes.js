@@ -197,7 +197,7 @@ function drainSession(card, { isOpen, expiry }, us) {
     const left = Math.max(0, expiry.due - us);
     share = Math.min(1, left / expiry.whole);
     if (expiry.isEstimate) words = left ? `≈ ${Math.ceil(left / 1e6)} s left` : "ends soon";
-    else if (share < COUNTDOWN_FROM) words = `${(left / 1e6).toFixed(2)} s left`;
+    else if (share < COUNTDOWN_FROM) words = `${Math.max(0.01, left / 1e6).toFixed(2)} s left`;
   }
   card.style.setProperty("--ds-share", share.toFixed(2));
   card.classList.toggle("is-running-out", isOpen && share < COUNTDOWN_FROM);
