@@ -107,7 +107,8 @@ def key_is(truth, text, values):
     for name in filter(truth.up, write["asked"]):
         copies = (truth.get(name, "siblings") or {}).get(write["key"])
         copies = copies or [(truth.get(name, "versions") or {}).get(write["key"], [0, None])]
-        held[name] = sorted(str(value).replace("'", "") for _, value in copies if value is not None) or "missing"
+        stored = [copy if isinstance(copy, str) else copy[1] for copy in copies]  # a mutant stores no version
+        held[name] = sorted(str(value).replace("'", "") for value in stored if value is not None) or "missing"
     return are_held(values, held)
 
 
