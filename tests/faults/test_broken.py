@@ -10,12 +10,9 @@ from .sweep import judge
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("notebook", sorted({cell.name.split("/")[0] for cell in broken_cells()}))
-def test_every_variant_and_mutant_is_told_truly(notebook):
-    found = [
-        (cell.name, false_sentences(cell, *run)) for cell in broken_cells(f"^{notebook}/") for run in runs_of(cell, 1)
-    ]
-    assert found
+def test_every_variant_and_mutant_is_told_truly():
+    found = [(cell.name, false_sentences(cell, *run)) for cell in broken_cells() for run in runs_of(cell, rounds=1)]
+    assert len(found) > 1_000
     assert [(name, texts[0]) for name, texts in found if texts] == []
 
 
