@@ -44,7 +44,8 @@ CASES = (
     _case("helper-crash", f"{_DEAF} n3 has crashed, so only n4 can help.", "21", at(1, "crash", node="n3")),
     _case("seven", f"There are seven servers. {_DEAF}", "21", nodes=7),
     _case("no-fault", "n1 pings n2, and no message is lost.", ""),
-    _case("first-unanswered", "n1 pings n2, which nobody can hear, and n3 pings n1. Both ask n4.", "21 23 24 13"),
+    _case("first-unanswered", "n1 pings n2, which has crashed. n3 pings n1, but cannot hear it. Both ask n4.", "13",
+          at(1, "crash", node="n2")),
 )
 
 
