@@ -460,7 +460,7 @@ dslab.lessons.whole_raft.judge.judge_step("whole-raft", MyRaft, "low latency")
 #
 # Note down one run in which a check caught your code, along with its schedule. You will need it for the written pages.
 
-# %% name="build-own" tags=["play"] done=["answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
+# %% name="build-own" tags=["play"] done=["did('request', 'x=1') then answered('x=1')", "did('request', 'x=1') then did('crash' where state.role == 'leader') then not any(role == 'leader') then any(role == 'leader')"] fold=true targets=["*Play*", ""]
 Lab(cluster(MyRaft, 3, clients=2), seed=1, tab="Log", title="Your own cluster")
 
 # %% [markdown] name="build-take-away-task" tags=["explain"]
