@@ -618,6 +618,18 @@ test("the lab of a stall says where progress ended", () => {
   assert.equal(it.find(".ds-chip-ahead").textContent, "Stalls at 1.800 s. The goal is still unmet at 21.650 s.");
 });
 
+test("in a calm lab, a chosen failure does not hide a later one", () => {
+  const run = electionRun();
+  const event = run.events.length - 1;
+  const later = { ...broken[0], name: "later", event, time_us: 400_000, text: "n3 leads too" };
+  const properties = [broken[0], later].map(({ name }) => ({ name, title: name, kind: "always" }));
+  const it = lab({ spec: { details: false, properties }, branch: { verdicts: [broken[0], later] } }, run);
+  it.control("violation").click();
+  it.find(".ds-banner").click();
+  it.control("end").click();
+  assert.match(it.find(".ds-failure").textContent, /n3 leads too/);
+});
+
 test("a failure is one sentence, and only a failed check shows its tools and its excuse", () => {
   const verdicts = [{ ...broken[0], nodes: [], assumption: "It assumes luck.", excused: true }];
   const it = lab({ branch: { verdicts } });

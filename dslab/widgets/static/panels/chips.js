@@ -144,7 +144,7 @@ export function createChips(ctx) {
 
   function draw() {
     const items = statuses();
-    const first = toldFailure(items, store.cursor, chosen());
+    const first = toldFailure(items, store, chosen());
     const subject = items.find((item) => item.property.name === chosen());
     const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
@@ -181,7 +181,7 @@ export function createChips(ctx) {
    * @returns {import("../lab/menu.js").MenuItem[]}
    */
   function tools() {
-    const failure = toldFailure(statuses(), store.cursor, chosen());
+    const failure = toldFailure(statuses(), store, chosen());
     if (!failure) return [];
     const { property: { name }, verdict } = failure;
     return [
@@ -223,11 +223,15 @@ function failureTime({ event, time_us }, cursor) {
   return `${event > cursor.event ? "Later, at" : "At"} ${clockText(time_us)} s: `;
 }
 
-/** The failure that the banner tells: the chosen one, the latest up to the cursor, or the next that the reader has seen. */
-function toldFailure(items, cursor, chosenName) {
+/**
+ * The failure that the banner tells: the chosen one, the latest up to the cursor, or the next that the reader has seen.
+ * A choice that has become a quiet link must not hide a failure that the picture shows.
+ */
+function toldFailure(items, store, chosenName) {
   const broken = items.filter(({ status }) => status === "violated").sort((a, b) => a.verdict.event - b.verdict.event);
-  const latest = broken.findLast(({ verdict }) => verdict.event <= cursor.event) ?? broken[0];
-  return broken.find(({ property }) => property.name === chosenName) ?? broken.find(({ verdict }) => verdict.event === latest.verdict.event);
+  const latest = broken.findLast(({ verdict }) => verdict.event <= store.cursor.event) ?? broken[0];
+  const chosen = broken.find((item) => item.property.name === chosenName && !isQuiet(store, item));
+  return chosen ?? broken.find(({ verdict }) => verdict.event === latest.verdict.event);
 }
 
 export function failureFace(doc, { text }, when) {
