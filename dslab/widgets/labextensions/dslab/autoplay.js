@@ -32,7 +32,7 @@ export function playIfStarted(root, notebook) {
   started = null;
   const step = root.querySelector(".dslab-chart .ds-task li") ?? root.querySelector(".ds-task-words > :last-child");
   // A lab that opens on a failure is there to show that moment.
-  if (root.matches(WAITS) || root.querySelector(".ds-banner:not([hidden])")) return;
+  if (root.matches(WAITS) || root.querySelector(".ds-banner:not([hidden]), .ds-chip-elsewhen")) return;
   if (step && !onlyAsksToPlay(step.textContent.replace(/\s+/g, " "), conditions[0])) return;
   /** @type {HTMLElement} */ (root.querySelector("[data-control=play][aria-label=Play]"))?.click();
 }
