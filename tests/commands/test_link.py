@@ -67,7 +67,7 @@ def course(tmp_path):
 def student(course, tmp_path):
     """A terminal in that course, with the real package, and with the other packages of the Python that runs this."""
     shutil.copytree(ROOT / "dslab", course.root / "dslab", dirs_exist_ok=True)
-    (course.root / "notebooks").mkdir()
+    shutil.copytree(ROOT / "notebooks" / "data", course.root / "notebooks" / "data")
     shutil.copy(ROOT / student_day.FIRST, course.root / "notebooks")
     (course.site / "borrowed.pth").write_text(sysconfig.get_path("purelib"), "utf-8")
     for folder in ("etc", "share"):
