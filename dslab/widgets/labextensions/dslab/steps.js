@@ -166,7 +166,6 @@ export function createRow(root, steps, place, conditions = [], targets = []) {
 
   const task = {
     conditions: conditions.slice(0, steps.length), targets, begun, done, missed, isShown,
-    awaited: () => (isShown() ? openFrom(place.at) : null),      // the kernel's dslab may be older than this extension
     shown: () => place.at, isDone: (step) => place.done.has(step),
   };
   const follow = (hasStartedOver = false) => root.dispatchEvent(new CustomEvent("dslab-steps", { detail: { ...task, hasStartedOver } }));
