@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from dslab.marks.cli import main as gradebook
 from dslab.marks.report_pages import student_page
 from dslab.marks.reports import integrity_csv, write_reports
 from dslab.project import own_tests, report
@@ -25,6 +24,7 @@ from dslab.project.safety.search import SAFETY_RUNS, Safety
 from dslab.project.safety_report import safety_csv
 from dslab.project.start import SKELETON
 from dslab.project.team import read_team
+from dslab.week.gradebook import main as gradebook
 from tests.project.designs import INHERITED
 from tests.project.silent_designs import BLOCKING, PATIENT, STUCK, write_project
 
@@ -175,6 +175,11 @@ def test_an_unsafe_team_and_one_that_does_not_run_can_earn_all_marks_by_hand(tmp
     assert "owls,failing-run,10\n" in marks
     Path("marks.csv").write_text(f"student,question,points\n{marks}", "utf-8")
     Path("class.csv").write_text("name,P\nowls,\nbats,\n", "utf-8")
-    assert gradebook(["R", "class.csv", "--column", "P", "--out", "filled.csv", "--marks", "marks.csv"]) == 0
+    command = ["R", "class.csv", "--column", "P", "--out", "filled.csv", "--marks", "marks.csv"]
+    assert gradebook(command) == 0
+    assert Path("filled.csv").read_text("utf-8").split()[1:] == ["owls,69", "bats,"]  # held until it is confirmed
+    work = 'name = "P"\nweight = 100\nreports = "R"\nconfirm.unjudged = ["bats"]'
+    Path("semester.toml").write_text(f'class = "class.csv"\n[[work]]\n{work}\n', "utf-8")
+    assert gradebook(command) == 0
     assert Path("filled.csv").read_text("utf-8").split()[1:] == ["owls,69", "bats,50"]
     assert safety_csv([result["json"] for result in results]).split()[1:] == ["bats,,,,,,", "owls,19,500,1,9,0,"]
