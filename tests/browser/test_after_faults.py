@@ -122,6 +122,8 @@ def test_a_lookup_with_an_unanswered_query_counts_answers(page: Page) -> None:
 def test_a_view_that_has_not_begun_has_no_primary_and_changes_no_count(page: Page) -> None:
     show_after(page, "02_consensus/liars-own", 2412, at(185, "partition", groups=[["n3"]]), at(985, "heal"),
                at(990, "partition", groups=[["n1", "n3"]]))
+    expect(page.locator(".ds-phases thead")).to_contain_text("number 1")  # n3 still has x=1 there, the others a no-op
+    page.locator(".ds-phases [data-slot='3']").click()
     expect(page.locator(".ds-phases thead")).to_contain_text("number 3")
     expect(page.locator(".ds-phases tr", has_text="next primary")).to_contain_text("3 of 5")
 
