@@ -150,7 +150,7 @@ CLAIMS = {
     r"gives up: (\w+) is leader": leads,
     r"(\w+) (?:has|had already) replaced it": leads,
     r"^(\w+) and (\w+) (?:are both leaders|both believe they are )": lambda t, a, b: leads(t, a) and leads(t, b),
-    r"(\w+) will step down once it learns of term": Truth.up,
+    r"(\w+) still believes it is [\w ]+, but \w+ has replaced it in": leads,
     r"^(\w+) is leader.*resets each follower's":
         lambda t, name: all(t.delivers(name, other) for other in t.running()),
     r"The others hear of it with": lambda t: all_get_it(t, t.running()),

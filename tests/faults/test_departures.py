@@ -6,9 +6,13 @@ from importlib import import_module
 
 import pytest
 
-from dslab import Lab, System, at, show_detector
-from dslab.protocols import chord, failover, leases, transfer
+from dslab import Lab, Network, System, at, show_detector
+from dslab.protocols import chandy_lamport, chord, failover, leases, raft, transfer, two_phase_commit
 from dslab.protocols.failover import synchronous
+from dslab.protocols.mapreduce import theory as mapreduce
+from dslab.protocols.mapreduce.protocol import Scheduler
+from dslab.protocols.quorum.coordinator import Stored
+from dslab.view.gloss import template_of
 from dslab.widgets.edits import explain_move
 
 from .broken import broken_cells, runs_of, sentences
@@ -35,6 +39,12 @@ def told(lab: Lab) -> str:
         ("quorum", "R6", "It ignores 5, which n2 reported with a newer version.", "picks the newest"),
         ("dynamo", "R3", "n3 acknowledges what n2 sent it", "n3 has stored"),
         ("spanner", "R5", "But the other group asked for at least 191.", "rules out anything lower"),
+        (
+            "spanner",
+            "R2",
+            "Group us starts the transaction / But another transaction still has the lock",
+            "locks its keys / It coordinates the transaction photo",
+        ),
         ("mapreduce", "R4", "But r2 has not been reported as done.", "may read the output"),
         ("causal_delivery", "R3", "Ben wrote “Yes!” after seeing “Lunch?”, but", "“Yes!” are concurrent"),
         ("ntp", "R5", "keeps its width", "may have drifted"),
@@ -61,6 +71,7 @@ def test_a_coordinator_that_commits_too_soon_is_not_said_to_have_all_votes() -> 
     ("mutant", "true"),
     [
         ("remember-replies-mutant-by-command", "This request is new, yet it replies without running add 5."),
+        ("merge-the-text-mutant-lower-first", "Two inserts follow the same letter. The result is"),
         ("defer-a-reply-mutant-no-state", "defers its reply to n1 / But it does not want lock A now."),
         ("defer-a-reply-mutant-holder-replies", "immediately / But it holds lock A."),
     ],
@@ -79,9 +90,89 @@ def test_a_primary_that_stops_waiting_is_not_said_to_have_waited() -> None:
     system = System({"n1": Impatient, "n2": synchronous.AcknowledgingBackup}, clients=1, client=failover.Customer)
     schedule = [at(10, "crash", node="n2"), at(20, "request", client="c1", to="n1", command="a")]
     words = told(Lab(system, schedule=schedule, until=300))
-    assert "n1 confirms order a / But no acknowledgement has arrived." in words
+    assert "n1 confirms order a / But no acknowledgement of order a has arrived." in words
     assert "c1's order a is confirmed after" in words and "n1 stopped waiting before n2" in words
     assert "waited until" not in words and "leader" not in words
+
+
+class NeverReplies(synchronous.WaitingPrimary):
+    def on_stored(self, sender, m):
+        self.waiting.clear()
+
+
+class TakesAnyAcknowledgement(synchronous.WaitingPrimary):
+    def on_stored(self, sender, m):
+        super().on_stored(sender, synchronous.Stored(tuple(self.orders)))
+
+
+@pytest.mark.parametrize("disk", [0, 1])
+@pytest.mark.parametrize(
+    ("primary", "true", "false"),
+    [
+        (synchronous.WaitingPrimary, "n1 confirms order b / It now knows that n2 has a copy.", "But no"),
+        (NeverReplies, "n1 gives up on order a / It sends c1 no confirmation.", "n1 confirms"),
+        (TakesAnyAcknowledgement, "But no acknowledgement of order b has arrived.", "It now knows"),
+    ],
+)
+def test_a_confirmation_is_told_from_the_reply_and_the_acknowledgement(primary, true, false, disk) -> None:
+    system = System({"n1": primary, "n2": synchronous.AcknowledgingBackup}, clients=2, network=Network(10), disk=disk)
+    schedule = [at(20 + 8 * n, "request", client=f"c{n + 1}", to="n1", command=order) for n, order in enumerate("ab")]
+    words = told(Lab(system, schedule=schedule, until=100))
+    assert true in words and false not in words
+
+
+def test_a_participant_is_said_to_save_first_only_if_its_vote_waits_for_the_disk() -> None:
+    class Forgetful(two_phase_commit.ResourceManager):
+        durable, state = {}, "working"
+
+    assert "is prepared / It saves this first" in told(Lab(two_phase_commit.cluster(), until=300))
+    words = told(Lab(two_phase_commit.cluster(resource=Forgetful), until=300))
+    assert "is prepared / It sends Prepared to tm." in words and "saves this first" not in words
+
+
+def test_a_yes_to_an_overdraft_gets_an_objection() -> None:
+    class Generous(transfer.protocol.Patient):
+        def on_prepare(self, sender, m):
+            self.state = "prepared"
+            super().on_prepare(sender, m)
+
+    objection = "n2 votes yes / But its balance of 100 is too low to pay 130."
+    assert objection in told(Lab(transfer.bank(Generous, amount=130), until=100))
+    assert "too low" not in told(Lab(transfer.bank(Generous, amount=100), until=100))
+
+
+def test_a_payment_is_placed_by_the_marker_and_not_by_what_the_bank_waits_for() -> None:
+    class WaitsForNobody(chandy_lamport.Server):
+        def record(self):
+            super().record()
+            self.waiting = []
+
+    words = told(Lab(chandy_lamport.cluster(server=WaitsForNobody), until=600))
+    assert "n1 receives 20 from n2 before n2's marker" in words and "n2's marker came first" not in words
+
+
+def test_a_heal_promises_nothing_of_the_old_leader() -> None:
+    schedule = [at(400, "partition", groups=[["n1"]]), at(1_500, "heal")]
+    words = told(Lab(raft.cluster(5), seed=7, schedule=schedule, until=1_510))
+    assert "The network heals / n1 still believes it is leader, but" in words
+
+
+def test_an_acknowledgement_is_glossed_as_its_senders_word() -> None:
+    assert template_of(Stored).startswith("{source} reports that")
+
+
+def test_a_repeated_reduce_task_is_not_said_to_have_lost_its_pairs() -> None:
+    class Repeats(Scheduler):
+        def on_done(self, sender, m):
+            if m.task in self.job.reduces:
+                self._move(m.task, self.waiting)
+            else:
+                super().on_done(sender, m)
+
+    case = mapreduce.PROOF.without["R4"].case
+    lab = Lab(mapreduce.PROOF.watched(case, coordinator=Repeats), until=2_500)
+    _, draft = lab._runs.of(lab._tree[lab.branch])._narration  # only a violation would show this turn's reason
+    assert dict(draft.turns.values())["r1 is reassigned to w3"].startswith("w3 has already reported back.")
 
 
 @pytest.mark.parametrize(("resumed", "effect"), [(1_400, "It repeats what"), (4_000, "It overwrites x=2, which")])

@@ -22,7 +22,7 @@ class Store:
 
 @message
 class Stored:
-    """{source} has stored the write for lookup {number}, as have the successors that replicate it."""
+    """{source} reports that it and the successors that replicate it have stored the write for lookup {number}."""
 
     number: int
 

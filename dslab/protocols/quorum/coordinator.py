@@ -51,7 +51,7 @@ class Write:
 
 @message
 class Stored:
-    """{source} now has the version from {target} or a newer one (operation {operation})."""
+    """{source} reports that it has the version from {target} or a newer one (operation {operation})."""
 
     operation: str
     label = "stored"

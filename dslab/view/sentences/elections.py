@@ -11,7 +11,7 @@ from dslab.sim.wording import listed
 from ..scene import ASKING, LEADING, STANDING, NodeScene, Scene, granted, index_of, term_of
 from ..words import Said, payload, say
 from .ballots import named
-from .faults import uses_majorities
+from .faults import office, uses_majorities
 from .teller import Facts, Teller, term_words, turning
 
 
@@ -341,7 +341,7 @@ class Elections(Teller):
                 return say(f"{leader.id} and {rival.id} are both leaders", f"{rival.id} has not stepped down.")
             stale = min(rival, leader, key=lambda node: node.era)
             return say(f"{leader.id} and {rival.id} both believe they are leader", stale_leader(self.scene, stale))
-        leads = f"{leader.id} is {'the primary' if leader.role == 'primary' else 'leader'}{period(leader)}"
+        leads = f"{leader.id} is {office(leader)}{period(leader)}"
         if uses_majorities(self.scene) and not self.scene.reaches_majority(leader.id):
             return say(leads, "But it cannot reach a majority.")
         beats = [timer for name, timer in leader.timers.items() if timer[2] == timer[3]]

@@ -254,9 +254,9 @@ def stopped_servers(scene: Scene) -> str:
 def _heal(event: Event, scene: Scene, reading: Reading) -> Said:
     leaders = [leader for leader in scene.leaders() if leader.status == "up"]
     if uses_majorities(scene) and len(leaders) > 1 and leaders[0].term > leaders[-1].term:
-        return say(
-            "The network heals", f"{leaders[-1].id} will step down once it learns of term {{term:{leaders[0].term}}}."
-        )
+        new, old = leaders[0], leaders[-1]
+        return say("The network heals",
+                   f"{old.id} still believes it is {office(old)}, but {new.id} has replaced it in {term_words(new)}.")
     if stopped := stopped_servers(scene):
         return say("The network heals", f"All cut links are restored, but {stopped}.")
     return say("The network heals", "All cut links are restored.")

@@ -126,7 +126,9 @@ class Merges(Teller):
             unseen = fields["issued"][record.fields["after"].get(me, 0):]
             rivals = (state.get(f"{tag[0]}.{me}") for _, _, tag, _ in unseen)
             if not effect[3] and any(rival and rival[0] == effect[1] for rival in rivals):
-                rule = "Two inserts follow the same letter, so the higher tag comes first."
+                is_in_order = list(fields["value"]) == _in_tag_order(state)
+                rule = ("Two inserts follow the same letter, so the higher tag comes first." if is_in_order else
+                        f"Two inserts follow the same letter. The result is `{_short(fields['value'])}`.")
             elif self.commands.get((origin, number + 1)) == command and not effect[3]:
                 return None
             else:
@@ -210,6 +212,15 @@ def _effect(fields: dict[str, Any], old: dict[str, Any]) -> str:
     was, now = old.get("value"), fields.get("value")
     return (f"Its value is still `{_short(now)}`." if was == now
             else f"Its value goes from `{_short(was)}` to `{_short(now)}`.")
+
+
+def _in_tag_order(state: dict[str, Any]) -> list[Any]:
+    """Returns the visible letters of a text, with the higher tag first among those that follow the same letter."""
+    order = [""]
+    for tag in sorted(state, key=lambda tag: (int(tag.partition(".")[0]), tag)):
+        if state[tag][0] in order:
+            order.insert(order.index(state[tag][0]) + 1, tag)
+    return [state[tag][1] for tag in order[1:] if not state[tag][2]]
 
 
 def _counts(value: Any) -> dict[str, int]:

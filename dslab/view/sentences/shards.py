@@ -69,6 +69,8 @@ class Shards(Teller):
             self.logged.add((name, step, timestamp))
             if step == "prepared" and is_new:
                 self.prepared[name] = timestamp
+                if _contested_key(node, name):
+                    return turning(said, "ignores a lock", name, major=True, why=True)
                 is_highest = timestamp > self.facts.before[node.id]["highest"]
                 higher = ", higher than any it has used" if is_highest else ""
                 said = say(said[0], f"It asks for a timestamp of at least {timestamp}{higher}.")
@@ -230,6 +232,9 @@ class Shards(Teller):
             if entry == before.get("ledger", {}).get(name):
                 continue
             does, reason = LOGGED[entry["step"]]
+            if key := _contested_key(self.scene.nodes[me], name):
+                does = "votes yes" if entry["step"] == "prepared" else "starts the transaction"
+                return say(f"Group `{group}` {does}", f"But another transaction still has the lock on {_code(key)}.")
             words = {"writes": _code(entry["writes"]), "timestamp": entry["timestamp"]}
             return say(f"Group `{group}` {does.format(**words)}", reason.format(**words))
         if now["highest"] != before.get("highest"):
@@ -271,6 +276,19 @@ class Shards(Teller):
         if m.type == "Prepared":
             return say(f"{me} gets a yes vote from {m.source}", f"The prepare timestamp is {timestamp}.")
         return say(f"{me} learns the decision", f"The timestamp is {timestamp}.") if m.type == "Commit" else None
+
+
+def _contested_key(node: NodeScene, name: str) -> str | None:
+    """Returns a key of this group that a transaction needs to lock although another one has not released it."""
+    entry = node.fields["ledger"][name]
+    if entry["step"] not in ("locked", "prepared"):
+        return None
+    for other in node.fields["ledger"].values():
+        for key in entry["writes"]:
+            is_own = key in node.state["versions"] or 1 in (len(entry["writes"]), len(other["writes"]))
+            if is_own and other is not entry and other["step"] != "applied" and key in other["writes"]:
+                return str(key)
+    return None
 
 
 def _group_of(replica: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dslab.sim import Event
+from dslab.sim import Event, MessageRecord
 
 from ..scene import NodeScene
 from ..words import Said, in_words, say, shorten
@@ -20,6 +20,7 @@ class Takeovers(SoleTeller):
         self._outlasted_crash: set[tuple[str, int]] = set()  # the requests that were waiting when the backup restarted
         self._misread_pause = False  # the backup took over while the primary was paused
         self._confirmed: dict[tuple[str, int], tuple[Any, bool]] = {}  # by request: the order, and if it was copied
+        self._acknowledged: list[Any] = []  # the orders whose acknowledgement has arrived
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         if event.kind == "timer" and event.detail == "silence":
@@ -27,13 +28,15 @@ class Takeovers(SoleTeller):
                        "Its timer was forced to expire early." if self.facts.hurried(event) else
                        "No heartbeat arrived in time. It cannot tell if the other server crashed.")
         if event.message is None:
-            return self._confirms(node, None)
+            return self._confirms(event, node, None)
         m = self.reading.messages[event.message]
         if m.source in self.scene.clients:
-            return self._order(node, m.source, m.fields.get("command"))
+            return self._order(event, node, m.source, m.fields.get("command"))
         if m.type == "Stored" and "waiting" in node.state:
-            return self._confirms(node, m.source) or say(f"{node.id} gets an acknowledgement",
-                                                         "No pending order is waiting for it.")
+            self._acknowledged += [order for order in _orders(m.fields) if order not in self._acknowledged]
+            due = [order for _, order in _waiting(node.state).values() if order in _orders(m.fields)]
+            reason = f"But it does not confirm {_named(due[0])}." if due else "No pending order is waiting for it."
+            return self._confirms(event, node, m.source) or say(f"{node.id} gets an acknowledgement", reason)
         if m.type == "Copy" and node.leads:
             said = say(f"{node.id} ignores a copy from {m.source}",
                        "It has taken over, so it no longer acknowledges copies.")
@@ -110,30 +113,48 @@ class Takeovers(SoleTeller):
         differ = f": {primary.id} and {other.id} have different orders" if own != others else ""
         return f"This is a split brain{differ}."
 
-    def _confirms(self, node: NodeScene, backup: str | None) -> Said | None:
+    def _sent(self, event: Event, kind: str) -> list[MessageRecord]:
+        sent = self.facts.sent_in.get(event.id) or self.facts.sent_once_saved(event)
+        return [m for m in sent if m.type == kind]
+
+    def _confirms(self, event: Event, node: NodeScene, backup: str | None) -> Said | None:
         """Tells which waiting orders a primary confirms, on the word of a `backup` or else on its own."""
         before, now = _waiting(self.facts.state_before.get(node.id, {})), _waiting(node.state)
-        ended = {(client, number): order for client, (number, order) in before.items() if client not in now}
-        self._confirmed |= {request: (order, backup is not None) for request, order in ended.items()}
+        replied = [(m.target, m.fields["number"]) for m in self._sent(event, "ClientReply") if m.fields["ok"]]
+        ended = {(client, number): order for client, (number, order) in before.items() if (client, number) in replied}
+        self._confirmed |= {request: (order, order in self._acknowledged) for request, order in ended.items()}
         if not (orders := list(ended.values())):
+            for client, (_, order) in before.items():
+                if client not in now:
+                    said = say(f"{node.id} gives up on {_named(order)}", f"It sends {client} no confirmation.")
+                    return turning(said, "drops order", order, why=True)
             return None
         what = _named(orders[0]) if len(orders) == 1 else f"{len(orders)} orders"
-        said = say(f"{node.id} confirms {what}",
-                   f"It now knows that {backup} has a copy." if backup else "But no acknowledgement has arrived.")
-        return turning(said, f"{node.id} confirms", orders, why=True, times=5)
+        if early := [order for order in orders if order not in self._acknowledged]:
+            reason = f"But no acknowledgement of {_named(early[0])} has arrived."
+        elif backup and all(order in _orders(self.scene.nodes[backup].fields) for order in orders):
+            reason = f"It now knows that {backup} has a copy."
+        else:
+            reason = "The backup has acknowledged a copy."
+        return turning(say(f"{node.id} confirms {what}", reason), f"{node.id} confirms", orders, why=True, times=5)
 
-    def _order(self, node: NodeScene, client: str, order: Any) -> Said:
-        if not node.leads:
-            return say(f"{node.id} rejects {_named(order)}", "It is the backup, and only a primary takes orders.")
-        if client in _waiting(node.state):
+    def _order(self, event: Event, node: NodeScene, client: str, order: Any) -> Said:
+        replies = [m.fields["ok"] for m in self._sent(event, "ClientReply") if m.target == client]
+        if not replies:
+            waits = client in _waiting(node.state) and self._sent(event, "Copy")
             said = say(f"{node.id} does not confirm {_named(order)} yet",
-                       "It sends the backup a copy and waits for an acknowledgement.")
+                       "It sends the backup a copy and waits for an acknowledgement." if waits else "")
             return turning(said, "waits for backup", order, why=True)
+        if not any(replies):
+            return say(f"{node.id} rejects {_named(order)}",
+                       "" if node.leads else "It is the backup, and only a primary takes orders.")
         other = next((self.scene.nodes[name] for name in self.scene.servers if name != node.id), None)
         if other is None or other.status in ("crashed", "absent"):
             reason = "No other server is running, so there is no second replica."
         elif order in _orders(other.fields):
             reason = f"{other.id} has this order too."
+        elif not node.leads:
+            reason = "But it is not the primary."
         elif other.leads:
             reason = f"{other.id} also believes it is the primary and does not have this order."
         elif why := self.scene.obstacle(node.id, other.id):

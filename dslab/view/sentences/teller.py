@@ -103,6 +103,16 @@ class Facts:
             sent.setdefault(m.sent_event, []).append(m)
         return sent
 
+    @cached_property
+    def _writes(self) -> list[Event]:
+        return [event for event in self.reading.events if event.kind == "write"]
+
+    def sent_once_saved(self, event: Event) -> list[MessageRecord]:
+        """Returns the messages that leave with the disk write which a step has to wait for, if there is one."""
+        writes = [write.id for write in self._writes
+                  if write.node == event.node and (write.cause or 0) <= event.id < write.id]
+        return self.sent_in.get(writes[-1], []) if writes else []
+
     def unless_stopped(self, source: str, target: Any, does: str) -> str:
         """Ends a sentence with what keeps a message from its receiver, if anything does."""
         why = self.scene.obstacle(source, str(target))
