@@ -136,10 +136,11 @@ test("a compared lab tells the story as long as the other does", () => {
 });
 
 /** What a calm lab says during play, or in a pause, after the last of these turns. They are 100 ms apart. */
-function leadAfter(turns, { situations = [], verdicts = [], playing = 1, calm = true, says = () => null } = {}) {
+function leadAfter(turns, { event = turns.length - 1, ...options } = {}) {
+  const { situations = [], verdicts = [], playing = 1, calm = true, says = () => null } = options;
   const time = (event) => 100_000 * event;
   const trace = { n: 99, time, kind: () => "deliver", saidAt: (event) => event, says };
-  const cursor = { event: turns.length - 1, time_us: time(turns.length - 1) };
+  const cursor = { event, time_us: time(event) };
   const told = turns.map(([headline, reason = "", major = false], event) => ({ event, headline, reason, major }));
   const branch = { verdicts, story: { turns: told, situations } };
   const store = { branch, trace, cursor, playing, calm, speed: 0.05, telling: { cursor } };
@@ -151,6 +152,11 @@ test("a newer turn stands apart from the heading and its reason, and waits in a 
   const turns = [["Order b is confirmed", "n2 has it.", true], ["c2 orders c"]];
   assert.equal(leadAfter(turns), "Order b is confirmed / n2 has it. / Latest: c2 orders c.");
   assert.equal(leadAfter(turns, { playing: 0 }), "Order b is confirmed / n2 has it.");
+});
+
+test("a turn from before the situation is not called the latest", () => {
+  const options = { situations: [[1, "A majority has accepted v."]], event: 1 };
+  assert.equal(leadAfter([["a2 accepts v"]], options), "A majority has accepted v /  / Earlier: a2 accepts v.");
 });
 
 test("a minor turn gives way to the situation once the picture has moved on", () => {

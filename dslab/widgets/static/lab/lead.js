@@ -131,6 +131,7 @@ export function leadAt(store, { sentence, turns, situation, isDeadEnd, isAtOpeni
   const { event, heading, line, turn } = newsAt(store, turns, situation);
   // During play, the aside follows what moves in the picture. At rest, a heading with a line says enough.
   if (line && !(store.playing && last.event >= event)) return [heading, line];
-  if (last !== turn && last.headline !== heading) return [heading, line, `Latest: ${asLine(last.headline)}`];
+  const when = last.event < event ? "Earlier" : "Latest";
+  if (last !== turn && last.headline !== heading) return [heading, line, `${when}: ${asLine(last.headline)}`];
   return [heading, line, line ? "" : asLine(...sentencesOf(situation).filter((sentence) => sentence !== heading))];
 }
