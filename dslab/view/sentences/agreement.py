@@ -182,6 +182,9 @@ class Agreement(Teller):
         if state == "executed" and {"last_executed", "replies"}.isdisjoint(changed_state(event)):
             return say(_numbered(f"{me} commits", digest, number),
                        "It has executed this number before, so it runs nothing.")
+        if state == "executed" and digest != "null" and "replies" in node.state.keys() - changed_state(event):
+            return say(_numbered(f"{me} skips", digest, number),
+                       "It has already executed this request, or a later one from the same client.")
         if state == "executed":
             headline = _numbered(f"{me} executes", digest, number)
             does = "counts that as a quorum" if same["commits"] > 1 else "does not wait for more"
@@ -282,18 +285,18 @@ class Orders(Teller):
             return self.disagreement
         if 3 * len(running) <= 2 * len(self.nodes):
             return f"{out_of_reach(self.scene, self.nodes)}, so at most two thirds of the replicas are running."
-        faulty = faulty_servers(self.scene)
         changing = [node for node in running if node.role == CHANGING]
         is_alone = len(changing) == 1 and sum(node.term >= changing[0].term for node in running) == 1
         if is_alone and changing[0].state["last_executed"] < len(self.executed):
-            return f"{faulty}{changing[0].id} has fallen behind, but is the only one asking for a new view."
+            return f"{changing[0].id} has fallen behind, but is the only one asking for a new view."
         if 3 * len(changing) >= len(self.nodes):
-            return f"{faulty}Replicas are waiting for a quorum to start a new view."
+            return "Replicas are waiting for a quorum to start a new view."
         for node in running:
             gap = None if node.traitor or node.role == CHANGING else _stuck_at(node, self.nodes)
             if gap in self.executed:
                 held = request(node.fields["slots"][gap]["digest"])
-                return f"{faulty}{node.id} is stuck: it finds no quorum for {held} as number {gap}."
+                return f"{node.id} is stuck: it finds no quorum for {held} as number {gap}."
+        faulty = faulty_servers(self.scene)     # left out above, where a lab would make it the headline of other news
         if not faulty and (self.scene.groups or len(running) < len(self.nodes)):
             return None     # the general line names the fault
         if self.executed:
