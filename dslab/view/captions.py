@@ -7,6 +7,7 @@ is shown whose fields all have a value; None, False and an empty text, list or d
     {item.value}        a part of it, by name or number (-1 is the last); {versions.*.1} takes that part of every item
     {writes.~.key}      a part of the last item of a dict whose `state` is "going"; on lanes, of the last item
     {#votes}            how many items it has, which may be 0
+    {~clock}            a number, rounded to a whole one
     {acks of need}      a quorum, as in "2 of 2: n1, n3": the first names in `acks`, up to the number `need` beside it
     {^slots}            the highest number among the keys of a dict
     {<store}            a dict in the order of its keys, so that equal dicts have the same tint

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-FIELD = re.compile(r"\{([#^<]?)((?:\.-1|\.~|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
+FIELD = re.compile(r"\{([#^<~]?)((?:\.-1|\.~|[\w.*$])+)(?:/([ =:]))?(?: of (\w+))?(?::(\w+))?(?:=([^{}?]*))?(\??)\}")
 BALLOT = re.compile(r"(ballot|promised)$")
 
 
@@ -78,6 +79,8 @@ def _field_text(field: Field, values: Mapping[str, Any]) -> str | None:
 def _measured(value: Any, measure: str) -> Any:
     if measure == "#":
         return len(value) if isinstance(value, (list, dict)) else None
+    if measure == "~":  # halves go up, as in the browser
+        return math.floor(value + 0.5) if type(value) in (int, float) and math.isfinite(value) else None
     if not isinstance(value, dict):
         return None
     if measure == "<":

@@ -40,7 +40,7 @@ class Query:
     """
 
     t1: float
-    label = "Query t1={t1}"
+    label = "Query t1={~t1}"
     tint = "{t1?}query"
 
 
@@ -51,7 +51,7 @@ class Reply:
     t1: float
     t2: float
     t3: float
-    label = "t2={t2} t3={t3}"
+    label = "t2={~t2} t3={~t3}"
     tint = "{t1?}reply"
 
 

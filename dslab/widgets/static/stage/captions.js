@@ -6,7 +6,7 @@ import { cutToLetters } from "./values.js";
 /** @import { FrameNode } from "./types.js" */
 
 const DECLARED_FIELD =
-  /\{([#^<]?)((?:\.-1|\.~|[\p{L}\p{N}_.*$])+)(?:\/([ =:]))?(?: of ([\p{L}\p{N}_]+))?(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
+  /\{([#^<~]?)((?:\.-1|\.~|[\p{L}\p{N}_.*$])+)(?:\/([ =:]))?(?: of ([\p{L}\p{N}_]+))?(?::([\p{L}\p{N}_]+))?(?:=([^{}?]*))?(\??)\}/gu;
 const DECLARED_EMBLEM = /\[(crown|lock)\] ?/;
 const LABEL_LETTERS = 18;
 
@@ -85,6 +85,7 @@ function declaredField([, measure, path, separator, needed, held, wanted, silent
         : null;
   if (measure === "^") value = highestKey(value);
   if (measure === "<") value = sortedItems(value);
+  if (measure === "~") value = Number.isFinite(value) ? Math.round(value) : null;
   const counted = measure === "#";
   const size = value !== null && typeof value === "object" ? Object.keys(value).length : null;
   if (counted) value = size;
