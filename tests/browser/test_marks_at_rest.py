@@ -13,8 +13,9 @@ from dslab import Lab, Trace, at, pbft, raft, show_recording
 from .accessibility import axe_violations
 from .acts import inspect
 from .beside_python import show
-from .course_labs import edited_lab
+from .course_labs import course_labs, edited_lab
 from .lanes import seek
+from .test_fit import add_steps
 
 RING = ".dslab-node[data-node=n2] .ds-focus-ring"
 
@@ -60,6 +61,35 @@ def test_a_failure_shows_the_aligned_logs_and_hides_routine_dots_until_they_are_
     expect(dot).to_have_css("opacity", "0")
     page.locator(".ds-stage").hover()
     expect(dot).not_to_have_css("opacity", "0")
+
+
+def test_routine_dots_are_hidden_where_a_step_stops_play_and_return_with_the_next_event(page: Page) -> None:
+    on_a_laptop(page, Lab(raft.cluster(3), seed=1, until=1000, picture="Cluster", details=False))
+    add_steps(page, {"Wait for a leader.": "delivered('AppendEntries')"})
+    page.get_by_role("button", name="Play", exact=True).click()
+    dot = page.locator(".dslab-message.is-routine").first
+    expect(dot).to_have_css("opacity", "0", timeout=30_000)
+    page.get_by_role("button", name="Step back", exact=True).click()
+    expect(dot).not_to_have_css("opacity", "0")
+
+
+@pytest.mark.notebook("01-introduction")
+def test_the_arrow_of_a_reply_goes_once_a_newer_reply_has_arrived(page: Page) -> None:
+    [(_, lab)] = course_labs("time-own")
+    lab.skew("server", offset=-1000, at=0)
+    on_a_laptop(page, lab)
+    add_steps(page, {"Press play.": ""})
+    seek(page, 620_000)
+    expect(page.locator(".ds-cause text")).to_have_text("t2=-450 t3=-440")
+    seek(page, 1_700_000)
+    expect(page.locator(".ds-cause > *")).to_have_count(0)
+
+
+@pytest.mark.notebook("07-lab-kafka")
+def test_a_consumer_among_the_servers_has_a_box(page: Page) -> None:
+    [(_, lab)] = course_labs("twice-predict")
+    on_a_laptop(page, lab)
+    assert overflow(page.locator(".ds-caption[data-of=c1] text"), page.locator("[data-node=c1] rect.ds-nf")) < -1
 
 
 def test_no_round_of_many_arrows_is_left_standing(page: Page) -> None:

@@ -3,6 +3,7 @@
 import { decisiveUs } from "../shared/asking.js";
 import { findUntil, notFoundText, readCondition } from "../shared/conditions.js";
 import { onePlays, watchVisible } from "../shared/host.js";
+import { cursorMoment } from "../shared/marked.js";
 import { autoSpeed, isAtRest, plainMsAt } from "../time/pace.js";
 import { createStoryPace, nextStoryEvent, readingMsUntil, stepReadingMs } from "../time/storypace.js";
 import { showsStory } from "../time/story.js";
@@ -151,6 +152,7 @@ export function createPlayback(root, { session, narration, settings, refresh, dr
     if (!stop) return false;
     session.forgetMove();      // what lies beyond the stop was never drawn, so an action here must not fork
     session.placeCursor(stop);
+    store.stoppedAt = cursorMoment(store);
     return true;
   }
 

@@ -48,6 +48,7 @@
  * @property {{branch: string, time_us: number, event: number | null}} cursor
  * @property {Selected | null} selection
  * @property {string | null} [selectedAt] the cursor's moment when it was made; null while its panel is open
+ * @property {string} [stoppedAt] the cursor's moment when play last stopped by itself
  * @property {number} round how often the reader has started over
  * @property {number} playing 1 forwards, -1 backwards, 0 paused
  * @property {{cursor: Store["cursor"], turn?: import("../time/story.js").Turn} | null} [telling] set while the heading

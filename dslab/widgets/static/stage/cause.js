@@ -34,7 +34,7 @@ export function createCauseLayer({ doc, store }) {
     const { trace } = store;
     const k = causingMessage(store, scene.frame.event);
     const label = k !== null && messageLabel(trace, k);
-    if (!label) return;
+    if (!label || isSuperseded(trace, k, scene.frame.time_us)) return;
     const ways = [k, ...restOfRound(trace, k, scene.frame.time_us)].flatMap((one) => {
       const open = openWay(trace, scene, one);
       const name = `Arrived: ${label}, from ${trace.messages.from(one)} to ${trace.messages.to(one)}`;
@@ -103,6 +103,21 @@ function causingMessage({ trace, branch }, now) {
   const turns = branch?.story?.turns ?? [];
   const turn = turns.findLast(({ event, major }) => event <= now && (major || trace.kind(event) !== "complete"));
   return turn && trace.kind(turn.event) === "deliver" ? trace.message(turn.event) : null;
+}
+
+/**
+ * Whether a later message of its type has taken the same way by `us`, and says something else.
+ * The arrow of message `k` would then contradict the captions.
+ * @type {(trace: any, k: number, us: number) => boolean}
+ */
+function isSuperseded(trace, k, us) {
+  const { messages } = trace;
+  /** @param {number} one */
+  const kind = (one) => `${messages.type(one)} ${messages.from(one)}>${messages.to(one)}`;
+  return Array.from({ length: Math.min(ROUND.messages, messages.count - k - 1) }, (_, i) => k + 1 + i)
+    .filter((one) => messages.fate(one) === "delivered" && kind(one) === kind(k))
+    .filter((one) => messages.endUs(k) < messages.endUs(one) && messages.endUs(one) <= us)
+    .some((one) => !["", messageLabel(trace, k)].includes(messageLabel(trace, one)));
 }
 
 /**

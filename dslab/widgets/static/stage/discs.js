@@ -15,6 +15,7 @@ const BADGE_ICONS = { skew: "clock", disk: "disk" };
 const NAME_PX = { least: 13, most: 17.5 };
 const TIMER_STEPS = 180; // an arc is drawn anew only when it has moved by one of these
 const CLIENT_HALF = 22;
+const CLIENT_BOX = { x: -CLIENT_HALF, y: -CLIENT_HALF, width: 2 * CLIENT_HALF, height: 2 * CLIENT_HALF, rx: 7 };
 const MOST_PIPS = 12;
 
 /**
@@ -28,11 +29,7 @@ export function buildNode(doc, id, kind) {
     hit: s(doc, "circle", { class: "ds-hit" }),
     focus: s(doc, "circle", { r: NODE.focus, class: "ds-focus-ring" }),
     arc: s(doc, "path", { class: "ds-timer-arc" }),
-    body: s(
-      doc,
-      kind === "client" ? "rect" : "circle",
-      kind === "client" ? { y: -CLIENT_HALF, height: 2 * CLIENT_HALF, rx: 7 } : { r: NODE.body },
-    ),
+    body: s(doc, kind === "client" ? "rect" : "circle", kind === "client" ? CLIENT_BOX : { r: NODE.body }),
     star: s(doc, "path", { d: starPath(28, 22), display: "none" }),
     emblem: s(doc, "g", {}),
     marks: s(doc, "g", {}),

@@ -103,7 +103,7 @@ function paintIntervals(pen, moment) {
     if (!moment.calm) pen.text((pen.left + 44 + pen.right) / 2, pen.isLow ? RULER.caption : pen.height - 4, `last computed at ${wholeMs(time)}`, "ds-s", "middle");
   } else pen.title(RULER.title, [trouble ?? "The client has no interval yet"], "ds-b");
   if (pen.isLow) return;
-  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval", "ds-time-bar"]], moment.calm ? RULER.below + 5 : RULER.caption);
+  const { through } = paintTimeChart(pen, moment, [-50, 50, ...ends], [["true time", "ds-true-time"], ["interval minus true time", "ds-time-bar"]], moment.calm ? RULER.below + 5 : RULER.caption);
   intervals.forEach((from, i) => {
     const next = intervals[i + 1];
     const end = next?.since === from.since ? next.time : from === present ? now : from.time;
