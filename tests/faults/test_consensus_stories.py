@@ -101,14 +101,17 @@ RUNS = {
         paxos.cases.stage(),
         paxos.cases.OWN_MIND.schedule,
         300,
-        ["It was accepted by a1 and a2, which form a majority.", "p2 wanted w, but v is chosen", "so p2 proposed v"],
+        ["v was accepted by a1 and a2, which form a majority.", "p2 wanted w, but v is chosen", "so p2 proposed v"],
         ["A majority has accepted w."],
     ),
     "ignored report": (
         paxos.cases.stage(proposer=paxos.variants.OwnValueProposer),
         paxos.cases.OWN_MIND.schedule,
         300,
-        ["a3 receives p2's Accept / p2 proposed w even though a2's promise reported v."],
+        [
+            "a3 receives p2's Accept / p2 proposed w even though a2's promise reported v.",
+            "w was accepted by a2 and a3, which form a majority.",
+        ],
         ["A majority has accepted v, the only value chosen."],
     ),
     "overtaken accept": (
@@ -237,3 +240,9 @@ def test_half_written_class_has_a_story(words):
 
     lab = Lab(System({"n1": Odd, "n2": Odd}), until=10)
     assert list(story_lines(lab, lab._tree[lab.branch]))
+
+
+def test_the_first_ballot_is_a_headline_and_not_the_reason_why_nothing_is_chosen():
+    lab = Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], until=100)
+    [start] = [turn for turn in lab.branches[0]["story"]["turns"] if "starts ballot" in turn["headline"]]
+    assert start["major"]

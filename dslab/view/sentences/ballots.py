@@ -118,7 +118,8 @@ class Ballots(Teller):
                            "It abandons its previous ballot without waiting for a timeout.")
                 return turning(said, "tries again", me, why=True, times=2)
             said = say(f"{me} starts {under}", (f"It asks the acceptors for promises.{wants}", "It asks for promises."))
-            return turning(said, "starts ballot", me, why=True)
+            # A minor turn would be shown as the reason for "No ballot has been accepted by a majority yet".
+            return turning(said, "starts ballot", me, major=True, why=True)
         if phase == "accept":
             value = fields.get("value")
             reason = self._source_of_value(node, self._promises_held(event, old))
@@ -280,11 +281,12 @@ class Ballots(Teller):
         """Says who has accepted a proposer's value, and why a rival value has lost, if there was one."""
         me, fields, who = proposer.id, proposer.fields, listed(voters)
         acceptors = [name for name in self.nodes if "accepted_ballot" in self.scene.nodes[name].fields]
-        if 2 * len(voters) <= len(acceptors):
-            return say(headline, f"It was accepted by {who}, which {me} counts as a quorum.")
         ballot, chosen = named(fields.get("ballot")), fields.get("chosen")
-        value, headline = f"`{brief(chosen)}`", f"{me} learns that `{brief(chosen)}` is chosen"
-        majority = f"It was accepted by {who}, which form a majority."
+        value = f"`{brief(chosen)}`"    # the reason names it, because a violation may replace the headline
+        if 2 * len(voters) <= len(acceptors):
+            return say(headline, f"{value} was accepted by {who}, which {me} counts as a quorum.")
+        headline = f"{me} learns that {value} is chosen"
+        majority = f"{value} was accepted by {who}, which form a majority."
         witness, reported = self.reports.get(ballot, (None, None))
         if witness and reported == chosen != fields.get("wish"):
             return say((f"{me} wanted `{brief(fields.get('wish'))}`, but {value} is chosen", headline),
@@ -293,7 +295,7 @@ class Ballots(Teller):
             rival = f"{late.source}'s `{brief(late.fields['value'])}`"
             return say(headline, (f"{late.target} rejected {rival} because it had already promised {ballot}.",
                                   majority))
-        return say(headline, (majority, "A majority has accepted it."))
+        return say(headline, (majority, f"A majority has accepted {value}."))
 
 
 class Choices(Teller):
