@@ -81,21 +81,28 @@ export function timelineLayers({ doc, store, spec }, { view, lanes, bar, plot, x
     const w = captionWidth(name) + 4;
     const [inside, before] = [b - w - CRASH_MARK_PX, a - w - CRASH_MARK_PX];
     const left = inside >= a + CRASH_MARK_PX ? inside : before >= plot.left ? before : b + 2;
-    if (left + w > (store.asking ? b : plot.right)) return null;      // nothing may reach into a question's future
+    const limit = store.asking ? b : plot.right;      // nothing may reach into a question's future
+    if (left + w > limit) return null;
     const top = lane.y + bar.below - 1;
-    return s(doc, "g", { class: "ds-fault-name" }, s(doc, "rect", { x: fix(left), y: top, width: fix(w), height: 10 }),
+    const el = s(doc, "g", { class: "ds-fault-name" }, s(doc, "rect", { x: fix(left), y: top, width: fix(w), height: 10 }),
       s(doc, "text", { x: fix(left + w / 2), y: top + 9, "text-anchor": "middle", class: "ds-t12 ds-s" }, name));
+
+    // Under the lowest of several lanes, the name is level with the clock, and steps aside for it.
+    function avoidClock(from, to) {
+      const isCovered = lanes.length > 1 && lane === lanes.at(-1) && from < left + w && left < to;
+      const place = to + w <= limit ? to : from - w;
+      el.setAttribute("transform", `translate(${isCovered ? fix(place - left) : 0})`);
+    }
+
+    return { el, avoidClock };
   }
 
-  // Ticks, stations and flags stand on the line and over the playhead.
+  // Crosses, stations and flags stand on the line and over the playhead.
   function markShapes({ branch, y }) {
     const current = branch.id === store.branch.id;
     const begin = branch.parent ? branch.fork_us : 0;
     const inside = (us) => us >= Math.max(view.from, begin) && us <= view.to;
     const shapes = [];
-    for (const commit of (branch.commits ?? []).filter(({ us }) => current && inside(us))) {
-      shapes.push(s(doc, "path", { d: `M${fix(x(commit.us))} ${y - 11}v4`, class: "ds-tick-commit" }));
-    }
     for (const fault of (branch.faults ?? []).filter(({ kind, from_us: us }) => current && kind === "down" && inside(us))) {
       shapes.push(iconGroup(doc, "cross", fix(x(fault.from_us)) - 8, y + 2, 16, "is-danger ds-crash-mark"));
     }
