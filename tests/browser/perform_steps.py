@@ -136,8 +136,6 @@ class Student:
         assert not unticked, f"at {state.ms:g} ms, play is over, but there is no tick for {unticked}"
         condition = self.task.conditions[step]
         is_only_gesture = condition.startswith("did(") and " then " not in condition  # its effect is the next step
-        if condition.endswith(" then end"):
-            state = self.watch()  # an edit in the past ticks it at once, and is then played to the end
         assert is_only_gesture or not state.playing, f"the step is done, but the lab plays on at {state.ms:g} ms"
 
     def _turn_to(self, step: int) -> None:

@@ -80,6 +80,25 @@ def test_play_stops_after_a_step_however_far_the_student_has_read(page, read):
     assert (state.playing, state.ticked) == (False, [0])
 
 
+def test_an_edit_in_the_past_is_ticked_only_when_its_outcome_has_been_played(page):
+    student = Student(page, "flp-ben-or")
+    student.perform(0, "play")
+    student.perform(1, GESTURES["flp-ben-or"][1])
+    for gesture in ("click n3", "Crash together with n2"):
+        student._make(gesture, student.texts[2])
+    answer(page, student.lab)
+    assert student.state().ticked == [0, 1]
+    assert student.watch().ticked == [0, 1, 2]
+
+
+def test_the_clock_on_the_time_line_does_not_cover_the_name_of_a_fault(page):
+    student = Student(page, "dead-wait")
+    for step, gestures in enumerate(GESTURES["dead-wait"]):
+        student.perform(step, gestures)
+    name, clock = (page.locator(shape).bounding_box() for shape in (".ds-fault-name text", ".ds-ph-pill"))
+    assert name["x"] >= clock["x"] + clock["width"]
+
+
 def test_play_stops_once_after_the_last_step(page):
     student = Student(page, "raft-own")
     for step, gestures in enumerate(GESTURES["raft-own"]):

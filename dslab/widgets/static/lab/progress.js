@@ -178,6 +178,8 @@ export function createProgress(root, { store, spec }) {
     },
     /** Reports the steps that are begun, done or missed at the cursor. */
     update() {
+      // An edited run arrives while the cursor is still where the old run was, and the reader has not seen that moment of it.
+      if (root.dataset.pending === "edit") return;
       for (const [step, { follow }] of open) {
         if (!store.asking && beginnings.get(step)?.(store)) {
           beginnings.delete(step);
