@@ -22,6 +22,12 @@ test("a sentence that points to a tab is a step, with the tab's name before or a
   }
 });
 
+test("a long step is cut before a further order, but not before a closing explanation", () => {
+  const long = `Click ${"n1 and ".repeat(25)}n2.`;
+  assert.deepEqual(steps(`<p>${long} They are down. Press play.</p>`), [long, "They are down. Press play."]);
+  assert.deepEqual(steps(`<p>${long} They are down.</p>`), [`${long} They are down.`]);
+});
+
 test("a lab with conditions takes its list in any language, but not a story in place of orders", () => {
   const german = ["Klicken Sie auf n2.", "Starten Sie n2 neu."], list = `<ol><li>${german.join("</li><li>")}</li></ol>`;
   for (const conditions of [1, 2, 3]) assert.deepEqual(steps(list, false, conditions), german);

@@ -64,9 +64,12 @@ function stepsInProse(block, isLast, predicts) {
   if (first < 0) return [];
   const told = all.slice(first > 0 && POINTS_BACK.test(all[first].text) ? first - 1 : first).filter(({ text }) => !text.endsWith(":"));
   // A lab that asks for a prediction says itself that one has to answer and to play.
-  for (const one of told.filter(predicts ? namesControl : ({ text }) => !DONE.test(text))) {
+  const kept = told.filter(predicts ? namesControl : ({ text }) => !DONE.test(text));
+  for (const [at, one] of kept.entries()) {
     const step = steps.at(-1), letters = step?.reduce((sum, { text }) => sum + text.length + 1, one.text.length);
-    if (!step || (BEGINS_STEP.test(one.text) && !isShort(step)) || letters > STEP_LETTERS) steps.push([one]);
+    // A closing explanation stays with its step, however long that gets, because alone it would ask for nothing.
+    const asksMore = kept.slice(at).some((later) => isOrder(later) || isQuestion(later) || namesControl(later));
+    if (!step || (BEGINS_STEP.test(one.text) && !isShort(step)) || (letters > STEP_LETTERS && asksMore)) steps.push([one]);
     else step.push(one);
   }
   return steps.map((step) => step.flatMap(({ range }, i) => [i ? " " : "", range.cloneContents()]));
