@@ -15,7 +15,8 @@ TERMS = ("#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D55E00")     #
 INKS_ON_LIGHT = ("#0063a0", "#935600", "#00704f", "#9a3a78", "#256a86", "#a83f00")      # the same hues, for text
 INKS_ON_DARK = ("#62aef5", "#f0b43c", "#3fcfa0", "#e8a0c8", "#9fdcf5", "#ff9557")
 TINT_GROUND = 16        # % of such a colour in the ground of a contested value
-ISLANDS = ("#8793a5", "#8578d8", "#2ba39a", "#c08a4e", "#c9699b")      # a whole network, then the sides of a cut one
+# A whole network, then the sides of a cut one. Sides are tinted in order, so none is green for good or red for bad.
+ISLANDS = ("#8793a5", "#8578d8", "#a39274", "#5f9bc4", "#b868c4")
 GOLD = "#ffd24d"        # of a crown or a lock
 
 

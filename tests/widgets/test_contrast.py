@@ -1,11 +1,12 @@
 """Every pair of colours that must be told apart can be: the guide's table, computed from the style sheet."""
 
+import colorsys
 import re
 
 import pytest
 
 from dslab.places import PACKAGE
-from dslab.view.colours import DARK, LIGHT, TERMS
+from dslab.view.colours import DARK, ISLANDS, LIGHT, TERMS
 from dslab.widgets import bundle
 
 ANCHORS = {
@@ -78,6 +79,12 @@ def test_the_formula_is_that_of_wcag():
     """Known pairs: black on white is 21, and #767676 is the lightest grey that passes on white."""
     assert ratio((0, 0, 0), (255, 255, 255)) == pytest.approx(21)
     assert ratio(rgb("#767676"), (255, 255, 255)) == pytest.approx(4.54, abs=0.01)
+
+
+def test_no_side_of_a_partition_is_green_or_red():
+    """Sides get their tints in order, so no tint may pass for a verdict on its side."""
+    hues = [360 * colorsys.rgb_to_hsv(*rgb(colour))[0] for colour in ISLANDS]
+    assert all(25 < hue < 60 or 195 < hue < 310 for hue in hues), hues
 
 
 def test_a_saved_picture_gets_the_dark_tints_of_a_live_lab():
