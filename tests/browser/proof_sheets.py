@@ -14,7 +14,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 from PIL import Image
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import Page, sync_playwright
 
 from dslab.authoring.outline import notes_data
 from dslab.authoring.parts import parts_in
@@ -66,6 +66,11 @@ def page_of(part, proof, label):
     return run.export_html().replace('<div id="dslab-lab"></div>', around)
 
 
+def find_misfits(page: Page) -> list[str]:
+    """Returns a remark on each thing that is cut, too small or missing in the proof on this page."""
+    return list(filter(None, [*page.evaluate(AMISS, HEIGHT), *page.evaluate(CRAMPED)]))
+
+
 def pictures(page, part, every):
     code = [cell.text for cell in part.cells if cell.kind == "code"]
     for name, first in CALL.findall("\n".join(code)):
@@ -80,8 +85,7 @@ def pictures(page, part, every):
             for track in page.locator(".ds-chart-track:visible").all():
                 track.press("End")
             yield Image.open(io.BytesIO(page.screenshot()))
-            amiss = [*page.evaluate(AMISS, HEIGHT), *page.evaluate(CRAMPED)]
-            print(part.number, label, "; ".join(filter(None, amiss)), flush=True)
+            print(part.number, label, "; ".join(find_misfits(page)), flush=True)
 
 
 def main():

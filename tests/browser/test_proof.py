@@ -8,7 +8,7 @@ from dslab.authoring.parts import parts_in
 
 from .accessibility import axe_violations
 from .assertions import expect
-from .proof_sheets import CRAMPED, HEIGHT, WIDTH, pictures
+from .proof_sheets import CRAMPED, HEIGHT, WIDTH, find_misfits, pictures
 
 PAXOS = 'from dslab import paxos, show_without\nshow_without(paxos.theory.PROOF, "A3")'
 OWN = '''from IPython.display import HTML
@@ -71,10 +71,10 @@ def sheet(browser):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("number", ["2.2", "2.5", "2.7", "3.2", "4.1", "4.5"])
-def test_beside_the_panel_no_text_is_small_and_no_table_is_cut(sheet, number):
+@pytest.mark.parametrize("number", ["2.2", "2.4", "2.5", "2.7", "3.2", "3.3", "4.1", "4.5", "4.7"])
+def test_beside_the_panel_no_text_is_small_and_nothing_is_cut(sheet, number):
     (part,) = [part for part in parts_in() if part.number == number]
-    cramped = [sheet.evaluate(CRAMPED) for _ in pictures(sheet, part, every=True)]
+    cramped = [find_misfits(sheet) for _ in pictures(sheet, part, every=True)]
     assert cramped and not any(cramped), cramped
 
 

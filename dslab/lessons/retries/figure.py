@@ -55,7 +55,10 @@ def draw_storm(runs: Sequence[Run], width: int, asking: bool) -> Drawing:
     start, end = run.slow
     series = [[one for one in moments(run) if one.at <= start]] if asking else [moments(one) for one in runs]
     own = series[0]
-    top, bottom = 72 if width < SMALL else 54, 200 if asking or not wide else 248 if width == BACK_ROW else 270
+    if wide:
+        top, bottom = 54, 200 if asking else 248 if width == BACK_ROW else 270
+    else:
+        top, bottom = (72, 200) if width < SMALL else (54, 176)  # with the queue below, it fits beside a proof
     right = width - 24 - PANEL * wide
     x = Scale(0, run.until, 48, right)
     y = Scale(0, max(1.3 * run.capacity if asking else 2.2 * run.capacity, *(one.sent for one in own)), bottom, top)
@@ -71,7 +74,7 @@ def draw_storm(runs: Sequence[Run], width: int, asking: bool) -> Drawing:
     elif width >= SMALL:
         marks += [line(0, height, width, height, LINE), *_panel(run, own, 16, height + 24),
                   paragraph(PANEL + 30, height + 56, _rules(run), width - PANEL - 50, fill=INK2)]
-        height += 168
+        height += 156
     else:
         marks.append(frames([(one.at, [note(16, height + 10, f"{one.waiting:,} in the queue, {one.late:,} timed out")])
                              for one in own]))

@@ -51,8 +51,8 @@ function chartZoom(root, body, turns, chart, room, fill) {
     return root.scrollHeight / designPixel(root) <= room.height + 1 || body.clientHeight <= body.firstChild.clientHeight + 1;
   });
   if (asked) asked.hidden = zooms && wanted() < LEAST_ZOOM;      // the question gives way to its replies
-  root.classList.toggle("is-cramped", zooms && wanted() < LEAST_ZOOM);
   const least = root.closest(".dslab-proof") ? LEAST_PROOF_ZOOM : LEAST_ZOOM;
+  root.classList.toggle("is-cramped", zooms && wanted() < least);
   return zooms ? clamped(wanted(), least, fill.isOn() ? Infinity : 1) : 1;
 }
 

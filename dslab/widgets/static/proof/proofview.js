@@ -45,9 +45,11 @@ function createProofText(doc, notes) {
     }
   }
 
-  /** Of a line that is too long, the end with the reason stays in sight. */
+  /** A line that is too long gets the column set in smaller type. If that is not enough, the end with the reason stays in sight. */
   function reveal(label) {
     const line = find(label);
+    el.classList.remove("is-tight");
+    el.classList.toggle("is-tight", line.offsetHeight > el.clientHeight);
     const spare = el.clientHeight - line.offsetHeight;
     el.scrollTop = line.offsetTop - Math.min(spare, spare / 2);
   }
