@@ -205,7 +205,12 @@ CLAIMS = {
     r"A majority holds (.*) from an earlier term, but (\w+) has not committed it yet\.": lambda t, what, name: (
         inherited(t, name, what) > len(members(t, name)) / 2
     ),
-    r"(\w+) is leader, but has a gap at slot (\d+) that holds up the chosen slots after it\.": has_gap,
+    r"(\w+) is leader, but has a gap at slot (\d+) that holds up the chosen slots after it\.": lambda t, name, gap: (
+        has_gap(t, name, gap) and max(t.get(name, "executed"), default=0) < int(gap)
+    ),
+    r"(\w+) is leader, and has executed slot (\d+) despite a gap at slot (\d+)\.": lambda t, name, slot, gap: (
+        has_gap(t, name, gap) and int(slot) in t.get(name, "executed")
+    ),
     r"No ballot has been accepted by a majority yet\.": lambda t: not chosen(t),
     r"A majority has accepted (.*)(?<!, the only value chosen)\.": is_chosen,
     r"A majority has accepted (.*), the only value chosen\.": lambda t, value: (

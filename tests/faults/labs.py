@@ -22,6 +22,7 @@ from tests.sections import shipped_sources
 
 PACKAGE = Path(dslab.__file__).parent
 RETURNS_A_LAB = re.compile(r"^def (\w+)\([^)]*\) -> Lab\b", re.MULTILINE)
+YOURS_OR = re.compile(r"yours_or\('(\w+)'")  # names an answer in a string
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
@@ -82,9 +83,10 @@ def _with_needs(own: list[Statement], earlier: list[Statement]) -> list[Statemen
 
 
 def _cell(name: str, own: list[Statement], earlier: list[Statement], mutants: list[Mutant]) -> Cell:
+    asking = [one._replace(reads=one.reads | {*YOURS_OR.findall(ast.unparse(one.tree))}) for one in own]
     mutated = []
     for mutant, place, wrong in mutants:
-        needed = _with_needs(own, [*earlier[:place], *wrong, *earlier[place:]])
+        needed = _with_needs(asking, [*earlier[:place], *wrong, *earlier[place:]])
         if any(statement in wrong for statement in needed):
             mutated.append(Cell(f"{name}/{mutant}", needed))
     return Cell(name, _with_needs(own, earlier), tuple(mutated))

@@ -414,7 +414,14 @@ CLAIMS = {
     r"The primary (\w+) and its backup (\w+) are both (\w+)\.": lambda t, primary, backup, how: (
         pair_is(t, primary, backup) and all(is_so(t, f"{name} is {how}") for name in (primary, backup))
     ),
-    r"This view is not confirmed\.": lambda t: at_master(t, "at_work") < at_master(t, "view")[0],
+    r"This view is not confirmed\.": lambda t: (
+        list(at_master(t, "view")[:2])
+        not in [
+            [m.fields["number"], m.source]
+            for m in t.trace.messages
+            if m.type == "Ping" and m.fate == "delivered" and m.end_event <= t.event.id
+        ]
+    ),
     r"Group (\w+) has no working majority, so new writes to its keys must wait\.": group_is_stopped,
     r"(\w+) is in the commit wait for timestamp (\S+) and still holds its locks\.": is_in_commit_wait,
     r"A transaction has committed with timestamp (\S+)\.": lambda t, at: float(at) in timestamps(t, "decided").values(),

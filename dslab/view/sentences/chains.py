@@ -8,7 +8,7 @@ from typing import Any
 from dslab.sim import Event
 
 from ..scene import STATUS, WORLD, NodeScene, Scene, changed_state
-from ..words import Said, payload, say
+from ..words import Said, counted, payload, say
 from .teller import Facts, Teller, turning
 
 CHAIN = ("head", "middle", "tail")
@@ -31,8 +31,14 @@ class Chains(Teller):
         super().__init__(facts, nodes)
         self.answered: set[tuple[str, str]] = set()     # (client, number of its request)
         self.situation: str | None = None
+        self.confirmed = 0      # the last view that a primary has confirmed; a hasty service's `at_work` runs ahead
+        self.at_tail = 0        # how many updates have reached a tail
 
     def tell_event(self, event: Event) -> None:
+        if event.kind == "deliver" and "at_work" in (fields := self.scene.nodes[event.node or ""].fields):
+            ping = self.reading.messages[event.message or 0]
+            if ping.type == "Ping" and [ping.fields.get("number"), ping.source] == _view(fields)[:2]:
+                self.confirmed = _view(fields)[0]
         if event.kind in STATUS or event.kind in WORLD or ARRANGING.intersection(changed_state(event)):
             self.situation = self._arrangement()
 
@@ -64,7 +70,7 @@ class Chains(Teller):
             return None
         elif successor != backup:
             reason = f"But {successor} was not the backup, so it may lack {primary}'s data."
-        elif old.get("at_work") != number:
+        elif self.confirmed != number:
             reason = f"But {primary} has not confirmed that {successor} has its data."
         else:
             reason = f"{primary} is silent, and {successor} was its backup. {self.facts.really(node.id, primary)}"
@@ -81,13 +87,14 @@ class Chains(Teller):
             said = say(f"{me} replies to {client}'s retry",
                        "The request has already run, so the store does not change.")
         elif not is_repeated and chain and chain[-1] != me:
-            said = say(f"{me} replies to {client} as the {node.role}", f"It does not wait for the tail {chain[-1]}.")
+            place = f"as the {node.role}" if me in chain else "from outside the chain"
+            said = say(f"{me} replies to {client} {place}", f"It does not wait for the tail {chain[-1]}.")
         elif is_direct and node.role == "primary" and (backup := _view(node.fields)[2]):
             said = say(f"{me} replies to {client} on its own", f"It does not wait for {backup}.")
         elif is_direct and node.role == "tail" and not is_repeated and "hist" not in changed:
             said = say(f"{me} replies to {client} without asking the master",
                        self._lag(node) or "It does not check that it is still the tail.")
-        elif node.role == "tail" and "silent" in self.scene.nodes[self.facts.sender(event) or me].fields:
+        elif node.role == "tail" and self._got(event) == "YouAre":
             said = say(f"{me} answers {client}'s read as the tail",
                        self._lag(node) or "The master has confirmed that it is still the tail.")
         else:
@@ -128,7 +135,7 @@ class Chains(Teller):
             if node.role == "primary" and node.id != primary:
                 return f"{text}, but {node.id} still believes that it is the primary."
         if why := self.scene.condition(str(primary)):
-            unconfirmed = "" if master.fields.get("at_work") == number else " This view is not confirmed."
+            unconfirmed = "" if self.confirmed == number else " This view is not confirmed."
             stopped = self.scene.condition(str(backup))
             if stopped and self.scene.nodes[primary].status == self.scene.nodes[backup].status:
                 return f"The primary {primary} and its backup {backup} are both {why.split()[-1]}."
@@ -167,6 +174,8 @@ class Chains(Teller):
             said = say(f"The view service makes {backup} the backup" if backup else f"{primary} now has no backup",
                        pair)
             return turning(said, "changes backup", backup, major=True)
+        if "at_work" in changed and event.kind == "timer" and self.confirmed != number:
+            return say(f"The view service treats view {number} as confirmed", f"But {primary} has not confirmed it.")
         if "at_work" in changed:
             return say(f"{primary} confirms view {node.fields['at_work']}",
                        "From now on, its backup is allowed to take over." if backup else "This view has no backup.")
@@ -210,7 +219,7 @@ class Chains(Teller):
         if "tag" in changed and node.role == "backup":
             said = say(f"{me} copies {view[1]}'s data", "It can take over once the primary has confirmed this view.")
             return turning(said, "copies data", me, why=True)
-        if event.message is not None and self.reading.messages[event.message].type == "Transfer":
+        if self._got(event) == "Transfer":
             return say(f"{me} receives {self.facts.sender(event)}'s data",
                        "A primary sends all its data to a new backup.")
         return None
@@ -245,24 +254,25 @@ class Chains(Teller):
 
     def _link(self, event: Event, node: NodeScene, old: dict[str, Any], changed: list[str]) -> Said | None:
         me, role, fields = node.id, str(node.role), node.fields
-        chain = _members(fields.get("chain"))
+        chain, updates, had = _members(fields.get("chain")), _updates(fields), _updates(old)
+        if chain[-1:] == [me]:
+            self.at_tail = max(self.at_tail, len(updates))
         if "chain" in changed and chain == [me]:
             return say(f"{me} is now the only server in the chain", "It is both the head and the tail.")
         if "role" in changed and old.get("role") not in (None, node.role):
             return say(f"{me} is now the {role} of the chain", PLACES[role])
         after = dict(pairwise(chain)).get(me)
         if "chain" in changed and chain:
-            reason = f"It sends {after} all updates that the tail has not acknowledged yet." if after else PLACES[role]
+            reason = self._resending(event, after, updates, old.get("acknowledged", 0)) if after else PLACES[role]
             if after and (why := self.scene.obstacle(me, after)):
                 reason = f"It has to pass updates on to {after}, but {why}."
             said = say(f"{me} remains the {role} of the new chain", reason)
             if any(record.type == "Update" for record in self.facts.sent_in.get(event.id, ())):
                 return turning(said, "resends", major=True, why=True)
             return said
-        updates, had = _updates(fields), _updates(old)
-        if len(updates) > len(had) + 1:
+        if len(updates) > len(had) + (self._got(event) != "History"):
             said = say(
-                f"{me}, the {role}, copies {len(updates)} updates",
+                f"{me}, the {role}, copies {counted(len(updates), 'update')}",
                 "It has to catch up with the servers before it in the chain.",
             )
             return turning(said, "catches up", me, why=True)
@@ -274,6 +284,8 @@ class Chains(Teller):
             }.get(role, f"It passes the update on to {after or 'the next server'}.")
             if chain == [me]:
                 reason = "It is the only server in its chain, so it is also the tail."
+            elif (before := dict(pairwise(chain[::-1])).get(me)) not in (None, self.facts.sender(event)):
+                reason = f"The update came from {self.facts.sender(event)}, and has skipped {before}."
             elif after and (why := self.scene.obstacle(me, after)):
                 reason = f"It passes the update on, but {why}."
             elif role == "head" and (why := self._broken_link(chain)):
@@ -284,8 +296,20 @@ class Chains(Teller):
                            times=2 if role == "tail" else 1)
         known = fields.get("acknowledged")
         if "acknowledged" in changed and isinstance(known, int) and known:
+            if known > self.at_tail:
+                return say(f"{me} treats update {known} as acknowledged", "But that update has not reached the tail.")
             return say(f"{me} learns that update {known} reached the tail", "It never has to send this update again.")
         return None
+
+    def _resending(self, event: Event, successor: str, updates: list[Any], acknowledged: int) -> str:
+        """Says whether a server in a new chain sends its successor every update that is still open."""
+        sent = [m.fields.get("request") for m in self.facts.sent_in.get(event.id, ()) if m.target == successor]
+        if missed := [update for update in updates[acknowledged:] if update not in sent]:
+            return f"The tail has not acknowledged `{_command(missed[0])}`, yet it is not sent to {successor}."
+        return f"It sends {successor} all updates that the tail has not acknowledged yet."
+
+    def _got(self, event: Event) -> str | None:
+        return None if event.message is None else self.reading.messages[event.message].type
 
     def _broken_link(self, chain: list[str]) -> str | None:
         return next(filter(None, (self.scene.obstacle(*link) for link in pairwise(chain))), None)

@@ -153,5 +153,7 @@ def _backlog(scene: Scene, leader: NodeScene) -> str | None:
         chosen = {str(number) for number, slot in slots.items() if isinstance(slot, dict) and slot.get("chosen")}
         for number in range(1, len(chosen) + 1):
             if str(number) not in chosen:
+                if (last := max(leader.state.get("executed", ()), default=0)) > number:
+                    return f"{leader.id} is leader, and has executed slot {last} despite a gap at slot {number}."
                 return f"{leader.id} is leader, but has a gap at slot {number} that holds up the chosen slots after it."
     return None

@@ -24,6 +24,8 @@ class Repairs(SoleTeller):
         self.disputed: str | None = None                # the key in which alone the sites have last differed
         self.quiet: set[str] = set()                    # peers that knew the rumour, and let their last round pass
         self.situation: str | None = None
+        self.informed: dict[int | None, bool] = {}      # by event, whether the peer knew the rumour before it
+        self.wasted: dict[str, int] = {}                # each peer's last calls in a row to peers that knew
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
         me, change = node.id, _change(self.facts.state_before.get(node.id, {}).get("store"), node.state.get("store"))
@@ -41,9 +43,16 @@ class Repairs(SoleTeller):
         if m.source in self.scene.clients:
             return say(f"{me} handles {m.source}'s request `{shorten(as_written(m.fields.get('command')), 20)}`",
                        change or "Its store does not change.")
+        if "knows" in node.state:
+            self.informed[event.id] = bool(self.facts.state_before[me].get("knows"))
         if "knew" in m.fields:
             knew = m.fields["knew"]
-            old = all(knew.values()) if isinstance(knew, dict) else knew
+            old = all(knew.values()) if isinstance(knew, dict) else bool(knew)
+            really = self.informed.get(m.sent_event, old)
+            self.wasted[me] = self.wasted.get(me, 0) + 1 if really else 0
+            if really != old:
+                return say(f"{m.source} tells {me} that it {'already knew' if old else 'did not know'} the rumour",
+                           f"But {m.source} had {'not' if old else 'already'} heard it before this call.")
             stops = node.state.get("hot") == {} != self.facts.state_before[me].get("hot")
             return say(f"{me} learns that {m.source} {'already knew' if old else 'did not know'} the rumour",
                        f"{me} loses interest and stops spreading the rumour." if stops else
@@ -73,10 +82,12 @@ class Repairs(SoleTeller):
         if event.kind == "timer" and state.get("knows") and (said is None) != (me in self.quiet):
             self.quiet ^= {me}
             self.situation = None
-            if said is None and isinstance(useless := state.get("useless"), int):
+            if said is None:
+                wasted = self.wasted.get(me, 0)
                 said = say(f"{me} stops spreading the rumour",
-                           f"In {counted(useless, 'call')}, it reached a peer that already knew the rumour.")
-                return turning(said, "loses interest", major=True, why=useless > 0)
+                           f"In {counted(wasted, 'call')}, it reached a peer that already knew the rumour." if wasted
+                           else "But its last call was not wasted.")
+                return turning(said, "loses interest", major=True, why=me in self.wasted)
         if said is None:
             return None
         if "hot" in changed and not state["hot"]:
@@ -96,14 +107,16 @@ class Repairs(SoleTeller):
         level, sender = len(str(next(iter(hashes)))), str(self.facts.sender(event))
         if level:
             said = say(f"{me} receives {counted(len(hashes), 'hash', 'hashes')} at level {level} from {sender}", "")
-        if followed := {str(child)[:-1] for child in answer.get("nodes", ())}:
+        followed = {str(child)[:-1] for child in answer.get("nodes", ())}
+        if not followed <= hashes.keys():
+            reason = f"It asks for {counted(len(answer['nodes']), 'hash', 'hashes')} elsewhere in the tree."
+        elif followed:
             which = counted(len(followed), "tree node") if level else "the root"
             are_equal = self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store")
             reason = (f"The stores {'are equal, yet' if are_equal else 'differ, so'} it asks for the children of "
                       f"{which}.")
         elif leaves := answer.get("leaves"):
-            reason = ("It sends only the entries in the "
-                      f"{counted(len(leaves), 'leaf that differs', 'leaves that differ')}.")
+            reason = f"It sends only the entries in the {counted(len(leaves), 'leaf', 'leaves')} marked as different."
         elif not level and self.scene.nodes[me].state["store"] == self.scene.nodes[sender].state.get("store"):
             reason = "The stores are equal, so this one hash ends the comparison."
         else:

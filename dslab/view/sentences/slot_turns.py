@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from dslab.sim import Event, MessageRecord
 from dslab.sim.wording import listed
 
@@ -37,7 +39,8 @@ class SlotTurns(Teller):
         if said is None or node.role not in LEADING:
             return None
         if old.get("role") not in LEADING:
-            return turning(say(said[0], _takeover(node, got)), "wins", node.id, node.era, major=True, why=True)
+            reason = _departure(node, old, got) or _takeover(node)
+            return turning(say(said[0], reason), "wins", node.id, node.era, major=True, why=True)
         if has_changed and got.type == "Accepted":
             return _chooses(node, got.fields["slot"])
         if has_changed and got.source in self.scene.clients:
@@ -50,7 +53,27 @@ class SlotTurns(Teller):
         return None
 
 
-def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
+def _departure(leader: NodeScene, old: dict[str, Any], promise: MessageRecord) -> str | None:
+    """Names the first slot in which a new leader does not go by the reports, or overwrites a chosen command."""
+    reports = [*old.get("promises", {}).values(), promise.fields.get("accepted", {})]
+    slots = leader.fields["slots"]
+    for number in sorted({*slots}.union(*reports), key=int):
+        slot, before = slots.get(number, {}), old["slots"].get(number, {})
+        is_proposed = slot != before and slot["ballot"] == leader.fields.get("ballot")
+        what = f"`{payload(slot['value'])}`" if is_proposed else "nothing"
+        held = [report[number] for report in reports if number in report]
+        if before.get("chosen"):
+            right, why = f"`{payload(before['value'])}`", "is already chosen"
+        elif held:
+            right, why = f"`{payload(max(held, key=lambda pair: pair[0])[1])}`", "was reported"
+        else:
+            right, why = "nothing", "was reported there"
+        if what != right and (what, why) not in (("nothing", "is already chosen"), ("`no-op`", "was reported there")):
+            return f"It proposes {what} for slot {number}, although {right} {why}."
+    return None
+
+
+def _takeover(leader: NodeScene) -> tuple[str, ...]:
     """Says what a new leader proposes for the slots that earlier leaders have begun."""
     again = {
         number: payload(slot["value"])
@@ -60,12 +83,11 @@ def _takeover(leader: NodeScene, promise: MessageRecord) -> tuple[str, ...]:
     kept = [f"`{value}`" for value in again.values() if value != "no-op"]
     gaps = [str(number) for number, value in again.items() if value == "no-op"]
     if kept:
-        rest = f", and a no-op for empty slot {listed(gaps)}" if gaps else ", since it may already be chosen"
+        empty = f"slot{'s' if gaps[1:] else ''} {listed(gaps)}"
+        rest = f", and a no-op for empty {empty}" if gaps else ", since it may already be chosen"
         if len(leader.fields["slots"]) < max(map(int, again)):
             rest = ", but leaves an earlier slot empty"
         return f"It proposes {listed(kept)} as reported{rest}.", "It proposes what was reported."
-    if promise.fields.get("accepted") and not gaps:
-        return (f"It proposes none of the commands that {promise.source} has reported.",)
     return ("It has enough promises, and they cover all later slots.",)
 
 
