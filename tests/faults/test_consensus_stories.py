@@ -3,6 +3,7 @@
 import pytest
 
 from dslab import Lab, Node, System, at
+from dslab.lessons.raft.own_raft import N5_RETURNS
 from dslab.protocols import (
     bully,
     generals,
@@ -246,3 +247,11 @@ def test_the_first_ballot_is_a_headline_and_not_the_reason_why_nothing_is_chosen
     lab = Lab(paxos.cases.stage(proposers=1), schedule=paxos.cases.CALM.schedule[:1], until=100)
     [start] = [turn for turn in lab.branches[0]["story"]["turns"] if "starts ballot" in turn["headline"]]
     assert start["major"]
+
+
+@pytest.mark.parametrize(("server", "waits"), [(raft.Server, True), (raft.variants.CommitsAnyTerm, False)])
+def test_only_a_leader_that_follows_the_commit_rule_is_said_to_wait_for_its_own_term(server, waits):
+    schedule = [*N5_RETURNS, at(352, "crash", node="n1")]
+    lab = Lab(raft.cluster(5, server=server, clients=2), schedule=schedule, start=352, until=600)
+    reasons = [turn["reason"] for turn in lab.branches[0]["story"]["turns"]]
+    assert any("only counts copies of current-term entries" in reason for reason in reasons) == waits

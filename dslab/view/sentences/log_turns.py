@@ -266,7 +266,8 @@ class LogTurns(Teller):
                 f"{node.id} answers the read", "A majority has confirmed that it is still leader.", "confirmed"
             )
         is_old = "commit_index" in node.fields and node.committed < node.last_index and 0 < recency(node)[0] < node.term
-        if is_old and is_majority(len(self.scene.holders(node.last_index, node.log[-1])), self.scene):
+        # The entry's term is the reason only once the leader knows that a majority has it.
+        if is_old and is_majority(_known_copies(node), self.scene):
             if self.committed.get(node.last_index) == node.log[-1]:
                 return _minor(
                     (
@@ -344,6 +345,13 @@ def _compares_logs(voter: NodeScene, request: MessageRecord) -> Said | None:
     if vote:
         return _major(f"{me} votes for {candidate}, whose log is behind", reason, "votes for older log")
     return _minor(f"{me} denies its vote: {candidate}'s log is behind", reason, "no vote")
+
+
+def _known_copies(leader: NodeScene) -> int:
+    """Counts the leader and the followers that have acknowledged its last entry."""
+    matched = leader.fields.get("match_index")
+    indexes = matched.items() if isinstance(matched, dict) else ()
+    return 1 + sum(name != leader.id and index_of(index) >= leader.last_index for name, index in indexes)
 
 
 def _last_index(got: MessageRecord) -> int:
