@@ -174,6 +174,16 @@ test("a situation takes a turn as its reason only if that turn has brought it ab
   assert.equal(lead([1, "n1 lies to n4."]), "n1 lies to n4 / It sends y.");
 });
 
+test("the line of a turn leaves out what was so before it", () => {
+  const situations = [
+    [0, "n3 is paused. c1 waits."],
+    [1, "Two servers lead. c1 waits."],
+  ];
+  const lead = (turn) => leadAfter([["n3 pauses"], turn], { situations, playing: 0 });
+  assert.equal(lead(["n2 wins", "", true]), "n2 wins / Two servers lead.");
+  assert.equal(lead(["n2 wins", "Nobody replied."]), "Two servers lead / n2 wins. Nobody replied.");
+});
+
 test("at a violation, the headline says what the node does, or else which property breaks", () => {
   const turns = [["p2 receives a3's promise", "a2 reported v.", true]];
   const options = { calm: false, verdicts: [{ name: "agreement", status: "violated", event: 0, time_us: 0 }] };

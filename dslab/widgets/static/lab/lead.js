@@ -91,12 +91,12 @@ function newsAt(store, turns, situation) {
   const turn = main ?? turns.at(-1);
   const told = { event: turn.event, heading: turn.headline, line: turn.reason, turn };
   if (since !== turn.event) return told;
-  if (turn.major) {
-    const effects = [heading, ...rest].filter((sentence) => sentence !== turn.headline);
-    return { ...told, line: turn.reason || asLine(...effects) };
-  }
-  const isNews = ![turn.headline, ...sentencesOf(story.situations[index - 1]?.[1] ?? "")].includes(heading);
-  return isNews ? { ...told, heading, line: asLine(turn.headline, asLine(...rest) || turn.reason) } : told;
+  // What was so before the turn, such as a client's long wait, is neither its effect nor its reason.
+  const known = [turn.headline, ...sentencesOf(story.situations[index - 1]?.[1] ?? "")];
+  const effects = [heading, ...rest].filter((sentence) => !known.includes(sentence));
+  if (turn.major) return { ...told, line: turn.reason || asLine(...effects) };
+  if (effects[0] !== heading) return told;
+  return { ...told, heading, line: asLine(turn.headline, asLine(...effects.slice(1)) || turn.reason) };
 }
 
 /**
