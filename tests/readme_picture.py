@@ -1,4 +1,4 @@
-"""Films four real runs in Chromium, and writes the README's two pictures: python -m tests.readme_picture"""
+"""Films real runs in Chromium, and writes the pictures of the README and labs.md: python -m tests.readme_picture"""
 
 import io
 
@@ -12,10 +12,13 @@ from tests.browser import proof_sheets
 from tests.browser.beside_python import answer, show
 from tests.browser.conftest import CHROMIUM, FLAGS
 from tests.browser.edits import LIFTING, lift_head, message_on_lanes
+from tests.browser.perform_steps import Student
+from tests.browser.step_gestures import GESTURES
 from tests.places import ROOT
 
 PICTURE = ROOT / ".readme/lab.gif"
 PROOF, PROOF_SIZE = ROOT / "dslab/docs/pictures/proof.png", {"width": 1100, "height": proof_sheets.HEIGHT}
+LESSON = ROOT / "dslab/docs/pictures/lab.png"
 WIDTH, HEIGHT, MOST_BYTES = 1000, 522, 2_000_000
 FRAME_MS, READING_MS, LAST_MS = 90, 800, 2200
 DRAWN = "() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))"
@@ -144,11 +147,23 @@ def write_proof(browser):
     picture.convert("RGB").quantize(dither=Image.Dither.NONE).save(PROOF, optimize=True)
 
 
+def write_lesson(browser):
+    """Photograph the lab "Two sides" after a request to each side."""
+    page = browser.new_page()
+    student = Student(page, "raft-play")
+    for step, gestures in enumerate(GESTURES["raft-play"][:3]):
+        student.perform(step, gestures)
+    page.mouse.move(0, 0)  # the last click has left it over a button
+    picture = Image.open(io.BytesIO(page.locator(".dslab-lab").screenshot(animations="disabled")))
+    with_common_colours([picture.convert("RGB")])[0].save(LESSON, optimize=True)
+
+
 def main():
     frames, durations = [], []
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=[*FLAGS, "--disable-lcd-text"])
         write_proof(browser)
+        write_lesson(browser)
         page = browser.new_page(viewport={"width": WIDTH, "height": HEIGHT})
         for duration in late_commit(page):
             page.evaluate(DRAWN)
