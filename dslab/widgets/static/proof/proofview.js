@@ -22,8 +22,8 @@ function aboutSwitch(doc, { name, event, words, happens }, keep) {
   ];
 }
 
-/** The text, which scrolls by itself. */
-function createProofText(doc, notes) {
+/** The text, which scrolls by itself below `about`, the words of the chosen switch. */
+function createProofText(doc, notes, about) {
   const paragraph = ({ key, text }) => h(doc, "p", { "data-line": key }, prose(doc, text));
   const el = h(doc, "div", { class: "ds-proof-lines", role: "group", "aria-label": "Proof", tabindex: 0, ...OWN_KEYS }, proofLines(notes).map(paragraph));
 
@@ -45,11 +45,11 @@ function createProofText(doc, notes) {
     }
   }
 
-  /** A line that is too long gets the column set in smaller type. If that is not enough, the end with the reason stays in sight. */
+  /** The type gets smaller if the line or the switch's words are too long. If that is not enough, the line's reason stays in sight. */
   function reveal(label) {
     const line = find(label);
     el.classList.remove("is-tight");
-    el.classList.toggle("is-tight", line.offsetHeight > el.clientHeight);
+    el.classList.toggle("is-tight", line.offsetHeight > el.clientHeight || about.scrollHeight > about.clientHeight);
     const spare = el.clientHeight - line.offsetHeight;
     el.scrollTop = line.offsetTop - Math.min(spare, spare / 2);
   }
@@ -70,7 +70,7 @@ export function createProof(root, notes, ask) {
   const bar = h(doc, "div", { class: "ds-switches", role: "group", "aria-label": "Assumptions and rules", style: `--ds-columns: ${Math.ceil(buttons.length / 2)}` }, buttons);
   const about = h(doc, "div", { class: "ds-proof-about", role: "group", "aria-label": "The chosen switch", tabindex: 0, ...OWN_KEYS });
   const status = h(doc, "p", { class: "ds-proof-status", role: "status" });
-  const text = createProofText(doc, notes);
+  const text = createProofText(doc, notes, about);
   let run = null, drawn = "", watched = "";
   const isOff = (label) => label === run.label && !run.keep;
 
