@@ -250,9 +250,10 @@ class Shards(Teller):
     def _shard_paxos(self, event: Event, me: str) -> Said | None:
         changed, role = changed_state(event), self.scene.nodes[me].fields["role"]
         if "role" in changed and role == "leader":
-            said = say(f"{me} becomes leader of its group",
-                       self._group_shortfall(me) or "It resumes from the state in the group's log.")
-            return turning(said, "leads", me, why=bool(self.scene.nodes[me].fields["ledger"]))
+            has_past = bool(self.scene.nodes[me].fields["ledger"])
+            start = "It resumes from the state in the group's log." if has_past else "It knows of no transaction yet."
+            said = say(f"{me} becomes leader of its group", self._group_shortfall(me) or start)
+            return turning(said, "leads", me, why=has_past)
         if "role" in changed and role == "candidate":
             return say(f"{me} tries to become leader of its group",
                        self._group_shortfall(me) or "It needs promises from a majority of the group.")

@@ -20,6 +20,7 @@ class Takeovers(SoleTeller):
         self._outlasted_crash: set[tuple[str, int]] = set()  # the requests that were waiting when the backup restarted
         self._misread_pause = False  # the backup took over while the primary was paused
         self._confirmed: dict[tuple[str, int], tuple[Any, bool]] = {}  # by request: the order, and if it was copied
+        self._ordered: dict[tuple[str, int], Any] = {}  # the order of each request
         self._acknowledged: list[Any] = []  # the orders whose acknowledgement has arrived
 
     def tell_step(self, event: Event, node: NodeScene) -> Said | None:
@@ -58,6 +59,8 @@ class Takeovers(SoleTeller):
             self._misread_pause = self.scene.nodes[self.nodes[0]].status == "paused"
             return turning(say(f"{event.node} times out and takes over as the primary", said[1]), "takes over",
                            major=True, why=True)
+        if event.kind == "invoke":
+            self._ordered[str(event.node), event.detail["number"]] = event.detail["command"]
         if len(self.nodes) != 2:
             return None
         first, backup = (self.scene.nodes[name] for name in self.nodes)
@@ -67,10 +70,17 @@ class Takeovers(SoleTeller):
             return turning(said, "resumes replaced", major=True, why=True)
         if event.kind == "restart" and event.node == backup.id:
             self._outlasted_crash |= {(client, number) for client, (number, _) in _waiting(first.state).items()}
-        if event.kind != "complete" or event.cause is None or "waiting" not in first.state:
+        if event.kind != "complete" or event.cause is None:
             return None
-        replier = self.facts.sender(self.reading.events[event.cause])
-        return self._confirmation(event, first.id, backup.id) if replier == first.id else None
+        if "waiting" in first.state and self.facts.sender(self.reading.events[event.cause]) == first.id:
+            return self._confirmation(event, first.id, backup.id)
+        return self._prompt_confirmation(event) if event.detail["result"] == "confirmed" else None
+
+    def _prompt_confirmation(self, event: Event) -> Said:
+        """Names the order that a primary without a backup to wait for has confirmed."""
+        request = str(event.node), event.detail["number"]
+        order, ms = self._ordered[request], (event.time_us - self.facts.invoked[request]) / 1000
+        return turning(say(f"{event.node}'s {_named(order)} is confirmed after {ms:.0f} ms", ""), "result", request)
 
     def _confirmation(self, event: Event, primary: str, backup: str) -> Said | None:
         """Tells how long a client has waited for a synchronous primary, and why."""
