@@ -191,6 +191,7 @@ def _opening_with_wrong_call(name: str, answer: Callable[..., Any], cluster: Cal
             except CheckFailed as wrong:
                 for field in ("observed", "expected", "setting", "details", "question", "call", "error"):
                     setattr(failed, field, getattr(wrong, field))
+                failed.run_is_another_case = True
         raise
 
 

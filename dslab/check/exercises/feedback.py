@@ -31,6 +31,7 @@ from .questions import ANY_QUESTION, QUESTIONS
 PACKAGE = str(places.PACKAGE)
 WIDTH = 100
 MOST_ACTIONS = 24  # that are listed of a whole case, so that its question stays in sight
+ANOTHER_CASE = "This run is a different case from the call above."
 
 
 class AnswerLine(tuple[int, str]):
@@ -101,6 +102,7 @@ class CheckFailed(AssertionError):
         self.error: BaseException | None = None
         self.clues: dict[str, Any] | None = {}      # arguments for `find_hint`; None if no line can be at fault
         self.hint: Any = None                       # what that has found
+        self.run_is_another_case = False            # the opening is about `call`, which is no part of the run
         self.retry: Any = None                      # a `retry.Retry`, if the scenario can be played with another answer
 
     def caused_by(self, error: BaseException | None) -> CheckFailed:
@@ -125,7 +127,8 @@ class CheckFailed(AssertionError):
 
     def report(self) -> str:
         """Returns the full report without its question, which is shown as a hint."""
-        return re.sub(rf"\n\n{QUESTION}.+(\n.+)*", "", str(self), count=1) if self.question else str(self)
+        text = re.sub(rf"\n\n{QUESTION}.+(\n.+)*", "", str(self), count=1) if self.question else str(self)
+        return text.replace(": the property", f": {ANOTHER_CASE}\nThe property", 1) if self.run_is_another_case else text
 
     def plain_text(self) -> str:
         """Returns all that the card shows, in the card's order."""
