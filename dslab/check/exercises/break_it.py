@@ -93,7 +93,8 @@ def _breaks_nothing(case: Case, actions: list[Action], broken: System, question:
     length, s = _length(actions)
     titles = listed([f'"{title_of(prop)}"' for prop in broken.always])
     return wrong_answer(case.name, f"your {length} break{s} no property.",
-                        f"  The run has seed {case.seed} and ends at {case.until:.0f} ms. It satisfies {titles}.",
+                        f"  The check uses seed {case.seed} and lets the run continue for {ENDS_MS} ms after the last "
+                        f"action. The run satisfies {titles}.",
                         question=question[:1].upper() + question[1:], system=broken, case=case,
                         start=max(0, case.schedule[0]["at"] - 20))
 
