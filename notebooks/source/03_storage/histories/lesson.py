@@ -412,7 +412,7 @@ Problem(
     elected=Choice(
         "elected leaders", "Not linearizable: a replaced leader may keep answering.",
         {"Not linearizable: reads get no reply during an election.": "Can a missing reply make a history illegal?",
-         "Linearizable: any two majorities have a replica in common.": "How many replicas does a read consult?"}),
+         "Linearizable: any two majorities share a replica.": "How many replicas does a read consult?"}),
 )
 
 # %% [markdown] name="histories-notes-limits" tags=["notes"]

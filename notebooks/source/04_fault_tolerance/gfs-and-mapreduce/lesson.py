@@ -608,9 +608,9 @@ from dslab.problems import Choice, Problem, ProofLines
 Problem(
     intro="In your run, the map worker runs no reduce task, and nothing else fails.",
     crash=Choice("the moment when the map worker crashes", "After r1 has fetched from it, but before r2 has.", {
-        "After it has chosen a pair, but before any reduce task has fetched.":
+        "After choosing a pair, but before any fetch.":
             "From how many executions of the map task do the reduce tasks then get pairs?",
-        "After both reduce tasks have fetched, but before they have renamed.":
+        "After both have fetched, but before they rename.":
             "Does anybody still need the map task's pairs?"}),
     proof=ProofLines(
         {"In a finished job, an output file holds the whole result of one execution of its task.": [],

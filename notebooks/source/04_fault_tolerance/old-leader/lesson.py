@@ -442,11 +442,11 @@ Problem(
                  (["r1", "w1", "r2", "w2"], "Which value does c2 read in this run?")],
                 also=[["r2", "r1", "w1", "w2"]]),
     repair=Choice("the repair", "A read carries its token and raises $h$, as a write does.", {
-        "A read carries its token and is refused if that is below $h$, but leaves $h$ unchanged.":
+        "A read's token is checked against $h$, but does not raise it.":
             "What is h when each of the two reads arrives?",
-        "A writer checks its lease again just before it sends its write.":
+        "A writer checks its lease again just before it writes.":
             "What if c1 pauses right after that check?",
-        "The storage accepts a write only if its token is greater than $h$.":
+        "A write is accepted only if its token is greater than $h$.":
             "Which of the two writes would this test refuse?"}),
 )
 

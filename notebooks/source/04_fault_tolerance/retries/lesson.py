@@ -539,9 +539,13 @@ def measure():
 def judge_goodputs(goodputs):
     if len(goodputs) != len(RATES):
         return "Is there one number for each of the eight rates?"
-    for users, given, right in zip(RATES, goodputs, measure()):
+    results = list(zip(RATES, goodputs, measure()))
+    for users, given, right in results:
         if not abs(given - right) <= 1:
             return f"For {users} users, do you count only the useful replies of the last five seconds, per second?"
+    for users, given, right in results:
+        if abs(given - right) > 0.1:
+            return f"Your value for {users} users is close. Is it what your simulation gives, without rounding?"
 
 
 Problem(
@@ -561,7 +565,8 @@ Problem(
         # Call your function for each rate, and draw the results with plt.plot.
     """,
     goodputs=Judged("a list of the eight goodputs, in replies per second", measure, judge_goodputs,
-                    [(list(RATES), "For 40 users"), ([10, 20, 30], "eight rates")]),
+                    [(list(RATES), "For 40 users"), ([10, 20, 30], "eight rates"),
+                     ([10, 20, 30, 0, 0, 0, 0, 0], "without rounding")]),
     collapse=Value("the lowest of these rates at which the service stays down", 40,
                    "Where does your curve first touch zero?", [(30, "Does the service recover at this rate?")]),
     predicted=Value("the rate above which the theorem applies, to the nearest integer", 33.3,

@@ -485,9 +485,9 @@ Problem(
             lab={"start": 400, "until": 3_000, "request": "x=1"}),
     unavailable=Choice("the run that refutes the second claim",
                        "A follower is cut off for good, and is later asked to read.", {
-        "The leader crashes, and a write is answered only after the next election.":
+        "The leader crashes, and a write waits for the election.":
             "Does availability in the CAP sense set a time limit?",
-        "There is none, because the theorem lets a store without C have A.":
+        "There is none, because the theorem allows A without C.":
             "Does the theorem say what a store provides, or only what it cannot provide?"}),
 )
 

@@ -519,9 +519,9 @@ Problem(
                  "R6": "Does anybody log in to a client in this attack?"}),
     failure=Choice("what fails", "authorization", {"authentication": "Is the service wrong about whose token it is?"}),
     fix=Choice("the check that stops her", "`NAME` is the token's subject.",
-               {"The token was issued by login.test.": "Who issued Mallory's token?",
-                "The client is registered at login.test.": "Could Mallory's application get a token if it were not?",
-                "`FILE` is one of the photos of `NAME`.": "Whose name and photo does Mallory's request contain?"}),
+               {"login.test issued the token.": "Who issued Mallory's token?",
+                "login.test has registered the client.": "Could Mallory's application get a token if it were not?",
+                "`FILE` is one of `NAME`'s photos.": "Whose name and photo does Mallory's request contain?"}),
 )
 
 # %% [markdown] name="photos-notes-without" tags=["notes"]

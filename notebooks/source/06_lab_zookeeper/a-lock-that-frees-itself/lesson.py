@@ -522,12 +522,12 @@ from dslab.problems import Choice, Problem, Value
 Problem(
     intro="For the last question, let c1's `create` be write 7. Its session expires, and c2's `create` is write 12.",
     rejected=Choice("what to do when a line is rejected", "Give up the rest of the job.",
-                    {"Send the line again with a higher token.": "Who holds the lock if the service rejects a token?",
-                     "Skip that line and send the next.": "Can the service ever accept this token again?"}),
+                    {"Resend it with a higher token.": "Who holds the lock if the service rejects a token?",
+                     "Skip it and send the next.": "Can the service ever accept this token again?"}),
     release=Choice("how to release the lock", "Delete `/lock` once, in the original session.",
-                   {"Retry the `delete`, in a new session if necessary.":
+                   {"Retry the `delete`, even in a new session.":
                         "Whose node may `/lock` be after the first session has ended?",
-                    "Delete `/lock` in the current session, if it exists.": "If it exists, must it be this client's?"}),
+                    "Delete `/lock` in any session, if it exists.": "If it exists, must it be this client's?"}),
     token=Value("the token that c1 gets if it reads the czxid only now", 12, "Which `create` made the current `/lock`?",
                 [(7, "What happened to c1's node when its session expired?")]),
     accepted=Value('the clients whose lines are then accepted, as a set of names such as "c3"', {"c1", "c2"},

@@ -544,9 +544,9 @@ Problem(
                "In which order are the nodes created in your run?",
                [(2, "Step 2 relies on lower nodes being gone permanently. Where is that shown?")]),
     fix=Choice("the fix", "Draw the number from an increasing counter as part of the `create`.",
-               {"Read the line again just before the `create`, and start over if it has changed.":
+               {"Reread the line just before the `create`, and restart if it has changed.":
                     "Can a client be delayed after that read too?",
-                "Add the client's name to the number, to break ties.":
+                "Append the client's name to the number, in order to break ties.":
                     "Do two nodes with the same number ever exist together in your run?"}),
 )
 

@@ -554,9 +554,9 @@ Problem(
             [(6, "Does anything in the atomic step keep d from decreasing?"),
              (7, "Is d incremented, or set from the message's offset?")]),
     repair=Choice("the repair", "Compare the offset with $d$ inside the atomic step.",
-                  {"Read and compare $d$ again just before the atomic step.": "What if c1 pauses after that read?",
-                   "Check that the partition is still assigned, and then write.": "How long does that stay true?",
-                   "Commit first, and write only if Kafka accepts the commit.": "What if c1 crashes in between?"}),
+                  {"Check $d$ again just before the atomic step.": "What if c1 pauses after that read?",
+                   "Check that it still owns the partition, and then write.": "How long does that stay true?",
+                   "Commit to Kafka first, and write only if that works.": "What if c1 crashes in between?"}),
 )
 
 # %% [markdown] name="twice-notes-without" tags=["notes"]
