@@ -48,6 +48,14 @@ class OutputError(Exception):
     """An output can't be written; the text is one sentence that names it and says what to do."""
 
 
+class EditedFileError(OutputError):
+    """A file is left as it is, because its receipt shows that somebody has changed it."""
+
+
+class UnknownFileError(OutputError):
+    """A file is left as it is, because nothing shows that dslab wrote it."""
+
+
 class Record(NamedTuple):
     """What a folder of outputs belongs to.
 
@@ -120,10 +128,11 @@ def check_file(path: Place, *, inputs: Iterable[Place | None] = (), others: Iter
                 raise OutputError(f"{path} is part of the {record.kind} in {folder}; choose another name")
         if receipt and _receipt(target).is_file():
             if _digest(target).encode() not in _receipt(target).read_bytes().split():
-                raise OutputError(f"{path} was changed after dslab wrote it; move it elsewhere, or choose another name")
+                raise EditedFileError(f"{path} was changed after dslab wrote it; move it elsewhere, or choose another "
+                                      "name")
         elif not (ours and ours(target)):
-            raise OutputError(f"{path}: this file already exists and was not written by this command; move it "
-                              "elsewhere, or choose another name")
+            raise UnknownFileError(f"{path}: this file already exists and was not written by this command; move it "
+                                   "elsewhere, or choose another name")
 
 
 def write_file(path: Place, data: str | bytes, *, inputs: Iterable[Place | None] = (),

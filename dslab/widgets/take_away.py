@@ -15,8 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from dslab.contents import CELLS, read_data
+from dslab.disk_space import why_no_room
 from dslab.host import current_host
-from dslab.outputs import OutputError, write_file
+from dslab.outputs import EditedFileError, OutputError, UnknownFileError, write_file
 from dslab.terminal import terminal_commands
 
 from .definitions import Statement, _needed, _statements
@@ -43,23 +44,44 @@ def take_away(shell: Any, line: str, frame: str) -> None:
     try:
         code = _answer_code(shell, exercise, [*imported, *settings.values()])
         files = {name: str(shell.user_ns[variable]) for name, variable in settings.items()}
-        files = {program.name: frame} | (files or _modules(code, frame))
+        _save(program.parent, {program.name: frame} | (files or _modules(code, frame)))
     except Refusal as refusal:
         print(refusal)
         return
-    program.parent.mkdir(parents=True, exist_ok=True)
-    for path, text in ((program.with_name(name), text) for name, text in files.items()):
-        try:
-            write_file(path, text, receipt=True)
-            print(f"Wrote {path}")
-        except OutputError as error:
-            print(f"Kept {path}, which you have edited. Delete it to get a new one." if path.is_file() else error)
     if missing := [name for name in needs if not shutil.which(name) and not find_spec(name)]:
         print(f"These commands need {' and '.join(missing)}, which is not installed or not on your PATH.")
     if server:
         print(f"You need a running {server} server. Replace the address below with your server's.")
     commands = terminal_commands(program.parent, re.findall(r"(?m)^ *\$ (.*)", frame))
     print("\nOpen a terminal for each command, and run the `cd` line in it first:", *commands, sep="\n    ")
+
+
+def _save(folder: Path, files: dict[str, str]) -> None:
+    """Writes the program's files, except those that may hold the student's edits. Stops at the first failure."""
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except (FileExistsError, NotADirectoryError):
+        raise Refusal(f"A file is in the way of the folder {folder}. Rename it, and run this cell again.") from None
+    except OSError as error:
+        raise _write_refusal(folder, error) from None
+    for name, text in files.items():
+        path = folder / name
+        try:
+            write_file(path, text, receipt=True)
+            print(f"Wrote {path}")
+        except EditedFileError:
+            print(f"Kept {path}, which you have edited. Delete it to get a new one.")
+        except UnknownFileError:
+            print(f"Kept {path}, because there is no record that this cell wrote it. Delete it to get a new one.")
+        except OutputError as error:
+            cause = error.__context__
+            raise (_write_refusal(path, cause) if isinstance(cause, OSError) else Refusal(error)) from None
+
+
+def _write_refusal(path: Path, error: OSError) -> Refusal:
+    """Names the cause, with advice that suits a cell whose user cannot choose where it writes."""
+    advice = "Make the folder writable, or copy the course to another place, and run this cell again."
+    return Refusal(why_no_room(error, path) or f"{path} cannot be written ({error.strerror}). {advice}")
 
 
 def _answer_code(shell: Any, exercise: str, names: list[str]) -> str:
