@@ -81,6 +81,10 @@ def tree(folder):
     return {name: path.read_bytes() for name, path in found.items() if not name.startswith((".", "before-update"))}
 
 
+def to_be_signed(folder):
+    return set((folder / ".dslab/notebooks.sha256").read_text().splitlines())
+
+
 def update(folder, source=None):
     return "\n".join(module.update(folder, source and str(source)))
 
@@ -205,6 +209,7 @@ def test_killed_at_any_step(mine, new, tmp_path, monkeypatch, goes_on_working):
             assert (run(folder / ONE)["later"], run(folder / TWO)["later"]) == (1, 2)
         else:
             assert tree(folder) == tree(mine)
+            assert to_be_signed(folder) == to_be_signed(mine) != set()
 
 
 @pytest.mark.slow

@@ -120,8 +120,9 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
         if data != saved.get(name):
             plan.changes[name] = (saved.get(name), data)
             plan.notes[name] = ["updated" if name in saved else "new", *merge.notes[name]]
-            if all(_shows_only_text(cell) or cell in notebook["cells"] for cell in cells):
-                plan.trusted[name] = data
+        is_new = name in plan.changes or state.unfinished  # a killed update may have written it without signing it
+        if is_new and all(_shows_only_text(cell) or cell in notebook["cells"] for cell in cells):
+            plan.trusted[name] = data
 
 
 def _texts(cells: list[Cell]) -> list[str]:

@@ -101,13 +101,14 @@ def _update(folder: Path, course: Course) -> list[str]:
         backup = _back_up(folder, plan)
         State(state.received, given - state.received, [backup.name, *state.unfinished], updated=True).save(folder)
         _apply(folder, plan)
-        _trust(folder, plan.trusted)
         lines = [f"{name}: " + "\n  ".join(dict.fromkeys(notes)) for name, notes in sorted(plan.notes.items())]
         lines.append(f"The course has been updated. A backup of every file that was replaced or removed is in {backup}")
         lines.append("If a notebook is open, choose File > Reload Notebook from Disk and restart its kernel.")
         if {"requirements.txt", "pyproject.toml"} & plan.changes.keys() and (folder / ".venv").is_dir():
             lab = command_line("lab")
             lines.append(f"The required packages have changed: stop JupyterLab and run `{lab}` again.")
+    if plan.changes or state.unfinished:
+        _trust(folder, plan.trusted)
     State(given, updated=state.updated or bool(plan.changes)).save(folder)
     if course.commit:
         fast_forward(folder, course.commit)
