@@ -520,11 +520,14 @@ $ python login.py http://127.0.0.1:9400 prints --port 8080
 import argparse
 import getpass
 import secrets
+import sys
+from contextlib import contextmanager
 
 import flask
 import requests
 from authlib.integrations.requests_client import OAuth2Session, OAuthError
 from joserfc import jwk, jwt
+from joserfc.errors import JoseError
 
 from answer import callback, login, logout
 
@@ -533,22 +536,68 @@ parser.add_argument("issuer", help="the provider's address")
 parser.add_argument("client_id")
 parser.add_argument("--port", type=int, default=8080)
 args = parser.parse_args()
+if not 0 <= args.port <= 65535:
+    parser.error("the port must be between 0 and 65535")
+
+
+def stop(reason):
+    """Ends the current request with a reason. The page is plain text, because the reason may quote a stranger."""
+    flask.abort(flask.Response(reason, 400, mimetype="text/plain"))
+
+
+@contextmanager
+def explained(failure):
+    """Turns a refusal or a faulty reply from the provider into a sentence, in the terminal and in the browser."""
+    try:
+        yield
+    except (OAuthError, JoseError, requests.RequestException, ValueError, KeyError) as error:
+        reason = f"the reply has no {error}" if isinstance(error, KeyError) else error
+        print(f"{failure} ({reason}).", flush=True)
+        stop(f"{failure} ({reason}).")
+
+
+def discover(issuer):
+    """Returns the metadata in which a provider lists its addresses and what it supports."""
+    try:
+        reply = requests.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", timeout=10)
+        reply.raise_for_status()
+        metadata = reply.json()
+    except requests.RequestException as error:
+        sys.exit(f"No provider answers at {issuer}. Start it, or correct the address.\nThe reason: {error}")
+    needed = {"issuer", "authorization_endpoint", "token_endpoint", "jwks_uri"}
+    if not isinstance(metadata, dict) or needed - metadata.keys():
+        sys.exit(f"The server at {issuer} is not an OpenID Connect provider. Correct the address.")
+    if metadata["issuer"] != issuer:
+        sys.exit(f"This provider calls itself {metadata['issuer']}. Use that address.")
+    return metadata
 
 
 class Provider:
     """The `server` that your functions receive."""
 
-    def __init__(self, issuer, secret):
-        self.issuer, self.secret = issuer, secret
-        try:
-            self.metadata = requests.get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", timeout=10).json()
-        except requests.RequestException:
-            parser.exit(1, f"No provider answers at {issuer}. Start it, or correct the address.\n")
-        if self.metadata["issuer"] != issuer:
-            parser.error(f"this provider calls itself {self.metadata['issuer']}")
+    def __init__(self, metadata, secret):
+        self.issuer, self.metadata, self.secret = metadata["issuer"], metadata, secret
+        # Accept only public-key signatures. Anybody can forge "none", or HS256 with a published key.
+        offered = metadata.get("id_token_signing_alg_values_supported") or ["RS256", "ES256"]
+        self.algorithms = [name for name in offered if name.startswith(("RS", "PS", "ES", "Ed"))]
+        if not self.algorithms:
+            sys.exit(f"This program needs public-key signatures, but the provider offers only {', '.join(offered)}.")
+        self.token_method = self.method_for("token")
+        if not self.token_method:
+            sys.exit("This program sends its secret by client_secret_basic or client_secret_post, but the provider "
+                     f"offers only {', '.join(metadata['token_endpoint_auth_methods_supported'])}.")
+
+    def method_for(self, endpoint, default="client_secret_basic"):
+        """Returns a way of sending the secret that this endpoint accepts, or None."""
+        if not self.secret:
+            return "none"  # a public client, which has no secret to send
+        offered = self.metadata.get(f"{endpoint}_endpoint_auth_methods_supported") or [default]
+        return next((name for name in ("client_secret_basic", "client_secret_post") if name in offered), None)
 
     def client(self):
         return OAuth2Session(args.client_id, self.secret, scope="openid", default_timeout=10,
+                             token_endpoint_auth_method=self.token_method,
+                             revocation_endpoint_auth_method=self.method_for("revocation", self.token_method),
                              redirect_uri=f"http://127.0.0.1:{args.port}/callback")
 
     def login_address(self, state, challenge):
@@ -556,24 +605,33 @@ class Provider:
                                                       code_challenge=challenge, code_challenge_method="S256")[0]
 
     def get_tokens(self, code, verifier):
-        try:
+        with explained("The provider gave no tokens"):
             return self.client().fetch_token(self.metadata["token_endpoint"], code=code, code_verifier=verifier)
-        except OAuthError:
-            return None
 
     def revoke(self, token):
         if token and "revocation_endpoint" in self.metadata:
-            self.client().revoke_token(self.metadata["revocation_endpoint"], token)
+            with explained("You are logged out here, but the provider did not revoke your token"):
+                try:
+                    self.client().revoke_token(self.metadata["revocation_endpoint"], token).raise_for_status()
+                except requests.RequestException:
+                    session().clear()
+                    raise
 
-    def user_of(self, id_token):
-        keys = jwk.KeySet.import_key_set(requests.get(self.metadata["jwks_uri"], timeout=10).json())
-        claims = jwt.decode(id_token, keys, algorithms=["RS256", "ES256"]).claims
-        jwt.JWTClaimsRegistry(leeway=60, exp={"essential": True}, iss={"essential": True, "value": self.issuer},
-                              aud={"essential": True, "value": args.client_id}).validate(claims)
-        return claims["sub"]
+    def user_of(self, tokens):
+        with explained("The provider's ID token cannot be verified"):
+            reply = requests.get(self.metadata["jwks_uri"], timeout=10)
+            reply.raise_for_status()
+            keys = jwk.KeySet.import_key_set(reply.json())
+            claims = jwt.decode(tokens["id_token"], keys, algorithms=self.algorithms).claims
+            jwt.JWTClaimsRegistry(leeway=60, exp={"essential": True}, iss={"essential": True, "value": self.issuer},
+                                  aud={"essential": True, "value": args.client_id}).validate(claims)
+            return claims["sub"]
 
 
-server, sessions = Provider(args.issuer, getpass.getpass("Client secret: ")), {}
+try:
+    server, sessions = Provider(discover(args.issuer), getpass.getpass("Client secret: ")), {}
+except (KeyboardInterrupt, EOFError):
+    sys.exit("No secret was entered.")
 app = flask.Flask("prints")
 app.config.update(SECRET_KEY=secrets.token_urlsafe(), SESSION_COOKIE_NAME="prints", SESSION_COOKIE_SAMESITE="Lax")
 
@@ -600,8 +658,9 @@ def finish():
     if not server.metadata.get("authorization_response_iss_parameter_supported"):
         query.setdefault("iss", server.issuer)  # safe only because this address serves a single provider
     if not (tokens := callback(session(), server, query)):
-        return "The login was refused.", 400
-    session().update(user=server.user_of(tokens["id_token"]), tokens={"refresh_token": None, **tokens})
+        reason = ": ".join(query[name] for name in ("error", "error_description") if name in query)
+        stop(f"The login was refused ({reason or 'your callback function returned no tokens'}).")
+    session().update(user=server.user_of(tokens), tokens={"refresh_token": None, **tokens})
     return flask.redirect("/")
 
 
