@@ -52,6 +52,12 @@ def test_two_clients_share_the_counter(tmp_path, answer):
             assert press_ctrl_c(server) == 0  # although a client is still connected
 
 
+def test_a_port_that_cannot_exist_gets_a_sentence(tmp_path):
+    terminal = LESSON.write(tmp_path)
+    with terminal.start(terminal.commands[0].replace(" 7001", " 70000 2>&1")) as server:
+        assert server.stdout.read().endswith("the port must be between 0 and 65535\n")
+
+
 def test_the_grader_and_the_hand_in_see_no_code_in_the_cell():
     assert not import_statements(LESSON.frame)
     assert not defined_names(LESSON.frame)

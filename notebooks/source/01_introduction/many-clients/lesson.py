@@ -662,8 +662,8 @@ server.stop()
 # ### Take your server with you
 #
 # This step is optional. Run the checks, and then the next cell. It saves itself and your answer as a program that needs
-# only Python, and prints the commands that run it. Start the server and two clients, and type the same requests as
-# before. Ctrl-C stops them.
+# only Python, and prints the commands that run it. Start the server and two clients. Type `ben 1 add 3` in one
+# client, and then `get` in the other. Both show 13, because this new counter starts at 10. Ctrl-C stops each program.
 
 # %% name="many-take-away" tags=["explain", "skip-writes-files"]
 # %%take_away serve-clients counter/counter.py
@@ -684,6 +684,8 @@ parser.add_argument("role", choices=["server", "client"])
 parser.add_argument("port", type=int)
 parser.add_argument("--host", default="127.0.0.1")  # other computers can't reach this address
 args = parser.parse_args()
+if not 0 <= args.port <= 65535:
+    parser.error("the port must be between 0 and 65535")
 
 try:
     if args.role == "server":

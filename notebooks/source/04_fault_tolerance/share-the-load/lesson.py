@@ -479,6 +479,8 @@ parser = argparse.ArgumentParser()
 parser.add_argument("port", type=int)
 parser.add_argument("--host", default="127.0.0.1")
 args = parser.parse_args()
+if not 0 <= args.port <= 65535:
+    parser.error("the port must be between 0 and 65535")
 app = flask.Flask("shop")
 
 
