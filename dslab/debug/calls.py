@@ -8,9 +8,10 @@ from contextlib import suppress
 from types import FrameType
 from typing import Any
 
-from dslab.check.exercises.pointer import Pointer, Quotation, place_of
+from dslab.check.exercises.pointer import AnotherCallError, Pointer, Quotation, place_of
 from dslab.sim.frames import brief, is_own_frame, own_stack, source_line, values_in
 
+from .memory import has_memory
 from .suspects import OPERATION
 
 MOST_EVENTS = 20_000  # of a traced call; a count, unlike a time, is the same on every machine
@@ -38,13 +39,22 @@ def point_at_exception(error: BaseException | None, exercise: str) -> Pointer | 
 
 
 def point_at_call(call: Callable[[], object], exercise: str) -> Pointer | None:
-    """Repeats the wrong call, and returns the lines that ran. Late lines with many operations come first."""
+    """Repeats the wrong call, and returns lines that ran, unless it may not be the same call a second time.
+
+    Late lines with many operations are the likeliest.
+    """
+    if has_memory(exercise, [call, *getattr(call, "args", ())]):
+        return None
+    try:
+        ran = _trace(call, exercise)
+    except AnotherCallError:
+        return None
     weights = {
         line: (1.5 + len(OPERATION.findall(line.code.partition("#")[0]))) * 0.9**distance
-        for distance, line in enumerate(reversed(_trace(call, exercise)))
+        for distance, line in enumerate(reversed(ran))
     }
     likeliest = sorted(weights, key=lambda line: -weights[line])[:3]
-    return Pointer(tuple(likeliest), "The values are from one call.") if likeliest else None
+    return Pointer(tuple(likeliest), "The values are from one call.", is_guess=len(ran) > 1) if likeliest else None
 
 
 def _trace(call: Callable[[], object], exercise: str) -> list[Quotation]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dslab.check.exercises.divergence import occasion
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import DOTTED_NAME
+from dslab.sim.wording import listed
 
 from .recording import Recording, Step
 from .symptoms import steps_in
@@ -15,30 +16,46 @@ from .watchpoints import name_of
 MOST_FACTS, VALUE_WIDTH = 4, 90
 
 
-def point_at(recording: Recording, steps: Sequence[Step], observations: Sequence[str], exercise: str) -> Pointer:
-    """Returns a pointer to these steps, the likeliest first. Only lines that ran in the first one's event get values.
+def point_at(
+    recording: Recording, steps: Sequence[Step], failing: int, observations: Sequence[str], exercise: str
+) -> Pointer:
+    """Quotes those of the suspicious lines that ran in one event, and names the others in a sentence.
 
     Args:
+        steps: one execution of each line, the likeliest first.
+        failing: the event in which the run goes wrong. It is the one quoted if the likeliest line ran in it.
         observations: the facts about the run that explain this choice, if there are any.
         exercise: the id of the exercise that was checked.
     """
     first = steps[0]
+    if first.event != failing:
+        first = _executions(steps_in(recording, failing)).get((first.file, first.line), first)
     event = recording.trace.events[first.event]
     moment = steps_in(recording, first.event)
-    latest = {(step.file, step.line): step for step in [*moment, *steps] if step.event == first.event}
-    quotations = []
+    one_call = [step for step in moment if step.function != first.function or step.caller is first.caller]
+    ran = _executions([*one_call, *(step for step in steps if step in one_call)])
+    quotations, others = [], []
     for step in steps:
-        shown = latest.get((step.file, step.line))
-        quotations.append(
-            Quotation(
-                place_of(step.file, exercise) or "", step.line, step.source, tuple(_values(shown)) if shown else ()
-            )
-        )
+        place = place_of(step.file, exercise) or ""
+        if shown := ran.get((step.file, step.line)):
+            quotations.append(Quotation(place, step.line, step.source, tuple(_values(shown))))
+        else:
+            others.append(f"line {step.line} of {place}" if place else f"line {step.line}")
     cause = occasion(recording.trace, event)
     is_told = any(cause in sentence for sentence in observations)
     when = "that step" if is_told else f"{event.time_us / 1000:g} ms, when {cause}"
     sentences = [*observations, f"The values are from {when}."]
-    return Pointer(tuple(quotations), " ".join(sentences + ([] if observations else _omissions(moment))))
+    sentences += [] if observations else _omissions(moment)
+    if others:
+        sentences.append(f"Also look at {listed(others)}, which ran at another point.")
+    own_lines = {step.line for step in recording.steps if step.file == first.file}
+    is_all = own_lines == {first.line} and len(steps) == 1 and "." not in first.function  # a class can lack a handler
+    return Pointer(tuple(quotations), " ".join(sentences), is_guess=not is_all, event=first.event)
+
+
+def _executions(steps: Sequence[Step]) -> dict[tuple[str, int], Step]:
+    """Returns the last of these steps for each file and line."""
+    return {(step.file, step.line): step for step in steps}
 
 
 def _omissions(moment: Sequence[Step]) -> list[str]:

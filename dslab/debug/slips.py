@@ -14,6 +14,8 @@ from dslab.check.exercises.advice import changed_defaults, definitions
 from dslab.check.exercises.pointer import Pointer, Quotation, place_of
 from dslab.sim.frames import values_in
 
+from .memory import has_memory
+
 # A line, what to say about it, a statement, and an expression that is true before that statement if the slip does harm.
 Slip = tuple[int, str, ast.stmt, str]
 MOST_EVENTS = 1_000_000  # of a traced replay, so that an endless loop is not waited for a second time
@@ -36,6 +38,7 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
                 found.append((line, reason, tree, f"id({name}) == {id(value)}"))
 
     events = count()
+    is_same_replay = not has_memory(exercise, answers)
 
     def trace(frame: FrameType, *_: object) -> Any:
         if frame.f_code.co_filename in slips and next(events) > MOST_EVENTS:
@@ -43,7 +46,8 @@ def find_slip(exercise: str, answers: list[Any], replay: Callable[[], object]) -
         for line, reason, statement, witness in slips.get(file := frame.f_code.co_filename, ()):
             if frame.f_lineno == statement.lineno and _may_hold(witness, frame):
                 code = linecache.getline(file, line).strip()
-                quoted = Quotation(place_of(file, exercise) or "", line, code, tuple(values_in(frame, code)))
+                values = values_in(frame, code) if is_same_replay else ()
+                quoted = Quotation(place_of(file, exercise) or "", line, code, tuple(values))
                 raise _Ended(Pointer((quoted,), reason, is_guess=False))
         return trace if slips.get(file) else None
 

@@ -153,7 +153,7 @@ def hint_in(recording: Recording, *, event: int | None = None, stalled: bool = F
     if event is not None:       # the run may go on after the violation
         earlier_steps = {_line(step): step for step in own if step.event <= event}
         quoted = [step if step.event <= event else earlier_steps.get(_line(step), step) for step in quoted]
-    pointer = point_at(recording, quoted, reasons, exercise) if quoted else None
+    pointer = point_at(recording, quoted, first.id, reasons, exercise) if quoted else None
     if pointer and event is not None:
         pointer = replace(pointer, reason=" ".join([pointer.reason, *_sender(recording, event, places)]))
     sentences += [anomaly.sentence for anomaly in odd]

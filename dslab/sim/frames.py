@@ -1,4 +1,4 @@
-"""Finds the user's own frames behind an error, and writes them with their values. It runs none of the user's code."""
+"""Finds the user's own frames behind an error, and writes them with their values. It calls none of their code."""
 
 from __future__ import annotations
 
@@ -155,9 +155,10 @@ def _tuple_fields(value: Any) -> tuple[str, ...]:
 
 
 def _stored(owner: Any, name: str) -> Any:
-    """Returns an attribute, or MISSING for a method or a property."""
+    """Returns an attribute, or MISSING for a method or a property. A protocol's own, such as `quorum`, is safe."""
     value = inspect.getattr_static(owner, name, MISSING)
-    if isinstance(value, MemberDescriptorType) or name in _tuple_fields(owner):
+    is_given = isinstance(value, property) and str(value.fget.__module__).startswith("dslab.protocols.")
+    if is_given or isinstance(value, MemberDescriptorType) or name in _tuple_fields(owner):
         return getattr(owner, name, MISSING)
     return MISSING if hasattr(type(value), "__get__") else value
 

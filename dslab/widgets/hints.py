@@ -85,4 +85,4 @@ def _from_run(failed: CheckFailed) -> Pointer | None:
         facts, gap, rest = str(failed).partition("\n\n")
         failed.args = (f"{facts}\n\n{folded(*hint.lines())}{gap}{rest}",)
         failed.hint = hint
-    return hint.pointer if hint and not failed.run_is_another_case else None
+    return hint.pointer if hint and not failed.call else None  # a run's lines would pass for the call's

@@ -5,6 +5,7 @@
 
 It runs the notebook's own cells in IPython, on Linux or macOS, and reads only what IPython prints.
 A line is named by "line 7", "lines 7, 8 and 9", or a quotation such as "  7 | code", and "near" means within one line.
+Quotations are in the order of the source, so the one that is marked with ">" counts as the first line named.
 Chance draws from the statements in the answer's functions, and always names a line.
 "words" is the median number of words before the first near line, among the messages that have one ("any").
 """
@@ -229,7 +230,8 @@ def named_lines(said, text):
 def score(row):
     """Returns what one message achieves, and what chance would."""
     places = list(named_lines(row["said"], row["text"]))
-    lines, fault = list(dict.fromkeys(line for _, line in places)), row["line"]
+    marked = named_lines("\n".join(re.findall(r"(?m)^> *\d+ \|.*", row["said"])), row["text"])
+    lines, fault = list(dict.fromkeys(line for _, line in [*marked, *places])), row["line"]
     pool = {
         node.lineno
         for node in nodes_in_functions(row["text"])

@@ -64,16 +64,15 @@ def test_a_failed_run_of_a_function_opens_with_a_wrong_call_and_keeps_its_run(fa
     assert failed.verdict and failed.case and "is violated" in str(failed)
 
 
-def test_the_sender_of_a_harmful_message_is_quoted_without_values_from_another_moment(fail):
+def test_the_sender_of_a_harmful_message_is_named_but_not_quoted_among_lines_of_another_moment(fail):
     failed, line = fail(44)
-    quoted = {quotation.number: quotation for quotation in failed.pointer.lines}
-    assert failed.pointer.lines[0].values and not quoted[line].values
+    assert failed.pointer.suspect.values and line not in [quotation.number for quotation in failed.pointer.lines]
     assert f"sent in line {line}." in failed.pointer.reason
 
 
 def test_the_step_that_a_judge_objects_to_is_found(fail):
     failed, _ = fail(5)
-    assert "from c2" in failed.pointer.reason
+    assert "from c2" in failed.pointer.reason and "from c1" not in failed.pointer.reason
 
 
 @pytest.mark.parametrize(

@@ -96,7 +96,8 @@ HARMLESS = [
 
 @pytest.mark.parametrize(("code", "given"), HARMLESS)
 def test_a_harmless_slip_leaves_the_pointer_to_other_evidence(code, given):
-    assert pointer_for(code, (given, "another result")).is_guess
+    pointer = pointer_for(code, (given, "another result"))
+    assert pointer is None if "cache" in code else pointer.reason == "The values are from one call."
 
 
 def test_a_slip_is_found_in_a_run_and_tracing_is_restored():

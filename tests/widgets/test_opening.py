@@ -5,16 +5,20 @@ import re
 import socket
 import sys
 from html import unescape
+from pathlib import Path
 
 import pytest
 
-from dslab import CheckFailed, echo, judge_calls, judge_server, verify
+from dslab import CheckFailed, Harness, echo, judge_calls, judge_server, paxos, pbft, raft, verify
 from dslab.check.exercises.importer import importer
 from dslab.check.exercises.modules import NO_MODULES
+from dslab.lessons.forward_secrecy.judge import judge_tls_settings
+from dslab.lessons.tls.judge import judge_client
 from dslab.widgets import hints
 from dslab.widgets.progress.verdicts import failure_card
 
 HEADING = "# ---- exercise: votes (write your answer in this cell) ----\n"
+INPUTS = Path(__file__).parents[1] / "inputs" / "stress"
 FOUR = ("Four servers vote.", (4,), 3, {2: "Do two halves share a server?"})
 
 
@@ -72,7 +76,7 @@ def test_a_given_cell_is_not_quoted(run_cell, result, story):
 def test_an_earlier_answer_is_named(run_cell):
     run_cell(HEADING.replace("votes", "halves") + "def half(n):\n    return n // 0")
     failed = failure(run_cell(HEADING + "def votes(n):\n    return half(n)")["votes"])
-    assert "   3 | return n // 0    (in your answer to halves)" in failed.plain_text()
+    assert ">  3 | return n // 0    (in your answer to halves)" in failed.plain_text()
 
 
 def test_a_module_is_named(run_cell):
@@ -96,6 +100,114 @@ def test_a_repeated_call_that_never_ends_is_cut_short(run_cell):
     tracer = sys.gettrace()
     assert failure(run_cell(HEADING + text)["votes"]).observed == "`votes(4)` returns 2."
     assert sys.gettrace() is tracer
+
+
+def test_lines_are_in_the_order_of_the_source_and_the_suspect_is_marked(run_cell):
+    text = "def votes(n):\n    all_of_them = n\n    half = (all_of_them + 1) // 2\n    return half"
+    failed = failure(run_cell(HEADING + text)["votes"])
+    assert re.findall(r"(?m)^([> ]) +(\d) \|", failed.plain_text()) == [(" ", "3"), (">", "4"), (" ", "5")]
+    items = re.findall(r'<li( class="dc-suspect")?><span[^/]*/span>(\d)', failure_card(failed))
+    assert [(bool(mark), number) for mark, number in items] == [(False, "3"), (True, "4"), (False, "5")]
+
+
+def test_the_only_line_of_a_function_is_no_guess(run_cell):
+    answer = run_cell(HEADING + "def votes(n):\n    return 2")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", answer, echo.echoing, like=echo.cluster, cases=echo.CALLS)
+    for failed in failure(answer), caught.value:
+        assert "   3 | return 2" in failed.plain_text() and "guess" not in failed.plain_text()
+
+
+@pytest.mark.parametrize("file", ["second_call.txt", "second_call_cached.txt"])
+def test_an_answer_that_remembers_its_first_call_is_not_quoted(run_cell, file):
+    answer = run_cell((INPUTS / file).read_text("utf-8"))["availability"]
+    with pytest.raises(CheckFailed) as caught:
+        judge_calls("count-the-nines", answer, [("One server.", (0.75,), 0.75)])
+    assert caught.value.observed == "`availability(0.75)` returns 0.25." and caught.value.pointer is None
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "import random\ndef votes(n):\n    luck = random.random()\n    return 2 if luck < 1 else 3",
+        "import random\ndef votes(n):\n    for _ in range(50_000):\n        luck = random.random()\n    return luck",
+        "ticks = iter(range(5, 9))\ndef votes(n):\n    return ticks.__next__()",
+        "def votes(n, seen={}):\n    if n not in seen:\n        seen[n] = 2\n    return seen[n]",
+    ],
+)
+def test_a_second_call_that_goes_another_way_is_not_quoted(run_cell, text):
+    assert failure(run_cell(HEADING + text)["votes"]).pointer is None
+
+
+def test_a_table_that_is_only_read_does_not_prevent_quoting(run_cell):
+    text = "TABLE = {4: 2}\ndef votes(n):\n    found = []\n    found.append(TABLE[n])\n    return found[0]"
+    assert len(failure(run_cell(HEADING + text)["votes"]).pointer.lines) == 3
+
+
+def test_a_file_is_written_once(run_cell, tmp_path):
+    log = tmp_path / "log"
+    text = f"def votes(n):\n    with open({str(log)!r}, 'a') as file:\n        print(n, file=file)"
+    failure(run_cell(HEADING + text)["votes"])
+    assert log.read_text() == "4\n"
+
+
+def test_a_property_of_the_courses_server_is_shown(run_cell):
+    text = "def votes(server):\n    return [][server.quorum + 5]"
+    answer = run_cell(HEADING + text)["votes"]
+    failed = failure(lambda: answer(Harness(raft.Server, 5).node), ("Five servers.", (), 3))
+    assert failed.pointer.suspect.values == ("server.quorum = 3",)
+
+
+@pytest.mark.parametrize(("size", "words"), [("f + 1", "(safety)"), ("n", "(liveness)"), ("n / 1.5", "whole number")])
+def test_a_wrong_quorum_size_names_the_requirement_that_it_fails(run_cell, size, words):
+    answer = run_cell(HEADING + f"def votes(n, f):\n    return {size}")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", answer, pbft.steps.counting, seeds=[])
+    assert words in caught.value.expected
+
+
+@pytest.mark.parametrize(
+    ("choice", "expected"),
+    [
+        ("[value for ballot, value in promises if ballot][:1]", "'w'"),
+        ("[value for _, value in sorted(one for one in promises if one[1])][-1:]", "the reported value, although"),
+    ],
+)
+def test_a_proposer_is_never_told_to_return_an_empty_string(run_cell, choice, expected):
+    answer = run_cell(HEADING + f"def votes(promises, wish):\n    return ({choice} or [wish])[0]")["votes"]
+    with pytest.raises(CheckFailed) as caught:
+        verify("votes", answer, paxos.steps.proposing, seeds=[])
+    assert caught.value.expected.startswith(expected)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("last", "line", "words"),
+    [("pass", 3, "does not use `set_ciphers`"), ("context.set_ciphers('AES128-GCM-SHA256:ECDHE')", 6, "This line")],
+)
+def test_tls_settings_open_with_the_setting_at_fault(run_cell, last, line, words):
+    text = "import ssl\ndef votes(context):\n    context.minimum_version = ssl.TLSVersion.TLSv1_2\n"
+    text += f"    context.maximum_version = ssl.TLSVersion.TLSv1_3\n    {last}"
+    with pytest.raises(CheckFailed) as caught:
+        judge_tls_settings("votes", run_cell(HEADING + text)["votes"])
+    assert caught.value.pointer.suspect.number == line and words in caught.value.pointer.reason
+
+
+@pytest.mark.slow
+def test_a_tls_client_opens_with_the_line_that_turns_its_check_off(run_cell):
+    text = """import ssl
+def votes(connection, name, trusted, order):
+    context = ssl.create_default_context(cadata=trusted)
+    context.check_hostname = False
+    try:
+        with context.wrap_socket(connection) as secure:
+            secure.sendall(order)
+            return secure.recv(1024)
+    except ssl.SSLCertVerificationError:
+        return None"""
+    with pytest.raises(CheckFailed) as caught:
+        judge_client("votes", run_cell(HEADING + text)["votes"])
+    assert quoted(caught.value) == [("", 5, "context.check_hostname = False")]
 
 
 def test_a_call_with_a_socket_is_not_repeated(run_cell):

@@ -3,6 +3,7 @@
 import ast
 import linecache
 from collections.abc import Callable, Iterator
+from itertools import takewhile
 from types import FunctionType
 from typing import Any
 
@@ -12,7 +13,7 @@ from dslab.sim.feedback import ADVICE, WARNING
 from ..grading_mode import is_hidden_check, is_in_grader
 from .feedback import CheckFailed, folded
 from .modules import syntax_tree
-from .pointer import place_of
+from .pointer import Pointer, Quotation, place_of
 
 SHARED = "keeps state outside your nodes and calls, but the grader runs them in several processes that share nothing."
 given_advice: list[str] = []  # in the grader's kernel, which empties it after each check
@@ -62,6 +63,28 @@ def changed_defaults(function: FunctionType, tree: ast.FunctionDef) -> Iterator[
     for arg, node, value in zip(tree.args.args[::-1], tree.args.defaults[::-1], (function.__defaults__ or ())[::-1]):
         if ast.unparse(node) in ("[]", "{}", "set()", "list()", "dict()") and value:
             yield node.lineno, arg.arg, value
+
+
+def point_at_setting(exercise: str, answer: Any, setting: str, if_set: str, if_missing: str = "") -> Pointer | None:
+    """Quotes the line that makes a setting, for an answer that ran in another process and so cannot be watched.
+
+    Args:
+        setting: the name of an attribute or a method. A line with it counts only if no condition could skip it.
+        if_set: the reason for quoting that line.
+        if_missing: the reason for quoting the function's first line, if the name appears nowhere in the answer.
+    """
+    found = [] if is_hidden_check() or is_in_grader() else list(definitions(exercise, [answer]))
+    is_named = any(getattr(node, "attr", "") == setting for _, tree in found for node in ast.walk(tree))
+    for function, tree in (each for each in found if each[0] is answer):
+        line, reason = tree.lineno, "" if is_named else if_missing
+        for statement in takewhile(lambda node: isinstance(node, ast.Assign | ast.Expr), tree.body):
+            if any(getattr(node, "attr", "") == setting for node in ast.walk(statement)):
+                line, reason = statement.lineno, if_set
+        if reason:
+            file = function.__code__.co_filename
+            quoted = Quotation(place_of(file, exercise) or "", line, linecache.getline(file, line).strip())
+            return Pointer((quoted,), reason, is_guess=False)
+    return None
 
 
 def definitions(exercise: str, answers: list[Any]) -> Iterator[tuple[FunctionType, ast.FunctionDef]]:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import copy
 import math
+import random
+import re
 import traceback
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import suppress
 from functools import partial
 from numbers import Real
 from types import SimpleNamespace
@@ -22,6 +23,7 @@ from dslab.sim.watchdog import HandlerTimeout, watched
 from .attribute_advice import with_advice
 from .feedback import PACKAGE, AnswerLine, CheckFailed, folded, line_name, sentence, wrong_answer
 from .importer import importer
+from .pointer import AnotherCallError
 from .printed import held_back
 from .stubs import not_answered, stub_used
 
@@ -164,11 +166,24 @@ def call_answer(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
         return Raised(error)
 
 
-def _call_again(answer: Callable[..., Any], arguments: tuple[Any, ...]) -> None:
-    """Repeats a call, unless an argument cannot be copied. A socket or a lock would be used a second time."""
-    with suppress(TypeError):
+def call_again(answer: Callable[..., Any], arguments: tuple[Any, ...], first: Any) -> None:
+    """Repeats a call that gave `first`, so that a hint can watch it.
+
+    Raises:
+        AnotherCallError: it gives another result or draws random numbers, or it would use a socket or a lock again.
+    """
+    try:
         copy.deepcopy([argument for argument in arguments if not callable(argument)], {STAY_FROZEN: True})
-        call_answer(answer, arguments)
+    except TypeError:
+        raise AnotherCallError from None
+    dice = random.getstate()
+    try:
+        second = call_answer(answer, arguments)
+    finally:  # a hint stops watching a long call
+        if random.getstate() != dice:
+            raise AnotherCallError
+    if len({re.sub(r" at 0x\w+", "", outcome_of(found)) for found in (first, second)}) > 1:
+        raise AnotherCallError
 
 
 def _copied(argument: Any) -> Any:
@@ -280,7 +295,7 @@ def wrong_call(name: str, answer: Callable[..., Any], case: Situation, found: An
     failed = wrong_answer(name, case.story, *((label, Verbatim(value)) for label, value in rows),
                           question=_question(case, found), answer_line=line,
                           observed=sentence(f"`{call}` {outcome}" if is_short else f"Your function {outcome}"),
-                          call=partial(_call_again, answer, case.arguments))
+                          call=partial(call_again, answer, case.arguments, found))
     if is_short:
         failed.details.remove(("The call", call))
     return failed.caused_by(found.error) if isinstance(found, Raised) else failed

@@ -145,8 +145,9 @@ class CheckFailed(AssertionError):
 
 def _quoted(pointer: Pointer) -> list[str]:
     lines: list[str] = []
-    for line in pointer.lines:
-        lines.append(Verbatim(f"{line.number:4} | {line.code}" + (f"    (in {line.file})" if line.file else "")))
+    for line, is_marked in pointer.in_order():
+        place = f"    (in {line.file})" if line.file else ""
+        lines.append(Verbatim(f"{'>' if is_marked else ' '}{line.number:3} | {line.code}{place}"))
         if line.values:
             lines.append(f"       {', '.join(line.values)}")
     return [*lines, pointer.explanation]

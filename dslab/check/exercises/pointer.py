@@ -35,20 +35,37 @@ class Pointer:
     """Where to look first.
 
     Attributes:
-        lines: up to three, the likeliest first. All their values come from one moment.
+        lines: up to three that ran in one call or event. The first is the suspect.
         reason: a sentence that says why these lines are quoted.
         is_guess: whether the mistake may well be elsewhere. The layout says so, so `reason` need not.
+        event: the position in a run's trace of the event in which the lines ran, or None.
     """
 
     lines: tuple[Quotation, ...]
     reason: str
     is_guess: bool = True
+    event: int | None = None
+
+    @property
+    def suspect(self) -> Quotation:
+        """The line that is most likely at fault."""
+        return self.lines[0]
 
     @property
     def explanation(self) -> str:
         """The reason, with a warning if it is a guess."""
-        guess = "The lines are only our guess, so the mistake may be elsewhere."
+        suspect = "The marked line" if len(self.lines) > 1 else "This line"
+        guess = f"{suspect} is only our guess, so the mistake may be elsewhere."
         return f"{self.reason} {guess}".strip() if self.is_guess else self.reason
+
+    def in_order(self) -> list[tuple[Quotation, bool]]:
+        """Returns the lines in the order of the source, each with whether it is marked. A single line needs no mark."""
+        ordered = sorted(self.lines, key=lambda line: (line.file, line.number))
+        return [(line, len(ordered) > 1 and line is self.suspect) for line in ordered]
+
+
+class AnotherCallError(Exception):
+    """A failing call was repeated, but did not go the same way, so its lines and values explain nothing."""
 
 
 def place_of(file: str, exercise: str) -> str | None:

@@ -9,7 +9,7 @@ from types import ModuleType
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Condition, Situation, call_answer, judged_result, try_calls
+from dslab.check.exercises.calls import Condition, Situation, call_again, judged_result, try_calls
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import Printed, held_back
 from dslab.protocols.failover.heartbeats import LEARNING, MEMORY
@@ -64,9 +64,9 @@ def _follow(name: str, answer: Callable[..., Any], steps: ModuleType, seed: int 
         for seen in range(LEARNING, len(gaps) + 1):
             case = Situation(f"The backup has seen {seen} gaps.", (gaps[:seen][-MEMORY:],), A_TIME, QUESTIONS)
             printed.begin()
-            timeout = float(judged_result(name, answer, case))
+            timeout = float(found := judged_result(name, answer, case))
             if lines := steps.judge(recording, seen, timeout, seed):
-                raise wrong_answer(name, *lines, call=partial(call_answer, answer, case.arguments))
+                raise wrong_answer(name, *lines, call=partial(call_again, answer, case.arguments, found))
             again = again or _again(case, timeout)
         if again:
             printed.begin()

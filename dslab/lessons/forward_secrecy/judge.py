@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from dslab.check.exercises.advice import point_at_setting
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import WrongAnswerError, folded, wrong_answer
 from dslab.services.student.old_shop import OLD_VERSIONS
@@ -41,33 +42,37 @@ def judge_tls_settings(name: str, configure: Callable[..., Any], *, one_by_one: 
         return
     except SettingsError as error:
         raise wrong_answer(name, *map(Verbatim, str(error).split("\n"))) from None
-    for fault in _faults(found):
-        raise WrongAnswerError(*fault).failed(name, "Your server")
+    for setting, *fault in _faults(found):
+        failed = WrongAnswerError(*fault).failed(name, "Your server")
+        if setting:
+            failed.pointer = point_at_setting(name, configure, setting, "This line makes the setting in question.",
+                                              f"Your function does not use `{setting}`, so the old setting remains.")
+        raise failed
     show_outcome(name, folded(f"{name}: right. Your server rejected SSL 3, TLS 1.0 and TLS 1.1. Customers paid with "
                               "TLS 1.2 and TLS 1.3, and the stolen key could not decrypt either recording."))
 
 
-def _faults(found: Survey) -> Iterator[tuple[str, str, str, str]]:
-    """Story, what was expected, what the server did, and a question; in the order of the task."""
+def _faults(found: Survey) -> Iterator[tuple[str, str, str, str, str]]:
+    """The setting at fault if that is certain, story, what was expected, what the server did, and a question."""
     for version in OLD_VERSIONS:
         if version in found.answered + found.allowed:
-            yield (f"A client offers only {version}.", f"does not allow {version}", f"still allows {version}",
-                   "What is `context.minimum_version` after your function has run?")
+            yield ("minimum_version", f"A client offers only {version}.", f"does not allow {version}",
+                   f"still allows {version}", "What is `context.minimum_version` after your function has run?")
     if not found.payments:
-        yield ("Customers with TLS 1.2 and TLS 1.3 want to pay.", "accepts their payments", "rejects them all",
+        yield ("", "Customers with TLS 1.2 and TLS 1.3 want to pay.", "accepts their payments", "rejects them all",
                "Which versions lie between your minimum and your maximum, and which cipher suite can they use?")
     if ECDHE not in found.payments:
-        yield (f"A customer's old phone supports only {ECDHE}.", "accepts the payment", "rejects the customer",
+        yield ("", f"A customer's old phone supports only {ECDHE}.", "accepts the payment", "rejects the customer",
                "Do your settings allow this version, and a cipher suite that begins with `ECDHE-RSA`?")
     if MODERN not in found.payments:
-        yield ("A customer's browser supports only TLS 1.3.", "accepts the payment", "rejects the customer",
-               "What is the newest version that your settings allow?")
+        yield ("maximum_version", "A customer's browser supports only TLS 1.3.", "accepts the payment",
+               "rejects the customer", "What is the newest version that your settings allow?")
     if found.payments.get(RSA):
-        yield (f"A customer offers only the cipher suite {RSA_CIPHER}. Later, the shop's key is stolen.",
+        yield ("set_ciphers", f"A customer offers only the cipher suite {RSA_CIPHER}. Later, the shop's key is stolen.",
                "rejects the customer", f'accepts the payment, and the attacker reads "{PAYMENT}"',
                "A customer can ask for any cipher suite in your list. Which of them send the secret over the network?")
     for cipher in found.weak:
-        yield ("A client offers only cipher suites without forward secrecy.", "rejects the client",
+        yield ("set_ciphers", "A client offers only cipher suites without forward secrecy.", "rejects the client",
                f"agrees to {cipher}",
                "NULL means no encryption. Which part of your list allows that?" if "NULL" in cipher
                else "Which key exchange does this cipher suite use?")

@@ -8,7 +8,16 @@ from itertools import combinations
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered
-from dslab.check.exercises.calls import Raised, Situation, _answer_line, _question, call_answer, outcome_of, where
+from dslab.check.exercises.calls import (
+    Raised,
+    Situation,
+    _answer_line,
+    _question,
+    call_again,
+    call_answer,
+    outcome_of,
+    where,
+)
 from dslab.check.exercises.feedback import folded, wrong_answer
 from dslab.check.exercises.printed import held_back
 from dslab.sim import System, simulate
@@ -57,7 +66,7 @@ def judge_split(name: str, answer: Any, cluster: Callable[..., System], cases: I
                                    *([f"  {fault[0]}"] if fault[0] else where(line)),
                                    question=fault[1], system=trial.system, case=trial.case, answer_line=line,
                                    observed=fault[0],
-                                   call=partial(call_answer, answer, (network, machines)))
+                                   call=partial(call_again, answer, (network, machines), found))
     return folded(f"{name}: right. Your crashes stopped the wave wherever possible, and fewer crashes would not have "
                   "been enough.")
 

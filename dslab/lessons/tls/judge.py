@@ -6,6 +6,7 @@ import random
 from collections.abc import Callable
 from typing import Any
 
+from dslab.check.exercises.advice import point_at_setting
 from dslab.check.exercises.answers import not_answered
 from dslab.check.exercises.feedback import CheckFailed, WrongAnswerError, folded, wrong_answer
 from dslab.check.grading_mode import is_grading
@@ -26,6 +27,7 @@ _FOOLED = {
     OTHER: "The authority signs certificates for many servers. Does your client compare the whole name?",
     EXPIRED: "Does your client check the certificate's expiry date?",
 }
+_SWITCHES = {FORGED: "verify_mode", OTHER: "check_hostname", EXPIRED: "verify_mode"}
 _SLIPS = {
     "NameError": "Where is this name defined?",
     "UnboundLocalError": "Is this variable assigned before it is used, even when the handshake fails?",
@@ -67,7 +69,10 @@ def judge_client(name: str, client: Callable[..., Any], *, seed: int = 0, minute
     for visit in visits:
         raised = Log() if visit.result else log
         if fault := _wrong_bytes(visit) or _wrong_ending(visit, raised):
-            raise _failure(name, visit, raised, *fault)
+            failed = _failure(name, visit, raised, *fault)
+            if visit.end.received and (setting := _SWITCHES.get(visit.server)) and not raised.error:
+                failed.pointer = point_at_setting(name, client, setting, "This line decides what your client checks.")
+            raise failed
     show_outcome(name, folded(f"{name}: right. {_RIGHT}"))
 
 

@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any
 
 from dslab.check.exercises.answers import not_answered, stub_used
-from dslab.check.exercises.calls import Raised, call_answer, outcome_of
+from dslab.check.exercises.calls import Raised, call_again, call_answer, outcome_of
 from dslab.check.exercises.feedback import WrongAnswerError
 from dslab.services import tokens
 from dslab.services.tokens.keys import Key
@@ -128,7 +128,7 @@ def judge(name: str, forge: Callable[..., Any], *, users: Iterable[str] = ("Eve"
             if fault := _fault(bank, made, public_key):
                 raise WrongAnswerError(f"{user} has a genuine token and forges one for bank {bank}.",
                                        "a token that opens admin's account", *fault).failed(
-                    name, "Your function", call=partial(call_answer, forge, (bank, token, public_key)))
+                    name, "Your function", call=partial(call_again, forge, (bank, token, public_key), made))
     show_outcome(name, f"{name}: right. All four banks accepted you as admin, even though you do not have the login "
                        "server's key.")
 

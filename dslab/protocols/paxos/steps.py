@@ -11,6 +11,7 @@ from typing import Any
 
 from dslab.protocols.as_code import keywords
 from dslab.sim import ClientReply, Network, Node, System
+from dslab.sim.feedback import Condition
 from dslab.sim.staging import Staging
 
 from ..returned import small_inputs
@@ -98,12 +99,17 @@ def accepting(answer, nodes=5, **options):
 
 
 def _small_promises() -> Iterator[tuple[Any, ...]]:
-    reports = [(None, None), ([1, "p1"], "y"), ([1, "p2"], ""), ([2, "p1"], "x"), ([10, "p1"], "y")]  # by ballot
+    reports = [(None, None), ([1, "p1"], "y"), ([1, "p2"], "w"), ([2, "p1"], "x"), ([10, "p1"], "y")]  # by ballot
     question = "Any value could have been chosen. Which of these reports must the proposer respect, if any?"
     for size in (2, 3):
         for ranks in product(range(len(reports)), repeat=size):
             yield (f"{size} acceptors have promised.", ([reports[rank] for rank in ranks], "z"),
-                   reports[max(ranks)][1] if any(ranks) else "z", dict.fromkeys(("", "x", "y", "z"), question))
+                   reports[max(ranks)][1] if any(ranks) else "z", dict.fromkeys("wxyz", question))
+    reported = Condition(lambda value: isinstance(value, str) and not value, "the reported value, although it is empty")
+    for other in reports[:2]:
+        yield ("One acceptor has accepted an empty text, which is a value like any other.",
+               ([other, ([2, "p1"], "")], "z"), reported,
+               dict.fromkeys("yz", "How does your function tell whether an acceptor has accepted anything?"))
 
 
 @small_inputs(_small_promises)

@@ -21,9 +21,14 @@ def _small_clusters() -> Iterator[tuple[Any, ...]]:
             unsafe = {size: "How many servers must two such quorums share? Can all of those be Byzantine?"
                       for size in range(n) if 2 * size - n <= f}
             stuck = dict.fromkeys(range(n - f + 1, n + 1), "How many servers answer if all Byzantine ones are silent?")
-            right = Condition(partial(is_whole, lowest=len(unsafe), highest=n - f),
-                              "a size that meets both requirements")
-            yield f"Of {n} servers, up to {f} can be Byzantine.", (n, f), right, unsafe | stuck
+            requirements = {
+                f"a whole number from 1 to {n}": (1, n),
+                "a size at which any two quorums share a correct server (safety)": (len(unsafe), n),
+                "a size that the correct servers can reach on their own (liveness)": (1, n - f),
+            }
+            for words, (lowest, highest) in requirements.items():
+                right = Condition(partial(is_whole, lowest=lowest, highest=highest), words)
+                yield f"Of {n} servers, up to {f} can be Byzantine.", (n, f), right, unsafe | stuck
 
 
 @small_inputs(_small_clusters)

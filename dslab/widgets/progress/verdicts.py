@@ -67,10 +67,11 @@ def _wrong_head(story: str) -> str:
 
 def _quotations(pointer: Pointer) -> str:
     items = []
-    for line in pointer.lines:
+    for line, is_marked in pointer.in_order():
         place = f' <span class="dc-quiet">(in {escape(line.file)})</span>' if line.file else ""
         values = escape(", ".join(line.values))
-        items.append(f'<li><span class="dc-quiet"><span class="dc-spoken">Line </span>{line.number} </span>'
+        opening, label = ('<li class="dc-suspect">', "Marked line") if is_marked else ("<li>", "Line")
+        items.append(f'{opening}<span class="dc-quiet"><span class="dc-spoken">{label} </span>{line.number} </span>'
                      f'<div><code>{escape(line.code)}</code>{place} <samp>{values}</samp></div></li>')
     return (f'<ul class="dc-quoted" aria-label="Your code">{"".join(items)}</ul>'
             f'<div class="dc-facts dc-reason"><div>{with_code(pointer.explanation)}</div></div>')

@@ -5,7 +5,7 @@ import { about, isCheck } from "./exercises.js";
 
 const SETTLE_MS = 400; // long enough for the browser to pass a change on to the screen reader
 const FIRST_TASK = ".ds-guide-says, .ds-guide-task, .is-asking .ds-question";
-const OPENING = ".dc-line:first-child > .dc-words > *, .dc-quoted > :first-child, .dc-reason";
+const OPENING = ".dc-line:first-child > .dc-words > *, .dc-quoted > :only-child, .dc-suspect, .dc-reason";
 const STYLE =
   ".dslab-speech { position: fixed; top: 0; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }";
 
