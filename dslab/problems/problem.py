@@ -9,7 +9,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
+from dslab.check.exercises.printed import held_back
+from dslab.problems import limits
+from dslab.problems.reading import is_list, is_number, read_like, with_example
 from dslab.sim import DslabError
+from dslab.sim.watchdog import HandlerTimeout
 from dslab.sim.wording import listed
 
 KEY_FILE = "<key>"  # names a key's code in a traceback
@@ -72,14 +76,20 @@ class Blank:
         """Return the verdict on an answer, without raising it."""
         if answer is ...:
             return False
+        if advice := limits.excess(answer):
+            return WrongFormError(advice)
+        try:
+            repr(answer)
+        except Exception:  # such as a number with thousands of digits, which no message could quote
+            return WrongFormError(f"Write {self.prompt}.")
         try:
             self.judge(name, answer)
         except NotImplementedError:
             return False
         except (CheckFailed, WrongFormError) as verdict:
             return verdict
-        except (TypeError, ValueError):  # such as a number with thousands of digits
-            return WrongFormError(f"This answer cannot be read. Write {self.prompt}.")
+        except (TypeError, ValueError, OverflowError):
+            return WrongFormError(f"Write {self.prompt}.")
         return True
 
     def flaws(self, name: str) -> Iterator[str]:
@@ -101,7 +111,8 @@ class Judged(Blank):
         prompt: the comment beside the blank. It should show the form of the answer.
         model: returns a right answer. Only `build --check` calls it.
         judge: takes an answer, and returns None if it is right, or else a question about the mistake.
-        mistakes: wrong answers, each with words that this question must contain.
+        mistakes: wrong answers, each with words that this question must contain. If the first is a number, or a list or
+            dictionary of numbers, `judge` gets each answer in that form, however the student has spelled it.
         stub: the code in the blank, such as the name of a function that the problem's `starter` defines.
     """
 
@@ -113,7 +124,9 @@ class Judged(Blank):
         mistakes: Mistakes = (),
         stub: str = "...",
     ) -> None:
-        self.prompt, self.mistakes = prompt, read_mistakes(mistakes)
+        self.mistakes = read_mistakes(mistakes)
+        self._sample = next((mistake for mistake, _ in self.mistakes), None)
+        self.prompt = with_example(prompt, self._sample)
         self._model, self._judge, self._stub = model, judge, stub
 
     def stub(self, problem_id: str) -> str:
@@ -123,17 +136,51 @@ class Judged(Blank):
         return self._model()
 
     def judge(self, name: str, answer: Any) -> None:
+        if callable(answer) and not isinstance(answer, type):
+            with held_back() as printed:  # an endless loop may print
+                printed.begin()
+                question = self._ask(name, limits.limited(answer))
+        else:
+            question = self._ask(name, self._read(answer))
+        if question:
+            story = "your function gives a wrong result." if callable(answer) else f"the answer is not {quote(answer)}."
+            raise wrong_answer(name, story, question=question)
+
+    def _read(self, answer: Any) -> Any:
+        """Return measured data in the form that the judge expects, and any other answer as it is."""
+        if self._sample in ([], {}) or not _is_data(self._sample):
+            return answer
+        data = answer
+        if is_list(self._sample) and isinstance(answer, Mapping) and all(map(is_number, answer)):
+            data = [answer[key] for key in sorted(answer, key=float)]
+        data = read_like(data, self._sample, self.prompt)
+        lacks_list = isinstance(self._sample, list | tuple) and (is_number(answer) or not isinstance(data, list))
+        if lacks_list or not _is_data(data):
+            raise WrongFormError(f"Instead of {quote(answer)}, write {self.prompt}.")
+        return data
+
+    def _ask(self, name: str, answer: Any) -> str | None:
+        """Return the judge's question. Errors in a student's function are told apart from those in the judge."""
         try:
-            question = self._judge(answer)
+            return self._judge(answer)
         except (NotImplementedError, CheckFailed):
             raise
-        except Exception as error:
-            if callable(answer) and traceback.extract_tb(error.__traceback__)[-1].filename != KEY_FILE:
+        except limits.TooManyLines as place:
+            story = f"your function was still running after {limits.MOST_LINES:,} lines, and was stopped at {place}."
+            raise wrong_answer(name, story, question="What should make its loop end?") from None
+        except (Exception, SystemExit, HandlerTimeout) as error:
+            file = traceback.extract_tb(error.__traceback__)[-1].filename
+            has_other_parameters = file == limits.__file__ and isinstance(error, TypeError)
+            if callable(answer) and file != KEY_FILE and not has_other_parameters:
                 raise stopped_answer(name, error) from None
             subject = "Your function, or its result," if callable(answer) else quote(answer)
             raise WrongFormError(f"{subject} does not have the right form. Write {self.prompt}.") from error
-        if question:
-            raise wrong_answer(name, "this is not right yet.", question=question)
+
+
+def _is_data(value: Any) -> bool:
+    """Whether a value is a number, or a list or dictionary of numbers."""
+    items = value.values() if isinstance(value, Mapping) else value if is_list(value) else [value]
+    return all(map(is_number, items))
 
 
 class Problem:

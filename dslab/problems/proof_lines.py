@@ -42,7 +42,7 @@ class ProofLines(Blank):
 
     def judge(self, name: str, answer: Any) -> None:
         known = {*self.uses, *self.traps}
-        letters = re.findall(r"\w", str(answer).upper())
+        letters = re.findall(r"\w", re.sub(r"\b(AND|THEN)\b", "", str(answer).upper()))
         if not letters or not set(letters) <= known or len(set(letters)) < len(letters):
             raise WrongFormError(f"Write letters from A to {max(known)} in quotes, each at most once.")
         if isinstance(answer, set | frozenset):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from numbers import Real
 from string import ascii_uppercase
 from typing import Any
@@ -13,48 +12,11 @@ from zlib import crc32
 
 from dslab.check.exercises.feedback import wrong_answer
 from dslab.problems.problem import Blank, Mistakes, WrongFormError, quote, read_mistakes
+from dslab.problems.reading import gist, is_list, items_in, plain, read_like, spoken_items_in, unit_in, with_example
 from dslab.sim import DslabError
 
-_WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
-_NO_ITEMS = {"nothing", "none", "nobody", "empty"}
 _OTHER_UNITS = (100, 1 / 100, 1000, 1 / 1000)  # per cent or a fraction, and milliseconds or seconds
 _LONGEST_WORD_OPTION = 16  # characters; longer options get letters, so that nobody has to type them
-
-
-def plain(value: Any) -> Any:
-    """Remove differences of spelling: 0.5 and "1/2" become equal, as do "Yes" and True, or a list and a tuple."""
-    if hasattr(value, "tolist"):  # NumPy's numbers and arrays
-        value = value.tolist()
-    if isinstance(value, Mapping):
-        return frozenset((plain(key), plain(item)) for key, item in value.items())
-    if isinstance(value, set | frozenset):
-        return frozenset(map(plain, value))
-    if isinstance(value, list | tuple | range):
-        return tuple(map(plain, value))
-    if isinstance(value, bool) or value is None:
-        return value
-    text = re.sub(r"[\s`]", "", str(value)).casefold().replace("−", "-")
-    with suppress(ValueError, ZeroDivisionError):
-        numerator, _, denominator = text.partition("/")
-        return float(numerator) / float(denominator or 1)
-    return _WORDS.get(text, text)
-
-
-def _as_collection(answer: Any) -> Any:
-    """Read "n1, n2" as two items, and a single value as one."""
-    if isinstance(answer, str):
-        text = answer.strip("[](){} ")
-        return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
-    return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
-
-
-def _as_spoken_list(answer: Any) -> Any:
-    """Read "n1 and n2" as two items, and "nothing" as none."""
-    if not isinstance(answer, str):
-        return _as_collection(answer)
-    if answer.strip("[](){} ").casefold() in _NO_ITEMS:
-        return []
-    return _as_collection(re.sub(r",? and ", ", ", answer))
 
 
 def _same(given: Any, right: Any, within: float) -> bool:
@@ -74,26 +36,28 @@ def _strangers(given: Iterable[Any], right: frozenset[Any], within: float) -> li
 
 
 def _form(value: Any) -> str:
-    """Name the form of a plain value, as a student would write it."""
-    if isinstance(value, tuple | frozenset):
+    """Name the form of a value. Text is named by its pattern, so that "n1" and "n2" are alike, but unlike "all"."""
+    if isinstance(value, Mapping):
+        return "a dictionary"
+    if is_list(value):
         return "a list"
-    if isinstance(value, bool):
-        return "True or False"
-    return "a number without a unit" if isinstance(value, float) else "None" if value is None else "text in quotes"
+    if isinstance(text := plain(value), str):
+        words = re.sub(r"[a-z_]{2,}", "word", str(value).casefold().strip(". "))
+        return re.sub(r"\d+", "0", re.sub(r"\b[a-z](?![a-z])", "a", words))
+    return "a number" if isinstance(text, float) else "None" if text is None else "True or False"
 
 
-def _forms(value: Any) -> set[str]:
-    """Name the forms in a plain value, which for a collection are those of its items."""
-    if isinstance(value, tuple | frozenset):
-        return {f"a list in which each item is {_form(item)}" for item in value}
-    return {_form(value)}
+def _forms(value: Any) -> list[str]:
+    """Name the forms of a list's items, or else the form of the value itself."""
+    return [f"a list of {_form(item)}" for item in value] if is_list(value) else [_form(value)]
 
 
 class Value(Blank):
     """A number, True or False, a word, a list, a dictionary or a set. In a set, the order does not matter.
 
     Args:
-        prompt: the comment beside the blank. It should name the unit, or show the form with an example.
+        prompt: the comment beside the blank. Students may write the unit that it names: ms, seconds, per second,
+            per cent or euros. A list gets an example, unless the prompt has one.
         right: the answer.
         question: is asked about a wrong answer that `mistakes` does not list.
         mistakes: likely wrong answers, each with a question aimed at it.
@@ -111,46 +75,65 @@ class Value(Blank):
         within: float = 0,
         also: Sequence[Any] = (),
     ) -> None:
-        self.prompt, self.right, self.question = prompt, right, question
+        self.right, self.question = right, question
         self.mistakes: list[tuple[Any, str]] = read_mistakes(mistakes)
         self.within, self.also = within, also
+        self._known = [right, *(mistake for mistake, _ in self.mistakes)]
+        # An empty list does not show what its items would be.
+        self._sample = next(filter(None, self._known), right) if is_list(right) else right
+        self.prompt = with_example(prompt, self._sample)
 
     def model(self) -> Any:
         return self.right
 
     def judge(self, name: str, answer: Any) -> None:
-        is_list = _form(plain(self.right)) == "a list"
-        readings = [answer, _as_collection(answer), _as_spoken_list(answer)] if is_list else [answer]
+        meant = read_like(answer, self._sample, self.prompt)
+        readings = [answer, items_in(answer), meant] if is_list(self.right) else [answer, meant]
         if any(self._matches(reading, right) for reading in readings for right in (self.right, *self.also)):
             return
         for mistake, question in self.mistakes:
             if any(self._matches(reading, mistake) for reading in readings):
-                raise wrong_answer(name, self._story(readings[-1]), question=question)
-        if form := self._wanted_form(readings[-1]):
-            raise WrongFormError(f"Write {form} instead of {quote(answer)}.")
-        raise wrong_answer(name, self._story(readings[-1]), question=self.question)
+                raise wrong_answer(name, self._story(meant), question=question)
+        if advice := self._advice(answer, meant):
+            raise WrongFormError(advice)
+        raise wrong_answer(name, self._story(meant), question=self.question)
 
     def _matches(self, answer: Any, value: Any) -> bool:
-        # A mistake for a set may itself be written as a list.
+        # A set may be listed as a list of its items. A single pair, in a set of pairs, is not such a list.
         is_set = isinstance(self.right, set | frozenset) and isinstance(value, list | tuple)
+        is_set = is_set and any(map(is_list, value)) == any(map(is_list, self.right))
         return _same(plain(answer), frozenset(plain(value)) if is_set else plain(value), self.within)
 
-    def _wanted_form(self, answer: Any) -> str:
-        """Return the form to use if that may be all that is wrong with an answer, and otherwise ""."""
-        given, right = plain(answer), plain(self.right)
-        known = [plain(value) for value in (self.right, *self.also, *(mistake for mistake, _ in self.mistakes))]
-        if isinstance(self.right, Mapping):
-            return "" if isinstance(answer, Mapping) else "a dictionary"
-        if isinstance(right, tuple) and isinstance(given, frozenset):
-            return "a list, in which the order counts,"
-        if _forms(right) and not _forms(given) <= {form for value in known for form in _forms(value)}:
-            return " or ".join(sorted(_forms(right)))
+    def _advice(self, answer: Any, meant: Any) -> str:
+        """Say which form to use if that may be all that is wrong with an answer, and otherwise return ""."""
+        given, right = plain(meant), plain(self.right)
+        if is_list(self.right) and isinstance(answer, int) and answer < 0:
+            return f'Python has computed {quote(answer)}. If you meant a range, put it in quotes, like "56-78".'
+        if isinstance(right, tuple) and isinstance(meant, frozenset):
+            return f"Write a list, in which the order counts, instead of {quote(answer)}."
+        if isinstance(self.right, Mapping) and not isinstance(meant, Mapping):
+            return f"Write a dictionary instead of {quote(answer)}."
+        if not self._is_understood(answer, meant):
+            form = self.prompt
+            if isinstance(right, bool | float):
+                form = f"{_form(right)} {unit_in(self.prompt) if isinstance(right, float) else ''}".strip()
+            return f"Instead of {quote(answer)}, write {form}."
         if isinstance(right, float) and isinstance(given, float) and right and given:
             if any(_same(given * factor, right, self.within) for factor in _OTHER_UNITS):
-                return "the number in the unit that its comment asks for,"
+                return f"Write the number in the unit that its comment asks for, instead of {quote(answer)}."
             if given % 1 and any(math.isclose(given, round(right, digits)) for digits in range(1, 9)):
-                return "more digits, or the exact expression,"
+                return f"Write more digits, or the exact expression, instead of {quote(answer)}."
         return ""
+
+    def _is_understood(self, answer: Any, meant: Any) -> bool:
+        """Whether an answer has the form of the right one, or of a listed mistake."""
+        if isinstance(self.right, list | tuple) and is_list(meant):
+            if len(set(_forms(self.right))) > 1:  # a record, such as [3, "n1"]
+                return _forms(meant) == _forms(self.right)
+            if len(meant) == 1 < len(self.right) and not is_list(answer):
+                return False
+        known = {form for value in self._known for form in _forms(value)}
+        return not known or set(_forms(meant)) <= known
 
     def _story(self, answer: Any) -> str:
         """Say where an answer is wrong, so that its right items are not doubted too."""
@@ -205,7 +188,7 @@ class Choice(Blank):
             self.spellings = letters_for(options)
             self.text = lettered_list(f"The options for {prompt} are:", self.spellings)
         choices = ", ".join(f'"{spelling}"' for spelling in self.spellings.values())
-        self.form = f"a list of all that apply, from {choices}" if self.is_list else f"one of {choices}"
+        self.form = f'a list like ["X", "Y"] of all that apply, from {choices}' if self.is_list else f"one of {choices}"
         self.prompt = f"{prompt}: {self.form}"
         self.mistakes = [(self.spellings[option], words) for option, words in wrong.items()]
 
@@ -216,14 +199,18 @@ class Choice(Blank):
     def _chosen(self, answer: Any) -> list[str]:
         """Return the options that an answer names, by their letters or their words."""
         options = {plain(name): option for option, spelling in self.spellings.items() for name in (option, spelling)}
-        items = [answer] if plain(answer) in options else _as_collection(answer)
-        if not all(plain(item) in options for item in items):
-            items = _as_spoken_list(answer)
-        if self.text and isinstance(answer, str) and len(items) == 1 and plain(answer) not in options:
-            items = list(items[0].rstrip("."))  # "AC"
-        if not all(plain(item) in options for item in items) or (len(items) != 1 and not self.is_list):
-            raise WrongFormError(f"Write {self.form} instead of {quote(answer)}.")
-        return sorted(options[plain(item)] for item in items)
+        gists = [gist(spelling) for spelling in self.spellings.values()]
+        meanings = {
+            meaning: option for meaning, option in zip(gists, self.spellings, strict=True) if gists.count(meaning) == 1
+        }
+        readings = [[answer], items_in(answer), spoken_items_in(answer)]
+        if isinstance(answer, str) and answer.rstrip(".").isalpha():
+            readings.append(list(answer.rstrip(".")))  # "AC"
+        for items in readings:
+            chosen = [options.get(plain(item)) or meanings.get(gist(item), "") for item in items]
+            if all(chosen) and (self.is_list or len(chosen) == 1):
+                return sorted(chosen)
+        raise WrongFormError(f"Write {self.form} instead of {quote(answer)}.")
 
     def judge(self, name: str, answer: Any) -> None:
         chosen = self._chosen(answer)

@@ -28,7 +28,7 @@ EVEN = Judged("an even number", lambda: 2, lambda answer: "Aimed?" if answer % 2
 @pytest.mark.parametrize(
     ("blank", "answers"),
     [
-        (NUMBER, [0.19, "0.19", "19/100", Fraction(19, 100), 1 - 0.9**2, np.float32(0.19), 0.194]),
+        (NUMBER, [0.19, "0.19", "19/100", Fraction(19, 100), 1 - 0.9**2, np.float32(0.19), 0.194, "19%"]),
         (TRUTH, [False, "No", "false", np.False_]),
         (SERVERS, [{"n2", "n1"}, ["N2", "n1"], "n1, n2", "n2 n1", "{'n1', 'n2'}", "n1 and n2"]),
         (Value("the steps", [], "General?"), [[], "[]", "nothing", "None", "[none]"]),
@@ -51,13 +51,13 @@ def test_a_right_answer_passes_in_any_usual_form(blank, answers):
 @pytest.mark.parametrize(
     ("blank", "answer", "advice"),
     [
-        (NUMBER, "19%", "a number without a unit"),
+        (NUMBER, "0.19 ms", "write a number."),
         (NUMBER, 19, "the unit that its comment asks for"),
         (NUMBER, 0.2, "more digits"),
         (TRUTH, 0, "True or False"),
-        (SERVERS, [1, 2], "each item is text in quotes"),
+        (SERVERS, [1, 2], 'like ["n8", "n9"]'),
         (ORDER, {1, 2}, "the order counts"),
-        (PAIRS, (3, 3), "each item is a list"),
+        (PAIRS, (3, 3), "like [[56, 78], [65, 87]]"),
         (TABLE, [1, [1, 2]], "a dictionary"),
         (WORD, "accepted", 'one of "accept", "reject"'),
         (WORD, ["accept", "reject"], 'one of "accept", "reject"'),
@@ -81,7 +81,7 @@ def test_an_answer_that_cannot_be_read_is_told_the_form(blank, answer, advice):
         (WORD, "reject", "is not", "Aimed?"),
         (SEVERAL, list(LETTER.values()), "does not belong", "Aimed?"),
         (SEVERAL, SEVERAL.model()[:1], "missing", "General?"),
-        (EVEN, 3, "not right", "Aimed?"),
+        (EVEN, 3, "is not `3`", "Aimed?"),
     ],
 )
 def test_a_wrong_answer_gets_one_question(blank, answer, story, question):

@@ -530,7 +530,8 @@ from dslab.problems import Problem, Value
 Problem(
     estimates=Value("the two estimates in ms, as a list", [240, 195], "Which readings does NTP's formula subtract?",
                     [([-240, -195], "Is the offset added to the client's clock or to the server's?")]),
-    delays=Value("the two round-trip delays", [60, 100], "How long did the two messages spend in the network?",
+    delays=Value("the two round-trip delays in ms", [60, 100],
+                 "How long did the two messages spend in the network?",
                  [([70, 110], "Does the time for which the server held the query count?")]),
     offsets=Value("the possible offsets, as [lowest, highest]", [210, 245], "Which range does step 5 give for each?",
                   [([210, 270], "Does the slower sample rule out any of these offsets?"),

@@ -677,9 +677,9 @@ from dslab.problems import Problem, Value
 
 Problem(
     version=Value('the version that n1 chooses, such as [7, "n2"]', [3, "n1"], "Which numbers does R5 compare?",
-                  [([2, "n1"], "Besides the answers, what does R5 take into account?")]),
+                  [([2, "n1"], "Besides the answers, what does R5 take into account?")], also=[[3]]),
     if_forgotten=Value("the version if n1 had forgotten its counter", [2, "n1"],
-                       "What is the highest counter that n1 then knows of?"),
+                       "What is the highest counter that n1 then knows of?", also=[[2]]),
     n2=Value("the value that n2 would then hold", 5, "What does R8 do with the two versions?",
              [(6, "Is the new version higher than the one that n2 holds?")]),
 )

@@ -1,0 +1,176 @@
+"""Reads an answer as it was meant: "20 ms" as 20, "15-18" as four numbers, and "adbc" as four letters.
+
+The same text can mean different things in different blanks, so each is read beside a sample of what its blank expects,
+and beside the blank's prompt, which names the unit. Whatever is not understood is returned as it is.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Collection, Mapping
+from contextlib import suppress
+from typing import Any
+
+from dslab.problems.limits import MOST_PARTS
+
+_WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
+_NOTHING = r"nothing|none|nobody|no one|neither|empty"
+_NUMBER = r"[-+]?(?:\d{1,3}(?:,\d{3})+|\d*\.?\d+)"
+_LABELS = r"step|day|term|index|offset|token|partition|version"  # words that stand before a number
+_SEPARATORS = r",? (?:and then|and|then|&) |->|→|;"
+# A prompt's unit is the first of these that it mentions, because "per second" also contains "second".
+_UNITS = {
+    "per second": r"per second|/ ?s(?:ec|econd)?\b",
+    "in per cent": r"per ?cent|%",
+    "in ms": r"\b(?:ms|milliseconds?)\b",
+    "in seconds": r"\bseconds\b|(?<=nearest )second|^(?:s|secs?|second)$",
+    "in euros": r"\beur(?:os?)?\b|€",
+}
+
+
+def plain(value: Any) -> Any:
+    """Remove differences of spelling: 0.5 and "1/2" become equal, as do "Yes." and True, or a list and a tuple."""
+    if hasattr(value, "tolist"):  # NumPy's numbers and arrays
+        value = value.tolist()
+    if isinstance(value, Mapping):
+        return frozenset((plain(key), plain(item)) for key, item in value.items())
+    if isinstance(value, set | frozenset):
+        return frozenset(map(plain, value))
+    if isinstance(value, list | tuple | range):
+        return tuple(map(plain, value))
+    if isinstance(value, bool) or value is None:
+        return value
+    text = re.sub(r"[\s`]", "", str(value)).casefold().replace("−", "-").removesuffix(".")
+    with suppress(ValueError, ZeroDivisionError):
+        numerator, _, denominator = text.partition("/")
+        return float(numerator) / float(denominator or 1)
+    return _WORDS.get(text, text)
+
+
+def is_list(value: Any) -> bool:
+    """Whether a value is a list, a set or the like, but neither text nor a dictionary."""
+    return isinstance(value, Collection) and not isinstance(value, str | bytes | Mapping)
+
+
+def is_number(value: Any) -> bool:
+    """Whether a value is a number, perhaps in quotes. True is none."""
+    return isinstance(plain(value), float)
+
+
+def unit_in(text: str) -> str:
+    """Return the unit that a text names, such as "in ms", or "" if it names none."""
+    return next((unit for unit, pattern in _UNITS.items() if re.search(pattern, text)), "")
+
+
+def items_in(answer: Any) -> Any:
+    """Read "n1, n2" as two items, and a single value as one."""
+    if isinstance(answer, str):
+        text = answer.strip("[](){}. ")
+        return [item.strip("'\" ") for item in (text.split(",") if "," in text else text.split()) if item]
+    return answer if isinstance(answer, Collection) else [] if answer is None else [answer]
+
+
+def spoken_items_in(answer: Any) -> Any:
+    """Read "n1 and n2" as two items, "only n1" as one, and "nothing" as none."""
+    if not isinstance(answer, str):
+        return items_in(answer)
+    text = re.sub(r"(?i)^(?:only|just|both) | only$", "", answer.strip("[](){}. "))
+    return [] if re.fullmatch(_NOTHING, text, re.IGNORECASE) else items_in(re.sub(f"(?i){_SEPARATORS}", ",", text))
+
+
+def gist(option: Any) -> Any:
+    """Reduce an option of a choice to what it means, so that "keep commit" equals "keep the commit"."""
+    text = re.sub(r"\b(?:the|only|just|option)\b|[()]", "", str(option).casefold()).strip(". ")
+    text = re.sub(r"^an? (?=\w{4})", "", text).replace("isation", "ization")
+    return None if re.fullmatch(rf"{_NOTHING}|null(?: request)?|no.?op", text) else plain(text)
+
+
+def read_like(answer: Any, sample: Any, prompt: str) -> Any:
+    """Return an answer in the form of a sample, as far as it clearly has that meaning."""
+    if hasattr(answer, "tolist"):
+        answer = answer.tolist()
+    if isinstance(answer, str) and answer.startswith(("[", "(", "{")):
+        with suppress(ValueError, SyntaxError, TypeError):
+            answer = ast.literal_eval(answer.removesuffix("."))
+    if isinstance(sample, Mapping):
+        if not isinstance(answer, Mapping) or not sample:
+            return answer
+        key_like, item_like = next(iter(sample.items()))
+        return {read_like(key, key_like, prompt): read_like(item, item_like, prompt) for key, item in answer.items()}
+    if is_list(sample):
+        return answer if isinstance(answer, Mapping) else _read_list(answer, sample, prompt)
+    if is_list(answer) and len(answer) == 1:
+        [answer] = answer
+    return _read_number(answer, plain(sample), prompt) if isinstance(answer, str) and is_number(sample) else answer
+
+
+def _read_list(answer: Any, sample: Collection[Any], prompt: str) -> Any:
+    has_numbers = bool(sample) and all(map(is_number, sample))
+    if has_numbers and isinstance(answer, str):
+        answer = re.sub(r"(?<=\d)(?:-| - | ?(?:–|\.\.+|to) ?)(?=\d)", "-", answer)
+    letters = {plain(item) for item in sample if isinstance(item, str) and len(item) == 1 and item.isalpha()}
+    items: list[Any] = []
+    for item in spoken_items_in(answer):
+        text = item if isinstance(item, str) else ""
+        if has_numbers and (ends := re.fullmatch(r"(\d{1,4})-(\d{1,4})", text)) and int(ends[1]) < int(ends[2]):
+            is_interval = len(sample) == 2 and isinstance(sample, list | tuple)
+            items += map(int, ends.groups()) if is_interval else range(int(ends[1]), int(ends[2]) + 1)
+        elif letters and text.isalpha() and (text.isupper() or set(text.casefold()) <= letters):
+            items += text
+        else:
+            items.append(item)
+        if len(items) > MOST_PARTS:
+            return answer
+    if sample:
+        items = [_read_item(item, next(iter(sample)), prompt) for item in items]
+    return frozenset(map(_hashable, items)) if isinstance(answer, set | frozenset) else items
+
+
+def _read_item(item: Any, sample: Any, prompt: str) -> Any:
+    """Read an item of a list. A single number is never taken for an inner list, such as a pair."""
+    meant = read_like(item, sample, prompt)
+    return item if is_list(meant) and len(meant) == 1 and not is_list(item) else meant
+
+
+def _hashable(item: Any) -> Any:
+    return tuple(map(_hashable, item)) if isinstance(item, list) else item
+
+
+def _read_number(answer: str, sample: float, prompt: str) -> Any:
+    """Read a number with the prompt's own unit, with the noun that the prompt counts, or after a label like "step"."""
+    prompt, text = prompt.casefold(), answer.casefold().replace("−", "-").strip().removesuffix(".")
+    labels = [*re.findall(_LABELS, prompt), *(f"{letter} ?=" for letter in re.findall(r"\b[b-z]\b", prompt))]
+    labels += ["v"] if "version" in prompt else []
+    found = re.fullmatch(rf"(?:{'|'.join(['only', *labels])})? ?(€?)({_NUMBER}) ?(\D*)", text)
+    if not found:
+        return plain(answer) if is_number(answer) else answer
+    digits, words = found[2].replace(",", ""), found[1] + found[3]
+    number, unit = float(digits) if "." in digits else int(digits), unit_in(words)
+    if unit == "in per cent" and not unit_in(prompt) and 0 < sample < 1:
+        number /= 100
+    elif unit and unit != unit_in(prompt):
+        return answer
+    rest = re.sub(_UNITS.get(unit, ""), "", words).strip()
+    counted = re.search(r"(?<=nearest )\w+|(?<!\d )\b[a-z-]{3,}s\b", prompt)
+    return number if not rest or (counted and rest.removesuffix("s") == counted[0].removesuffix("s")) else answer
+
+
+def with_example(prompt: str, sample: Any) -> str:
+    """Add an example to the prompt of a list. It depends only on the kind of the items, so it gives nothing away."""
+    if not is_list(sample) or re.search(r"[\[{]", prompt):
+        return prompt
+    item = min(sample, key=repr, default="")
+    if quoted := re.search(r'"[^"]+"', prompt):
+        example = f"[{quoted[0]}, ...]"
+    elif is_list(item):
+        example = "[[56, 78], [65, 87]]"
+    elif isinstance(item, bool):
+        example = "[True, False, ...]"
+    elif is_number(item):
+        example = "[56, 78]"
+    elif name := re.fullmatch(r"([a-z]+)\d+", str(item)):
+        example = f'["{name[1]}8", "{name[1]}9"]'
+    else:
+        example = '["X", "Y"]' if len(str(item)) == 1 else '["this", "that"]'
+    return f"{prompt}, like {example}"
