@@ -6,6 +6,7 @@ import re
 import textwrap
 import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from copy import copy
 from typing import Any
 
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
@@ -190,6 +191,8 @@ class Problem:
         intro: Markdown that follows the problem's text in a notebook, but not in the book or on slides.
         starter: code for the top of the answer cell, such as a function to complete.
         afterwards: what to do once all blanks are right.
+        opposites: for each true-or-false blank that you have turned round and renamed, its former name, as in
+            {"stays_silent": "alarm"}. A student's cell with the former name is judged by the question that it asks.
         blanks: the things to fill in, by the names that they have in the answer cell.
     """
 
@@ -199,11 +202,12 @@ class Problem:
         intro: str = "",
         starter: str = "",
         afterwards: str = "Now compare your reasons with the solution.",
+        opposites: Mapping[str, str] | None = None,
         **blanks: Blank,
     ) -> None:
         if not blanks or not all(isinstance(blank, Blank) for blank in blanks.values()):
             raise DslabError("a `Problem` needs blanks with names, as in Problem(hops=Value(...))")
-        self.blanks, self.afterwards = blanks, afterwards
+        self.blanks, self.afterwards, self.opposites = blanks, afterwards, opposites or {}
         self.starter = textwrap.dedent(starter).strip()
         self.text = "\n\n".join(filter(None, [intro, *(blank.text for blank in blanks.values())]))
 
@@ -221,9 +225,18 @@ class Problem:
 
     def results(self, answers: Mapping[str, Any]) -> dict[str, Result]:
         """Return the verdict on each blank, after one on each name that the problem does not have."""
+        blanks = dict(self._as_asked(name, answers) for name in self.blanks)
         advice = f"This problem has no such blank. Its blanks are {listed(f'`{name}`' for name in self.blanks)}."
-        unknown: dict[str, Result] = {name: WrongFormError(advice) for name in answers if name not in self.blanks}
-        return unknown | {name: blank.result(name, answers.get(name, ...)) for name, blank in self.blanks.items()}
+        unknown: dict[str, Result] = {name: WrongFormError(advice) for name in answers if name not in blanks}
+        return unknown | {name: blank.result(name, answers.get(name, ...)) for name, blank in blanks.items()}
+
+    def _as_asked(self, name: str, answers: Mapping[str, Any]) -> tuple[str, Blank]:
+        """Return a blank with its name, both as they were when the student's cell was given out."""
+        if name in answers or self.opposites.get(name) not in answers:
+            return name, self.blanks[name]
+        former: Any = copy(self.blanks[name])
+        former.right, former.mistakes = not former.right, []
+        return self.opposites[name], former
 
     def flaws(self, problem_id: str) -> Iterator[str]:
         """Yield what is wrong with the problem itself: a right answer that fails, or another one that passes."""
