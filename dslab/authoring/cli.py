@@ -36,6 +36,7 @@ from dslab.authoring.replies import record_replies
 from dslab.authoring.schedule import schedule_warnings
 from dslab.authoring.source import read_source, recall_warnings, with_text_cells_named
 from dslab.authoring.style import advice, time_mistakes
+from dslab.authoring.tables import overload_warnings
 from dslab.contents import COURSE_DATA, why_outdated
 from dslab.outputs import Output, OutputError
 from dslab.places import PACKAGE
@@ -286,7 +287,7 @@ def _renew_contents(course: Course, options: argparse.Namespace) -> tuple[list[P
         for sentence in (*warnings_of(course), *schedule_warnings(course)):
             print(f"warning: {sentence}", file=sys.stderr)
         outdated = renew_files(course.folder, write=not options.check)
-        for sentence in recall_warnings(course):
+        for sentence in (*recall_warnings(course), *overload_warnings(course)):
             print(f"warning: {sentence}", file=sys.stderr)
     except BuildError as error:
         if options.changed or why_outdated(course.folder) or error.path.suffix != ".py":

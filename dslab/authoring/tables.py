@@ -10,7 +10,7 @@ from pathlib import Path
 
 from dslab.authoring.build_titles import build_labels
 from dslab.authoring.cells import BuildError
-from dslab.authoring.course import place_of, read_course
+from dslab.authoring.course import Course, place_of, read_course
 from dslab.authoring.folders import notebook_name
 from dslab.authoring.quiz import QUIZ_MINUTES, with_rule_on_models
 from dslab.authoring.schedule import FINAL, MIDTERM, PROJECT, Schedule, Work, dropped_subjects, topics_of
@@ -22,6 +22,7 @@ from dslab.sim.wording import count, listed
 
 _BEGIN = re.compile(r"<!-- generated: (.*?) -->")
 _END = "<!-- end -->"
+_MOST_WEEKLY_HOURS = 16  # as in the plans that come with the course
 _RATES = ("A lecture is estimated at {slide:g} minutes per heading in its deck, however many slides that heading "
           "fills.\n"
           "The other rates, in minutes, are {hundred_words:g} per 100 words, {lab:g} per lab or prediction, and "
@@ -71,6 +72,24 @@ def teaching_page_of(folder: Path) -> str | None:
     if opened:
         raise BuildError(path, opened, f"this table is not closed: add the line {_END} below it")
     return with_rule_on_models("\n".join(lines), bool(page.schedule.quizzed))
+
+
+def overload_warnings(course: Course) -> list[str]:
+    """Return a sentence, with file and line, for each week that asks too much. Renew the data files first."""
+    if not course.settings.tables("week"):
+        return []
+    page = _Page(Schedule(course))
+    if list(page.notebooks) != page.schedule.notebooks:
+        return []
+    weeks = zip(page.schedule.tables, page.schedule.weeks, _whole_hours(page.weekly_hours()), strict=True)
+    warnings = []
+    for number, (table, week, hours) in enumerate(weeks, 1):
+        if hours > _MOST_WEEKLY_HOURS:
+            parts = f", with {listed(week.parts)}," if week.parts else ""
+            text = (f"week {number}{parts} takes a student {hours} hours, which is more than {_MOST_WEEKLY_HOURS}: "
+                    "move some of its work to another week, or leave it out")
+            warnings.append(str(BuildError(table.path, table.start, text)))
+    return warnings
 
 
 def _table(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> str:

@@ -3,6 +3,7 @@
 import re
 import shutil
 import tomllib
+from argparse import Namespace
 from pathlib import Path
 
 import pytest
@@ -15,7 +16,7 @@ from dslab.authoring.generated import renew_files
 from dslab.authoring.mark_changes import mark_warnings
 from dslab.authoring.omissions import warnings_of
 from dslab.authoring.schedule import Schedule, schedule_warnings
-from dslab.authoring.tables import _Page, teaching_page_of
+from dslab.authoring.tables import _Page, overload_warnings, teaching_page_of
 from dslab.authoring.weights import rescale
 from dslab.semester.cli import main
 from dslab.semester.new_file import new_file
@@ -122,6 +123,19 @@ def test_no_week_of_a_shipped_course_takes_more_than_16_hours(notebooks, name):
     assert max(_Page(Schedule(course)).weekly_hours()) <= 16 and schedule_warnings(course) == []
     page = teaching_page_of(notebooks)
     assert sum(hours_by_week(page)) == total_hours(page)
+    assert overload_warnings(course) == []
+
+
+def test_the_build_names_each_overloaded_week(notebooks, capsys):
+    text = (Path(__file__).parents[1] / "inputs/lecturer/twelve-weeks.toml").read_text("utf-8")
+    build._renew_contents(choose(notebooks, text), Namespace(check=False, changed=False))
+    said = re.findall(r"course.toml, line (\d+): week (\d+)(.*) takes a student (\d+) hours", capsys.readouterr().err)
+    hours = hours_by_week((notebooks / "README.md").read_text("utf-8"))
+    too_long = {week: total for week, total in enumerate(hours, 1) if total > 16}
+    assert {int(week): int(total) for _, week, _, total in said} == too_long
+    line, _, parts, total = next(warning for warning in said if warning[1] == "11")
+    assert int(total) > 20 and "7.2 and 7.3" in parts
+    assert text.splitlines()[int(line)] == 'parts = ["6.2", "6.3", "7.1"]'  # the line below its [[week]]
 
 
 def test_the_course_on_algorithms_makes_room_for_its_four_parts(notebooks):
