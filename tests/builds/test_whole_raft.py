@@ -8,13 +8,34 @@ from dslab.lessons.whole_raft.judge import check_step
 from dslab.lessons.whole_raft.scenarios import VISIBLE
 from tests.builds.raft_answers import RIGHT, WRONG, edited, load
 
+EMPTY_HEARTBEATS = [  # a right design, in which a follower may hold entries beyond those of the message
+    ('if self.role == "leader":\n            self.extend_all()',
+     'if self.role == "leader":\n            self.extend_all(0)'),
+    ("def extend_all(self):", "def extend_all(self, most=None):"),
+    ("            self.extend(peer)\n", "            self.extend(peer, most)\n"),
+    ("def extend(self, peer):", "def extend(self, peer, most=None):"),
+    ("self.log[before:], self.commit_index", "self.log[before:][:most], self.commit_index"),
+    ("                self.commit(m.upto)\n",
+     "                self.commit(m.upto)\n"
+     "            if self.start[sender] == m.upto < len(self.log):\n                self.extend(sender)\n"),
+]
+
 
 @pytest.mark.slow
 def test_another_design_passes():
     assert "right" in check_step("whole-raft", load(RIGHT["pipeline"]), *VISIBLE, seeds=[1])
 
 
+@pytest.mark.slow
+def test_empty_heartbeats_pass_unless_a_follower_commits_beyond_them():
+    assert "right" in check_step("whole-raft", load(edited("model", *EMPTY_HEARTBEATS)), *VISIBLE, seeds=[1])
+    hasty = edited("model", *EMPTY_HEARTBEATS, ("min(m.committed, upto)", "min(m.committed, len(self.log))"))
+    with pytest.raises(CheckFailed, match="State Machine Safety"):
+        check_step("whole-raft", load(hasty), "partitions")
+
+
 @pytest.mark.parametrize(("name", "title"), [
+    ("a heartbeat clears the vote", "Votes"),
     ("the vote is not saved", "Saved state"), ("commits an old term by counting", "Commits"),
     ("a deposed leader reads alone", "Linearizable"), ("runs a retry again", "Linearizable"),
     ("counts a vote twice", "Votes"), ("keeps the tail", "Log Matching"), ("never answers", "Requests are answered")])
