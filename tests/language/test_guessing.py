@@ -1,4 +1,4 @@
-"""Neither the place nor the length of an option tells whether it is right."""
+"""Neither the place nor the length of an option tells whether it is right, and no constant answer pays."""
 
 import ast
 import sys
@@ -10,9 +10,12 @@ import pytest
 
 from dslab import Prediction
 from dslab.authoring.folders import NOTEBOOKS, is_workshop, notebook_place
+from dslab.authoring.questions import keys_in
+from dslab.problems import Choice, Problem, Value
 from tests.sections import shipped_sources
 
 DEVIATIONS = 2.5  # standard deviations; luck exceeds them once in eighty times
+MARGIN = 0.15  # by which a guess may beat chance in the problems
 GUESSES = {
     "first": lambda options: options[0],
     "second": lambda options: options[1],
@@ -74,3 +77,43 @@ def test_a_question_of_ones_own_is_mixed_only_on_request():
 
 def test_numbers_go_up_or_down():
     assert orders(["About 9.5 ms.", "About 1,000 ms.", "About 80 ms."], shuffle=True) == {"acb", "bca"}
+
+
+@cache
+def blanks():
+    """Return every blank of the checked problems."""
+    keys = {name: key for source in shipped_sources() for name, key in keys_in(source).items()}
+    return [blank for key in keys.values() if isinstance(key, Problem) for blank in key.blanks.values()]
+
+
+def lettered():
+    return [blank for blank in blanks() if isinstance(blank, Choice) and blank.text and not blank.is_list]
+
+
+def lead_over_chance(hits):
+    """Return by how much the share of hits among the lettered choices exceeds that of a random guess."""
+    choices = lettered()
+    assert len(hits) == len(choices) >= 20
+    return (sum(hits) - sum(1 / len(choice.spellings) for choice in choices)) / len(choices)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("answer", [True, False])
+def test_neither_true_nor_false_solves_the_problems(answer):
+    asked = [blank for blank in blanks() if isinstance(blank, Value) and isinstance(blank.right, bool)]
+    hits = sum(blank.result("blank", answer) is True for blank in asked)
+    assert len(asked) >= 20 and hits / len(asked) <= 1 / 2 + MARGIN
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("letter", "ABCD")
+def test_no_letter_solves_the_problems(letter):
+    assert lead_over_chance([choice.result("blank", letter) is True for choice in lettered()]) <= MARGIN
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("extreme", [min, max], ids=["shortest", "longest"])
+def test_the_length_of_an_option_does_not_solve_the_problems(extreme):
+    """A tie counts as a hit."""
+    hits = [len(choice.right[0]) == extreme(map(len, choice.spellings)) for choice in lettered()]
+    assert lead_over_chance(hits) <= MARGIN

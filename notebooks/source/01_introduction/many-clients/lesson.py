@@ -874,11 +874,11 @@ Problem(
     lost=Value("whether an update is lost in that run: True or False", False,
                "Does the final balance reflect both subtractions?"),
     repair=Choice("the repair", "Hold the lock from the check until after the subtraction.", {
-        "Use one lock for all checks and another for all subtractions.":
+        "Use separate locks for checks and for subtractions.":
             "What stops both threads from checking before either subtracts?",
-        "Check a second time, in a separate critical section, before subtracting.":
+        "Check again, but release the lock before subtracting.":
             "What can happen between the second check and the subtraction?",
-        "Give each request its own lock, and hold it for the whole payout.":
+        "Give each request its own lock for the whole payout.":
             "Does either thread ever have to wait for the other?"}),
 )
 

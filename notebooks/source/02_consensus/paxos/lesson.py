@@ -390,7 +390,7 @@ Problem(
 # **Problem 1 (4 marks).** Of five acceptors, a1 and a2 have accepted v under 1.p1, and a3 has accepted w under 1.p2.
 # Nothing else has been accepted, and no messages are in transit. Has a value been chosen? Now p3, which wants x, uses
 # ballot 1.p3. Which value does it propose if its promises come from a1, a2 and a3? What if they come from a1, a4 and
-# a5? Can it propose x?
+# a5? Must it give up x, whichever acceptors reply?
 #
 # ![](reports.svg)
 #
@@ -400,7 +400,7 @@ Problem(
 # - With a1, a2 and a3, it proposes w, since 1.p2 is the highest ballot. How often a value is reported is
 #   irrelevant. **(1)**
 # - With a1, a4 and a5, it proposes v, the only value reported. **(1)**
-# - It cannot propose x. Only two acceptors have nothing to report, so every majority reports a value. **(1)**
+# - It must give up x. Only two acceptors have nothing to report, so every majority reports a value. **(1)**
 #
 # </details>
 
@@ -416,8 +416,9 @@ Problem(
     second=Choice("the proposal after a1, a4 and a5", "v",
                   {"w": "Which of these three acceptors could tell p3 about w?",
                    "x": "Can p3 tell from these promises that no value has been chosen?"}),
-    can_propose_x=Value("whether p3 can propose x: True or False", False,
-                        "How many acceptors have nothing to report, and how many promises does p3 need?"),
+    gives_up_x=Value("whether p3 must give up x, whichever acceptors reply: True or False", True,
+                     "How many acceptors have nothing to report, and how many promises does p3 need?"),
+    opposites={"gives_up_x": "can_propose_x"},
 )
 
 # %% [markdown] name="paxos-notes-reasons" tags=["notes"]

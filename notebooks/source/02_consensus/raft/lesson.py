@@ -763,7 +763,7 @@ Problem(
 # | command | `x=1` | `x=2` | `x=1` | `x` |
 #
 # What does the read return, and what would it return without deduplication? Suppose n2 has applied one entry and n3 has
-# applied three. What value does each hold? Does this contradict Theorem 2.3.1?
+# applied three. What value does each hold? Is this compatible with Theorem 2.3.1?
 #
 # ![](retry.svg)
 #
@@ -772,8 +772,7 @@ Problem(
 # - The read returns 2. At index 3, the table already has the number 1 for c1, so the command does not run. **(1)**
 # - Without deduplication, the entry at index 3 would repeat the write, and the read would return 1. **(1)**
 # - n2 holds `x=1`, and n3 holds `x=2`. **(1)**
-# - There is no contradiction, because the theorem compares only servers that have applied the same number of
-#   entries. **(1)**
+# - Yes, because the theorem compares only servers that have applied the same number of entries. **(1)**
 #
 # </details>
 
@@ -787,8 +786,9 @@ Problem(
     n2=Value("the value of x on n2", 1, "Which entries has n2 applied?",
              [(2, "Does an entry change the data when it is committed, or when it is applied?")]),
     n3=Value("the value of x on n3", 2, "n3 has a table too. What does it do at index 3?"),
-    contradicts=Value("whether this contradicts Theorem 2.3.1: True or False", False,
-                      "Which servers does the theorem compare?"),
+    compatible=Value("whether this is compatible with Theorem 2.3.1: True or False", True,
+                     "Which servers does the theorem compare?"),
+    opposites={"compatible": "contradicts"},
 )
 
 # %% [markdown] name="raft-problem-saved" tags=["problem"]

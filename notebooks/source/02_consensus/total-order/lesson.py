@@ -488,9 +488,10 @@ Problem(
                     "Which number is n3 waiting for at each arrival, and which does it already hold?",
                     [([0, 0, 1, 1], "Can one message release more than one update?"),
                      ([0, 0, 2, 4], "Is that the number at each arrival, or the total so far?")]),
-    at_once=Value("whether n2 may deliver d as soon as it broadcasts it: True or False", False,
-                  "Does n2 know at that point which updates come before d?"),
+    must_wait=Value("whether n2 must wait before delivering its own update d: True or False", True,
+                    "When n2 broadcasts d, does it know which updates come before d?"),
     afterwards="Now compare your pseudocode with the solution.",
+    opposites={"must_wait": "at_once"},
 )
 
 # %% [markdown] name="total-notes-limits" tags=["notes"]

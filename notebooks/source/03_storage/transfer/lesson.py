@@ -303,12 +303,13 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 # do is wait and ask for the decision.
 
 # %% [markdown] name="transfer-question-silence" tags=["notes"]
-# **Question.** Suppose that n2 had voted no, and that the abort message to n3 had been lost. Could n3 tell that run
-# from this one? If n3 committed, how would the sum of the balances change?
+# **Question.** Suppose that n2 had voted no, and that the abort message to n3 had been lost. Would that run look
+# the same to n3 as this one? If n3 committed, how would the sum of the balances change?
 #
 # <details><summary>Answer</summary>
 #
-# No, n3 would hear the same silence. Committing would create 30 euros, because Ben would get money that Ada never paid.
+# Yes, n3 would hear the same silence. Committing would create 30 euros, because Ben would get money that Ada never
+# paid.
 #
 # </details>
 
@@ -316,10 +317,11 @@ Lab(transfer.bank(Account), schedule=[at(crash_at, "crash", node="n1")], until=5
 from dslab.problems import Problem, Value
 
 Problem(
-    can_tell=Value("whether n3 could tell the runs apart: True or False", False,
-                   "Which messages does n3 receive in each run?"),
+    look_alike=Value("whether the two runs look the same to n3: True or False", True,
+                     "Which messages does n3 receive in each run?"),
     change=Value("the change in euros, negative for a loss", 30, "What does each account do with its balance?",
                  [(-30, "Which account commits, and does it pay or receive?"), (0, "Does n2 pay after voting no?")]),
+    opposites={"look_alike": "can_tell"},
 )
 
 # %% [markdown] name="transfer-notes-crash" tags=["notes"]

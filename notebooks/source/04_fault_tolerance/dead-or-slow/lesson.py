@@ -335,15 +335,14 @@ Lab(failover.cluster(timeout=choose_timeout), schedule=failover.cases.ORDERS, st
 # %% [markdown] name="dead-problem-gaps" tags=["problem"]
 # **Problem 1 (4 marks).** The detector in the theorem starts with its initial timeout of 250 ms. Heartbeats arrive
 # after gaps of 100, 300, 300, 500, 400 and 100 ms. Then n1 crashes, and no more arrive. Which gaps cause a mistake? How
-# long after the last heartbeat does n2 suspect n1? Had n1 kept running, could n2 have been sure of making no further
-# mistakes?
+# long after the last heartbeat does n2 suspect n1? Had n1 kept running, could n2 have made another mistake?
 #
 # <details><summary>Solution and marks</summary>
 #
 # - The first 300 ms gap causes a mistake, and the timeout becomes 350 ms. **(1)**
 # - The only other mistake occurs in the 500 ms gap, after which the timeout is 450 ms. **(1)**
 # - n2 suspects n1 450 ms after the last heartbeat. **(1)**
-# - No. Another gap of 500 ms, for example, would cause a third mistake. **(1)**
+# - Yes. Another gap of 500 ms, for example, would cause a third mistake. **(1)**
 #
 # </details>
 
@@ -359,8 +358,9 @@ Problem(
                          "How many times has R4 run by then?",
                          [(250, "Does any rule shorten the timeout again?"),
                           (550, "Does the timeout grow when a suspicion begins, or when it ends?")]),
-    sure=Value("whether n2 could have been sure: True or False", False,
-               "What does n2 know about the length of the next gap?"),
+    another_mistake=Value("whether n2 could have made another mistake: True or False", True,
+                          "What does n2 know about the length of the next gap?"),
+    opposites={"another_mistake": "sure"},
 )
 
 # %% [markdown] name="dead-notes-without" tags=["notes"]

@@ -475,7 +475,7 @@ Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, title="Your coo
 # **Problem 1 (5 marks).** An empty chunk has primary s1 and replicas s2 and s3. c1 appends x, but the message to s2 is
 # lost. Then c2 successfully appends y. c1 retries, and all replicas write x, but the reply to c1 is lost. Its third
 # attempt succeeds. Write down the contents of each replica. Read §2.7.2 of the GFS paper: how do readers handle gaps
-# and duplicates? If they keep the first copy of each record, do all readers see the same order?
+# and duplicates? If they keep the first copy of each record, can two readers see different orders?
 #
 # <details><summary>Solution and marks</summary>
 #
@@ -483,7 +483,7 @@ Lab(mapreduce.word_count(Coordinator, lines=lines), until=4_000, title="Your coo
 # - s2 holds a gap followed by y, x, x. **(1)**
 # - Each record carries a checksum, so readers can distinguish it from padding and fragments. **(1)**
 # - They recognise duplicates by a unique id in each record. **(1)**
-# - No. A reader of s1 sees x before y, whereas a reader of s2 sees y before x. The paper guarantees the same sequence
+# - Yes. A reader of s1 sees x before y, whereas a reader of s2 sees y before x. The paper guarantees the same sequence
 #   only up to duplicates. **(1)**
 #
 # </details>
@@ -504,8 +504,9 @@ Problem(
         "checksums": "What if a client really appends the same data twice?",
         "positions": "Do two copies of a record share a position?",
         "chunk versions": "Does a chunk's version change with each record?"}),
-    same_order=Value("whether all readers see the same order: True or False", False,
-                     "Which record does a reader of each replica find first?"),
+    orders_differ=Value("whether two readers can see different orders: True or False", True,
+                        "Which record does a reader of each replica find first?"),
+    opposites={"orders_differ": "same_order"},
 )
 
 # %% [markdown] name="job-notes-theorem" tags=["notes"]

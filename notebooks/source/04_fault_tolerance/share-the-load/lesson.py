@@ -746,11 +746,13 @@ Problem(
     failing=Choice("the share that fails, compared with a third", "higher", {
         "lower": "What would tell the balancer to avoid s3?",
         "the same": "How many unfinished requests does s3 usually hold, compared with the others?"}),
-    alarm=Value("whether the alarm goes off: True or False", False, "How long does a client wait for an error?"),
+    stays_silent=Value("whether the alarm stays silent: True or False", True,
+                       "How long does a client wait for an error?"),
     fix=Choice("the fix", "Mark a server down after several error replies.", {
         "Run the same health checks ten times as often.": "Does s3 still accept connections?",
         "Pick the less busy of two random servers instead.": "Which server wins when s3 is one of the two?",
         "Mark a server down once its replies take longer than usual.": "How long do s3's replies take?"}),
+    opposites={"stays_silent": "alarm"},
 )
 
 # %% [markdown] name="balance-problem-fewest" tags=["problem"]

@@ -764,14 +764,14 @@ app.run("127.0.0.1", args.port)
 # %% [markdown] name="code-problem-digits" tags=["problem"]
 # **Problem 1 (4 marks).** A phone app has no secret, and its verifier is a fixed, known string followed by six random
 # digits. Mallory sees the challenge in Ann's request and intercepts the code, which is valid for 60 s. She can compute
-# 100,000 hashes per second. How does she obtain tokens, and how long does that take at most? Does it help if the server
-# allows only one attempt per code? Why does G2 not apply?
+# 100,000 hashes per second. How does she obtain tokens, and how long does that take at most? Does her attack still
+# work if the server allows only one attempt per code? Why does G2 not apply?
 #
 # <details><summary>Solution and marks</summary>
 #
 # - She hashes each possible verifier until one yields the challenge, and sends that one with the code. **(1)**
 # - There are 1,000,000 possible verifiers, so she needs at most 10 s, and the code is still valid. **(1)**
-# - No. She searches on her own computer and needs only one request. **(1)**
+# - Yes. She searches on her own computer and needs only one request. **(1)**
 # - G2 applies to a long random string. This verifier is long, but only about 20 bits of it are random. **(1)**
 #
 # </details>
@@ -782,12 +782,13 @@ from dslab.problems import Choice, Problem, Value
 Problem(
     seconds=Value("the longest time that Mallory needs, in seconds", 10, "How many verifiers are possible?",
                   [(5, "Is that the average or the worst case?")]),
-    limit_helps=Value("whether one attempt per code stops her: True or False", False,
+    still_works=Value("whether her attack works with one attempt per code: True or False", True,
                       "Does she need the server to tell whether a guess is right?"),
     reason=Choice("why G2 does not apply", "Too little of the verifier is random.",
                   {"Mallory has seen the challenge.": "What does G2 assume that an attacker is given?",
                    "The app has no client secret.": "Does G2 say anything about clients?",
                    "The verifier has too few characters.": "Would a longer fixed string slow her down?"}),
+    opposites={"still_works": "limit_helps"},
 )
 
 # %% [markdown] name="code-notes-argument" tags=["notes"]
@@ -844,12 +845,12 @@ Problem(
 # **Problem 3 (4 marks).** A shop wants to avoid cookies before login. It keeps a single table for all browsers, which
 # maps each fresh random state to its fresh random verifier. On a callback, it removes the state's entry and sends that
 # verifier; an unknown state is rejected. Mallory intercepts Ann's entire callback before it reaches the shop. What can
-# she do? Is the shop safe from CSRF? Which rules does it violate? Fix it.
+# she do? Is the shop vulnerable to CSRF? Which rules does it violate? Fix it.
 #
 # <details><summary>Solution and marks</summary>
 #
 # - She opens the callback in her own browser. The shop finds Ann's verifier and logs Mallory in as Ann. **(1)**
-# - No. Mallory makes Ann open the unused callback from Mallory's login, whose state and verifier both match. **(1)**
+# - Yes. Mallory makes Ann open the unused callback from Mallory's login, whose state and verifier both match. **(1)**
 # - It violates R1 and R2, and hence R5 and R7: neither value is bound to the browser that started the login. **(1)**
 # - Set a secret cookie when a login starts, and use an entry only for a callback that carries that cookie. **(1)**
 #
@@ -862,16 +863,18 @@ Problem(
     outcome=Choice("the outcome if Mallory opens Ann's callback", "Mallory is logged in as Ann.",
                    {"The shop rejects the state.": "Is that state in the table, and does the table say whose it is?",
                     "login.test rejects the verifier.": "Whose verifier does the shop find under that state?"}),
-    csrf_safe=Value("whether the shop is safe from CSRF: True or False", False,
-                    "What does the shop do if Ann opens the unused callback of Mallory's login?"),
+    vulnerable=Value("whether the shop is vulnerable to CSRF: True or False", True,
+                     "What does the shop do if Ann opens the unused callback of Mallory's login?"),
     rules=Choice("the violated rules", ["R1", "R2", "R5", "R7"],
                  {"R4": "Has anything changed in what login.test stores?",
                   "R10": "Does login.test accept a verifier with the wrong hash?"},
                  "Which rules store something for one browser, and which rely on finding it there?"),
     fix=Choice("the fix", "Tie each entry to a secret cookie, set when its login starts.",
-               {"Remove each entry from the table after one minute, even if it is unused.":
+               {"Remove each entry after one minute, even if it is still unused.":
                     "How long does Mallory need to open a callback?",
-                "Make the states and verifiers twice as long.": "Does Mallory have to guess anything?"}),
+                "Make every state and every verifier twice as long as before.":
+                    "Does Mallory have to guess anything?"}),
+    opposites={"vulnerable": "csrf_safe"},
 )
 
 # %% [markdown] name="code-notes-without" tags=["notes"]

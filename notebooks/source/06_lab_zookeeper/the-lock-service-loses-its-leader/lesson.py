@@ -540,8 +540,7 @@ finally:
 # **Problem 2 (5 marks).** A counter in a znode starts at 0 with version 0, and the node is never deleted. A client
 # reads the value and version, then writes the value plus 1, conditional on that version. Nobody writes in any other
 # way. Prove that the counter equals the number of successful writes, even though reads may be stale. Now suppose that a
-# client loses a reply, retries its write, and gets `BadVersionError`. Can it conclude that its increment has not taken
-# effect?
+# client loses a reply, retries its write, and gets `BadVersionError`. Could its increment have taken effect?
 #
 # <details><summary>Solution and marks</summary>
 #
@@ -551,7 +550,7 @@ finally:
 # - The next successful write specifies version $k$, so its client must have read the value $k$. The write sets both to
 #   $k + 1$. **(1)**
 # - A rejected write changes nothing, so a stale read costs only a retry. **(1)**
-# - No. Its own first attempt may have raised the version, in which case starting over would increment the counter
+# - Yes. Its own first attempt may have raised the version, in which case starting over would increment the counter
 #   twice. **(1)**
 #
 # </details>
@@ -569,9 +568,10 @@ Problem(
          "Since rejected writes change nothing, this completes the induction.": [2, 5]},
         {"Every read returns the latest value, since there is a single log (G1).": "May a server lag behind that log?",
          "No other client writes between a client's read and its write.": "What would stop another client?"}),
-    conclude=Value("whether the client can conclude that its increment had no effect: True or False", False,
-                   "Whose write may have changed the version?"),
+    took_effect=Value("whether its increment could have taken effect: True or False", True,
+                      "Whose write may have changed the version?"),
     afterwards="Now write the proof in your own words, and compare it with the solution.",
+    opposites={"took_effect": "conclude"},
 )
 
 # %% [markdown] name="ensemble-notes-zab" tags=["notes"]
