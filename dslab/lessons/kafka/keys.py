@@ -109,6 +109,7 @@ def _together(name: str, keyed: list[tuple[Event, str]], field: str) -> str:
             raise wrong_answer(
                 name, f"Two events belong to the same {field}.", ("First", str(earlier)), ("Then", str(event)),
                 ("Expected", "the same key for both"), ("Found", f"{its_key!r:.40} and {key!r:.40}"),
+                observed=f"Two events for the same {field} get different keys, {its_key!r:.40} and {key!r:.40}.",
                 question="Different keys may go to different partitions, and a consumer may then receive the second "
                          f"event first. What stays the same for one {field} from event to event?")
     return f"All events for the same {field} had the same key."
@@ -122,6 +123,7 @@ def _spread(name: str, keyed: list[tuple[Event, str]]) -> str:
             name, f"The shop sends {len(keyed)} events.",
             ("Expected", f"at most {int(LARGEST_SHARE * len(keyed))} of them with the same key"),
             ("Found", f"{most} with the key {key!r:.40}"),
+            observed=f"Your function gives {most} of {len(keyed)} events the same key, {key!r:.40}.",
             question="These are all guests. Do orders from different guests have to stay in sequence?" if only_guests
             else "All events with the same key go to the same partition, however many partitions are added. Which of "
                  "these events need not stay in order?")

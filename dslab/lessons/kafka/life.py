@@ -97,13 +97,14 @@ class Life(Listener):
             if self.clocks.is_over and self.held is None:
                 if self._idle:
                     return
-                raise WrongError(_GOES_ON, f"It has been computing, sleeping or waiting for {waiting.PATIENCE:g} "
-                                           "seconds.",
+                raise WrongError(_GOES_ON, "Your function has been computing, sleeping or waiting for "
+                                           f"{waiting.PATIENCE:g} seconds.",
                                  self.clocks.cause or "Where does it sleep, loop forever, or poll without a topic?")
             # A broker's fault can look like a known cause. The grader waits in full, so a long sleep costs no mark.
             if self.clocks.is_stuck and not (self._idle or self.held or self._stage.faults or is_grading()):
-                found = (f"It has made no progress for {waiting.STUCK:g} seconds, so this check stopped early. The "
-                         f"grader waits for {waiting.PATIENCE:g} seconds, so a slow answer may still pass there.")
+                found = (f"Your function has made no progress for {waiting.STUCK:g} seconds, so this check stopped "
+                         f"early. The grader waits for {waiting.PATIENCE:g} seconds, so a slow answer may still pass "
+                         "there.")
                 raise WrongError(_GOES_ON, found, self.clocks.cause)
 
     # ---- crashes
@@ -182,7 +183,8 @@ class Life(Listener):
     def _check_messages(self, exchange: Exchange) -> None:
         for topic, _, asked in partitions_in(exchange.request):
             if topic == self._world.source:
-                raise WrongError(f"Your function only reads from {topic!r}.", "It sends a message to that topic.",
+                raise WrongError(f"Your function only reads from {topic!r}.",
+                                 f"Your function sends a message to {topic!r}.",
                                  "Which topic do you pass to `produce`?")
             before = self._used["messages"]
             for one in read_batches(asked.records or b""):
@@ -194,7 +196,8 @@ class Life(Listener):
     def _count(self, what: str, most: int, more: int = 1) -> None:
         self._used[what] += more
         if self._used[what] > most:
-            raise WrongError(f"This check allows at most {most} {what} per run.", "Your function needs more.",
+            raise WrongError(f"This check allows at most {most} {what} per run.",
+                             f"Your function needs more {what}.",
                              "Does one of your loops run forever or keep repeating its work?")
 
     # ---- its calls
@@ -205,7 +208,7 @@ class Life(Listener):
             raise WrongError("Your function runs without raising an exception.", "It stopped with an exception.",
                              log=log)
         if kind == "vanished":
-            raise WrongError(_GOES_ON, "Its process has exited.",
+            raise WrongError(_GOES_ON, "Your function's process has exited.",
                              "Does it terminate its own process or run out of memory?")
         if kind not in ("fetches_at_end", "idle"):
             self._count("calls", MOST_CALLS)

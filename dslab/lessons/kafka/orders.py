@@ -49,7 +49,7 @@ def _wrong(surplus: dict[str, int], orders: Sequence[Order], question: str) -> W
     product = next(one for one in surplus if surplus[one])
     ordered = sum(one == product for *_, one in orders)
     return WrongError(f"The count for {product!r} increases by {ordered}.",
-                      f"It increases by {ordered + surplus[product]}.",
+                      f"The count for {product!r} increases by {ordered + surplus[product]}.",
                       question)
 
 
@@ -79,7 +79,8 @@ def plain(trial: Trial) -> str:
         for one in trial.stage.topic(SOURCE):
             if len(one.entries) not in one.saved.values():
                 raise WrongError(f"The committed offset of partition {one.number} is {len(one.entries)}.",
-                                 f"It is {max(one.saved.values())}." if one.saved else "No offset has been committed.",
+                                 f"The committed offset is {max(one.saved.values())}." if one.saved else
+                             "No offset has been committed.",
                                  "Without it, every new run rereads all the old orders. Where do you commit it?")
     return "Your counts were correct after two runs, and the offsets were committed."
 

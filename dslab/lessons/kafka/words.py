@@ -17,6 +17,7 @@ from .wire import Exchange, partitions_in
 
 SOURCE, PARTITIONS, RESULT = "lines", 2, "counts"
 _APART = "A word is counted twice. Can a count be stored without the committed offset?"
+_ONE_BEHIND = "A word is counted twice. Where does a new run begin? A committed offset is the next offset to read."
 _SLOW = Crash("before", seconds=6)  # a consumer with "enable.auto.commit" commits every five seconds
 _COMMON = ["red fox red", "old fox", "red hen", "old hen", "fox"]
 _RARE = ["ant", "bee", "cat", "dog", "elk", "gnu", "jay", "owl", "pig"]  # each once: a later count hides a lost one
@@ -30,7 +31,7 @@ class _Counting:
     def __init__(self, trial: Trial) -> None:
         self.trial, self.stage, self.true = trial, trial.stage, Counter(" ".join(trial.fed).split())
         self._waves = self._lines()
-        self._reads_aborted = self._has_new_id = False
+        self._reads_aborted = self._has_new_id = self._is_one_behind = False
         trial.before_request, trial.after_step, trial.is_change = self.look_at, lambda _: None, self._is_change
 
     @staticmethod
@@ -76,17 +77,17 @@ class _Counting:
     def _left_open(self) -> WrongError:
         if self._has_new_id:
             return WrongError("The new producer aborts the transaction that the old one left open.",
-                              "That transaction is still open, so consumers of the counts have to wait.",
+                              "The old transaction is still open, so consumers of the counts have to wait.",
                               "How does Kafka know that the new producer replaces the old one?")
         return WrongError("The new producer first aborts the transaction that the old one left open.",
-                          "Your consumer polls first and has to wait for that transaction.",
+                          "Your consumer polls first and has to wait for the old transaction.",
                           "Which call aborts it, and when does your function make that call?")
 
     @property
     def result(self) -> list[Partition]:
         """Where the counts stand."""
         if RESULT not in self.stage.topics:
-            raise WrongError(f"Your function creates the topic {RESULT!r}.", "There is no such topic.",
+            raise WrongError(f"Your function creates the topic {RESULT!r}.", f"There is no topic {RESULT!r}.",
                              "Where does your function create it?")
         return self.stage.topic(RESULT)
 
@@ -116,8 +117,9 @@ class _Counting:
         for word, true in self.true.items():
             if (found := counts.get(word, 0)) != true:
                 raise WrongError(f"The final count for {word!r} is {true}.",
-                                 f"It is {found}." if word in counts else "It has no count.",
-                                 too_high if found > true else too_low)
+                                 f"The final count for {word!r} is {found}." if word in counts else
+                                 f"The word {word!r} has no count.",
+                                 too_low if found < true else _ONE_BEHIND if self._is_one_behind else too_high)
 
     def first_run(self, lines: Sequence[str] = ()) -> None:
         """The first lines, and no fault."""
@@ -126,6 +128,7 @@ class _Counting:
         self.verify("Nothing has crashed. Where does a group start reading if it has no committed offset, and is each "
                     "word counted exactly as `split()` returns it?",
                     "Nothing has crashed. Is each word counted once, exactly as `split()` returns it?")
+        self._is_one_behind = all(len(one.entries) - 1 in one.saved.values() for one in self.stage.topic(SOURCE))
 
     def next_run(self, before: str, lines: Sequence[str] = ()) -> None:
         """More lines, and no crash."""
@@ -165,7 +168,8 @@ def plain(trial: Trial) -> str:
     for one in trial.stage.topic(SOURCE):
         if len(one.entries) not in one.saved.values():
             raise WrongError(f"The committed offset of partition {one.number} is {len(one.entries)}.",
-                             f"It is {max(one.saved.values())}." if one.saved else "No offset has been committed.",
+                             f"The committed offset is {max(one.saved.values())}." if one.saved else
+                             "No offset has been committed.",
                              "Without it, a new run reads old lines again. Where do you commit it?")
     return "Your counts were correct after two runs."
 

@@ -55,7 +55,7 @@ class Trial:
         """Starts clients with these names, and waits for their sessions."""
         programs = [self.stage.launch(name, self._function, SESSION) for name in names]
         if not self.wait(lambda: all(one.tap.member for one in programs), *programs, patience=FIRST_PATIENCE):
-            raise WrongError("each client connects to ZooKeeper", "its process does not get that far",
+            raise WrongError("each client connects to ZooKeeper", "a client's process does not connect",
                              "Does your answer cell only define the function?")
         return programs
 
@@ -142,7 +142,8 @@ class Trial:
             token = late.writes[-1].ticket
             which = "no" if token is None else "the same" if token == holder.writes[-1].ticket else "a higher"
             raise WrongError(f"the file rejects {late.name}'s late line",
-                             f"the file accepts it between {holder.name}'s lines, because it has {which} token", TOKEN)
+                             f"the file accepts {late.name}'s late line between {holder.name}'s lines, because it has "
+                             f"{which} token", TOKEN)
         self._check_rules()
 
     def finishes(self, client: Program) -> None:
@@ -154,7 +155,7 @@ class Trial:
     def returns(self, client: Program) -> None:
         """Its function ends without another line."""
         if not self.wait(lambda: client.ended or client.ready, client):
-            raise WrongError(f"{client.name}'s function returns", "it does not return",
+            raise WrongError(f"{client.name}'s function returns", f"{client.name}'s function does not return",
                              "Which loop or wait is it stuck in?")
         if client.ready:
             self._wrong_lines(client, "keeps writing after its last line")
@@ -172,7 +173,7 @@ class Trial:
         client.allow(fail=True)
         self._looked_at.pop(client, None)
         if not self.wait(lambda: client.ended, client):
-            raise WrongError(f"{client.name}'s function ends", "it keeps running",
+            raise WrongError(f"{client.name}'s function ends", f"{client.name}'s function keeps running",
                              "After the exception, does your function retry the job or wait for something?")
 
     def crashes(self, client: Program) -> None:
@@ -200,10 +201,11 @@ class Trial:
     def _look_at(self, client: Program) -> None:
         name, ended = client.name, client.ended
         if client.vanished:
-            raise WrongError(f"{name} keeps running", "its process has exited", "Does your function call exit?")
+            raise WrongError(f"{name} keeps running", f"{name} has stopped, because its process has exited",
+                             "Does your function call exit?")
         if not self._recipes and any(map(_RECIPE.search, client.tap.created.values())):
             raise WrongError("a lock built from the calls listed in the task",
-                             "it uses one of kazoo's ready-made locks",
+                             "your function uses one of kazoo's ready-made locks",
                              "You may use kazoo's lock in the last exercise. Can you implement the steps yourself "
                              "here?")
         if self._in_line and any(path.rpartition("/")[0] == LINE for path in client.tap.unnumbered):
@@ -241,12 +243,13 @@ class Trial:
                              f"{name} has created a node with a different path",
                              "Which path does the task specify, and which one do you pass to `create`?")
         if paths and name not in owners and not client.tap.deleted:
-            raise WrongError(f"{name}'s node remains while {name} is working", "another client has deleted it",
+            raise WrongError(f"{name}'s node remains while {name} is working",
+                             f"{name}'s node is gone, because another client has deleted it",
                              "Does a client that has not got the lock, or has lost it, still delete a node?")
         if name in owners or (owners and not self._in_line):
             raise WrongError(f"{name} waits, because another client holds the lock", f"{name} starts its job",
                              self.questions.get("too early") or "How does your function know that it holds the lock?")
-        raise WrongError(f"{name} has {self._node} while it works", f"{name} works without such a node",
+        raise WrongError(f"{name} has {self._node} while it works", f"{name} works without {self._node}",
                          self.questions.get("no node") or
                          "Which node makes a client the holder? Does it remain until the last line has been written?")
 
@@ -293,7 +296,8 @@ class Trial:
             self._in_its_own_way(client)
         first = [self.stage.owner(node) for node in self.lock_nodes()[:1]]
         seen, hint = _diagnose(next((client for client in clients if client.name in first), clients[0]))
-        raise WrongError(f"{who} starts its job within {PATIENCE:g} seconds of its turn", f"it does not start{seen}",
+        raise WrongError(f"{who} starts its job within {PATIENCE:g} seconds of its turn",
+                         f"{who} does not start{seen}",
                          hint or question or "What is your function waiting for, and will that ever happen?")
 
 

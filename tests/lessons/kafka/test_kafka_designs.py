@@ -36,6 +36,9 @@ BY_POSITION = "            at = old.position([place])[0].offset"
 BY_TEXT = 'sorted(kafka.read_all("counts"), key=lambda old: old.value())'
 BY_TIME = {"order.offset() >=": "order.timestamp()[1] >=", "order.offset() +": "order.timestamp()[1] +"}
 BY_FIRST = {"if order.offset()": "if first.setdefault(place, order.offset())"}
+OWN_OFFSET = {
+    "reader.position(reader.assignment())": '[kafka.TopicPartition("lines", record.partition(), record.offset())]'
+}
 POLLS_AHEAD = {
     "    while True:": "    batch = []\n    while True:",
     "record = reader.poll(1.0)": "batch = batch or reader.consume(10, 1.0); record = batch.pop(0) if batch else None",
@@ -59,6 +62,7 @@ DESIGNS = {
     "short-sessions": (WORDS, {'"group.id"': '"session.timeout.ms": 500, "group.id"'}, "plain", "INVALID_SESSION"),
     "splits-at-each-space": (WORDS, {".split()": '.split(" ")'}, "plain", "`split()`"),
     "lower-case": (WORDS, {".split()": ".lower().split()"}, "plain", "`split()`"),
+    "commits-its-own-offset": (WORDS, OWN_OFFSET, "crash", "the next offset to read"),
     "commits-lines-ahead": (WORDS, POLLS_AHEAD, "crash", "A line is lost"),
 }
 
