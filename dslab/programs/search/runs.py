@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from math import ceil
+from math import ceil, inf
 from random import Random
 from typing import cast
 
@@ -72,6 +72,7 @@ class ProgramSearch(Search):
         self.longest_silence = BENEFIT_OF_DOUBT * system.patience
         self.real_time = getattr(system.classes[servers[0]], "real_time", False)
         if self.real_time:
+            self.long_run = inf  # its clocks would go on while the run is judged
             self.notes.append("The program ran in real time, so its runs cannot be reproduced from a seed.")
 
     def _cost(self, trace: Trace) -> int:
