@@ -14,8 +14,9 @@ from weakref import WeakKeyDictionary
 
 from dslab.check.assumptions import HOLDS_WITHOUT, broken_assumption, unforeseen_fault
 from dslab.check.exercises.printed import NewlyPrinted, captured, held_back
+from dslab.check.floods import simulate_until_flood
 from dslab.check.invariants import AFTER_FAULTS, NOT_YET, REACHED, VIOLATED, Verdict, verdicts_on
-from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation, simulate
+from dslab.sim import DslabError, ScheduleError, System, Trace, TraceError, Violation
 from dslab.sim.network import latency_range_us
 from dslab.sim.properties import named_apart
 from dslab.sim.schedule import Action, to_us
@@ -360,7 +361,7 @@ class Runs:
             with held_back(self._printed):
                 if programs:
                     return self._run_programs(branch)
-                trace = simulate(
+                trace = simulate_until_flood(
                     self.system, seed=self.seed, schedule=branch.actions, until=branch.until, budget=MOST_EVENTS
                 )
         except DslabError as error:

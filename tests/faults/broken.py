@@ -22,13 +22,11 @@ from dslab import DslabError, Lab
 from .labs import Cell, cells, open_labs
 from .sweep import judge, with_gestures, without_markup
 
-STORMS = ("build-a-tree-mutant-floods-again",)  # their messages multiply, and one run takes gigabytes
-
 
 def broken_cells(only: str = "") -> list[Cell]:
     """Returns the cells of "Drop an assumption", and those that run a mutant in place of a model answer."""
     proofs = [cell for cell in cells() if "show_without" in ast.unparse(cell.statements[-1].tree)]
-    mutants = [mutant for cell in cells() for mutant in cell.mutants if not mutant.name.endswith(STORMS)]
+    mutants = [mutant for cell in cells() for mutant in cell.mutants]
     return [cell for cell in (*proofs, *mutants) if re.search(only, cell.name)]
 
 

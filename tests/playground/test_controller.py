@@ -79,7 +79,8 @@ def test_a_changed_size_keeps_what_applies_and_names_the_rest():
 def test_a_changed_setting_simulates_one_run_and_leaves_the_other_lab(monkeypatch):
     playground, runs = Controller("quorum", nodes=5, beside={"R": 5}), []
     first = playground.lab
-    monkeypatch.setattr("dslab.widgets.runs.simulate", lambda *args, **more: runs.append(1) or simulate(*args, **more))
+    monkeypatch.setattr("dslab.widgets.runs.simulate_until_flood",
+                        lambda *args, **more: runs.append(1) or simulate(*args, **more))
     playground.set("b:nodes", 3)
     assert len(runs) == 1 and playground.lab is first and playground.setups[1].settings == {"R": 3}
 

@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 
 from dslab.sim import DslabError, Node, NodeError, System, Trace, simulate
 from dslab.sim.case import Case
-from dslab.sim.simulation import Simulation
 from dslab.sim.wording import count, listed
 
 from ..assumptions import excuses
@@ -20,6 +19,7 @@ from ..emptiness import note_case
 from ..expected_replies import in_check
 from ..explorer.counterexample import failed as error_verdict
 from ..failure import Failure
+from ..floods import FloodLimited, simulate_until_flood
 from ..grading_mode import is_grading, is_hidden_check
 from ..invariants import NOT_EVALUABLE, VIOLATED, Verdict, first_violation, verdicts_on
 from ..progress import settled, unanswered
@@ -369,9 +369,9 @@ def _find_until_rest(systems: Pair, case: Case, printed: Printed) -> Broken | No
     rest = Rest(calm_ms) if calm_ms else None
     try:
         if rest is None:
-            trace = simulate(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=LONG)
+            trace = simulate_until_flood(system, seed=case.seed, schedule=case.schedule, until=case.until, budget=LONG)
             return _wrong_with(trace, system, case)
-        run = Simulation(system, case.seed, case.schedule, budget=LONG).run(case.until, rest)
+        run = FloodLimited(system, case.seed, case.schedule, budget=LONG).run(case.until, rest)
         if rest.reached:
             run.run(run.now_us / 1000)  # as at every end, it looks for objects that nodes share
             if not printed.characters and _not_held(trace := run.trace(), system) is None:

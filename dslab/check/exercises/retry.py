@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Literal, NamedTuple
 
-from dslab.sim import DslabError, NodeError, System, Trace, simulate
+from dslab.sim import DslabError, NodeError, System, Trace
 from dslab.sim.case import Case
 
+from ..floods import simulate_until_flood
 from .feedback import CheckFailed
 from .printed import Printed, captured, held_back
 
@@ -34,8 +35,8 @@ class Attempt(NamedTuple):
             return self.recorded
         try:
             with captured():
-                return simulate(self.system, seed=self.case.seed, schedule=self.case.schedule, until=self.case.until,
-                                budget=MOST_EVENTS)
+                return simulate_until_flood(self.system, seed=self.case.seed, schedule=self.case.schedule,
+                                            until=self.case.until, budget=MOST_EVENTS)
         except DslabError as error:
             return error.trace
 
