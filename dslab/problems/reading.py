@@ -160,17 +160,22 @@ def with_example(prompt: str, sample: Any) -> str:
     """Add an example to the prompt of a list. It depends only on the kind of the items, so it gives nothing away."""
     if not is_list(sample) or re.search(r"[\[{]", prompt):
         return prompt
-    item = min(sample, key=repr, default="")
     if quoted := re.search(r'"[^"]+"', prompt):
-        example = f"[{quoted[0]}, ...]"
-    elif is_list(item):
-        example = "[[56, 78], [65, 87]]"
-    elif isinstance(item, bool):
-        example = "[True, False, ...]"
-    elif is_number(item):
-        example = "[56, 78]"
-    elif name := re.fullmatch(r"([a-z]+)\d+", str(item)):
-        example = f'["{name[1]}8", "{name[1]}9"]'
-    else:
-        example = '["X", "Y"]' if len(str(item)) == 1 else '["this", "that"]'
-    return f"{prompt}, like {example}"
+        return f"{prompt}, as in [{quoted[0]}, ...]"
+    items = list(sample) or [""]
+    is_record = is_number(items[0]) != is_number(items[-1])  # such as [3, "n1"]
+    first, last = (items[0], items[-1]) if is_record else [min(items, key=repr)] * 2
+    return f"{prompt}, like [{_examples_of(first)[0]}, {_examples_of(last)[1]}]"
+
+
+def _examples_of(item: Any) -> tuple[str, str]:
+    """Return the code for two arbitrary items of the same kind."""
+    if is_list(item):
+        return "[56, 78]", "[65, 87]"
+    if isinstance(item, bool):
+        return "True", "False"
+    if is_number(item):
+        return "56", "78"
+    if name := re.fullmatch(r"([a-z]+)\d+", str(item)):
+        return f'"{name[1]}8"', f'"{name[1]}9"'
+    return ('"X"', '"Y"') if len(str(item)) == 1 else ('"word"', '"word"')

@@ -12,7 +12,17 @@ from zlib import crc32
 
 from dslab.check.exercises.feedback import wrong_answer
 from dslab.problems.problem import Blank, Mistakes, WrongFormError, quote, read_mistakes
-from dslab.problems.reading import gist, is_list, items_in, plain, read_like, spoken_items_in, unit_in, with_example
+from dslab.problems.reading import (
+    gist,
+    is_list,
+    is_number,
+    items_in,
+    plain,
+    read_like,
+    spoken_items_in,
+    unit_in,
+    with_example,
+)
 from dslab.sim import DslabError
 
 _OTHER_UNITS = (100, 1 / 100, 1000, 1 / 1000)  # per cent or a fraction, and milliseconds or seconds
@@ -127,6 +137,8 @@ class Value(Blank):
 
     def _is_understood(self, answer: Any, meant: Any) -> bool:
         """Whether an answer has the form of the right one, or of a listed mistake."""
+        if is_list(self.right) and isinstance(answer, str) and len(answer) > 1 and is_number(answer):
+            return False  # "123" and "2/3" may be several numbers
         if isinstance(self.right, list | tuple) and is_list(meant):
             if len(set(_forms(self.right))) > 1:  # a record, such as [3, "n1"]
                 return _forms(meant) == _forms(self.right)

@@ -75,7 +75,7 @@ def test_a_function_that_exits_or_recurses_is_only_wrong():
 
     assert "SystemExit" in str(CONSUMER.result("consumer", lambda arrivals: sys.exit()))
     assert "RecursionError" in str(CONSUMER.result("consumer", recurse))
-    assert isinstance(CONSUMER.result("consumer", lambda: []), WrongFormError)
+    assert isinstance(CONSUMER.result("consumer", lambda: None), WrongFormError)
 
 
 def test_every_blank_refuses_an_answer_that_is_too_large_too_deep_or_unprintable():
