@@ -107,7 +107,7 @@ def _small_promises() -> Iterator[tuple[Any, ...]]:
                    reports[max(ranks)][1] if any(ranks) else "z", dict.fromkeys("wxyz", question))
     reported = Condition(lambda value: isinstance(value, str) and not value, "the reported value, although it is empty")
     for other in reports[:2]:
-        yield ("One acceptor has accepted an empty text, which is a value like any other.",
+        yield ("2 acceptors have promised. One reports an empty text, which is a value like any other.",
                ([other, ([2, "p1"], "")], "z"), reported,
                dict.fromkeys("yz", "How does your function tell whether an acceptor has accepted anything?"))
 
