@@ -43,6 +43,13 @@ NAMED_NODES = {
     'f"/line/{one}" < mine': "one[-10:] < mine[-10:]",
     "max(before)": "max(before, key=lambda path: path[-10:])",
 }
+WAITS_BY_NAME = {
+    "wait_for_turn(zk, mine, unique_name=True)": f"""\
+while ahead := [name for name in sorted({CHILDREN}) if "/line/" + name < mine]:
+        woken = threading.Event()
+        if zk.retry(zk.exists, "/line/" + ahead[-1], watch=lambda event, woken=woken: woken.set()):
+            woken.wait(5)"""
+}
 EARLY_TOKEN = {TOKEN: "token", "wait_for_turn(zk": f"token = {VERSION}\n    wait_for_turn(zk"}
 
 
@@ -68,6 +75,7 @@ DESIGNS = {
     "last-digit": (QUEUE, {'f"/line/{one}" < mine': "one[-1] < mine[-1]"}, "watches", "another client holds"),
     "named-but-sorted-by-number": (QUEUE, NAMED_NODES, "watches crash", ""),
     "own-numbers": (QUEUE, {'"/line/n-"': OWN_NUMBER, ", sequence=True": ""}, "missed", "sequential node"),
+    "waits-by-name": (SERVICE, WAITS_BY_NAME, "create", "another client holds"),
     "fresh-token": (SERVICE, {TOKEN: VERSION}, "session", "the same token"),
     "token-of-the-first": (SERVICE, {TOKEN: f"min(int(n[-10:]) for n in {CHILDREN})"}, "session", "the same token"),
     "token-of-the-last": (SERVICE, token_once(f"max(int(n[-10:]) for n in {CHILDREN})"), "pause", "both use"),
