@@ -27,8 +27,13 @@ def command_line(arguments: str) -> str:
 
 def terminal_commands(folder: Path, commands: list[str]) -> list[str]:
     """Return a `cd` to the folder, and the commands with this very Python in place of a leading `python`."""
-    place = f'"{folder.resolve()}"' if sys.platform == "win32" else shlex.quote(str(folder.resolve()))
-    return [f"cd {place}", *(re.sub(r"^python(?= )", lambda _: _quote(sys.executable), line) for line in commands)]
+    commands = [re.sub(r"^python(?= )", lambda _: _quote(sys.executable), line) for line in commands]
+    return [f"cd {path_argument(folder)}", *commands]
+
+
+def path_argument(path: Path) -> str:
+    """Return a path as a command's argument that means the same in every folder."""
+    return f'"{path.resolve()}"' if sys.platform == "win32" else shlex.quote(str(path.resolve()))
 
 
 def _python() -> str:

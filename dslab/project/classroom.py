@@ -101,7 +101,8 @@ def _result(name: str, file: str, place: Place, examiner: Examiner, seed: str, j
             if finished := journal.find(file, key := _key(name, team, journal)):
                 return finished.result
             result = result_of(name, judged := examiner.judge(team))
-            saved.attach(saved.short_runs(judged.safety), result)
+            service_file = None if team.brief.name in BRIEFS else f"{team.brief.name}.py"
+            saved.attach(saved.short_runs(judged.safety), result, "my-project", "report.html", service_file)
             if failure := judged.trial.failures.get("no errors"):
                 hold_project(result["json"], code, failure.run.error)
             elif replay := judged.replays.get("no errors"):

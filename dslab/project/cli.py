@@ -29,8 +29,10 @@ from dslab.project.guarantees import broken_in
 from dslab.project.hosting import diagnosis_of, loaded_here
 from dslab.project.judge import is_sound
 from dslab.project.judged import flood_in
+from dslab.project.location import locate, locate_project, place_for_project
 from dslab.project.markings import MARKINGS
 from dslab.project.real.processes import as_processes
+from dslab.project.replay_call import replay_call
 from dslab.project.report import NAME, Judged, failures, result_of, urgent
 from dslab.project.safety import saved
 from dslab.project.service_file import ServiceFileError, services
@@ -57,7 +59,7 @@ def _parser() -> Parser:
                                                        "or one given with --service")
     what.add_argument("--processes", action="store_true", help="run your own code with real TCP and disks, unsandboxed")
     what.add_argument("--search", action="store_true", help="quickly find one failing safety run, without a sandbox")
-    what.add_argument("--figures", action="store_true", help="stop after measuring performance; safety is not judged")
+    what.add_argument("--figures", action="store_true", help="measure performance, and skip the search and the report")
     what.add_argument("--teams", action="store_true", help="judge each folder or zip in FOLDER; needs --seed and --out")
     parser.add_argument("--raft", type=Path, metavar="NOTEBOOK",
                         help="with --new: base the project on your own Raft from this notebook (build-raft.ipynb)")
@@ -110,13 +112,9 @@ def _explain(team: Team, scenario: Scenario, options: argparse.Namespace, sandbo
         return
     if text := diagnosis_of(team, team.as_marked(scenario), sandbox):
         print(f'\nIn the run "{scenario.name}":', visible(text, LONGEST_DIAGNOSIS, keep="\n"), sep="\n")
-    arguments = [repr(str(options.folder.resolve())), repr(scenario.name)]
-    arguments += [f"service_file={str(file.resolve())!r}" for file in options.service if file.stem == team.brief.name]
-    advice = "If this is your own code, step through it line by line in a notebook"
-    if scenario not in (RUSH, *PUBLISHED):
-        arguments.append("seed=...")
-        advice += ", with the same seed"
-    print(f"{advice}:\n  dslab.watch_project({', '.join(arguments)})\n")
+    call = replay_call(options.folder, scenario.name, seed=options.seed,
+                       service_file=_service_file(options, team.brief.name))
+    print(f"If this is your own code, step through it line by line in a notebook:\n  {call}\n")
 
 
 def _tell_measured_runs(judged: Judged, options: argparse.Namespace, sandbox: bool) -> None:
@@ -157,7 +155,10 @@ def _own(options: argparse.Namespace) -> int:
         judged = examiner.measure(team)
         _tell_measured_runs(judged, options, sandbox=bool(isolation))  # to be read while the search goes on
         if options.figures:
-            print("Safety was not judged. Run the command without --figures to get your points and a report.")
+            if failures(judged):
+                print("The runs marked BROKEN violate a guarantee that you state, so fix them before you tune.")
+            print("The search for failing runs was skipped. Run the command without --figures to get your points and a "
+                  "report.")
             return int(bool(failures(judged)))
         if search := examiner.begin_search(team):  # only now, so that it does not delay the figures
             print(f"Scoring takes up to {MARKINGS[team.marking].safety_runs} safety runs. While you work, pass "
@@ -166,11 +167,12 @@ def _own(options: argparse.Namespace) -> int:
         if search:
             judged = examiner.with_safety(judged, search)
     short, most = saved.short_runs(judged.safety), MARKINGS[team.marking].automatic
+    service_file = _service_file(options, team.brief.name)
     if judged.safety:
-        tell_failing_runs(judged.safety, options.folder, path.parent, _service_file(options, team.brief.name), team)
+        tell_failing_runs(judged.safety, options.folder, path.parent, service_file, team)
     result = result_of(options.folder.resolve().name, judged, written=())
     print(*map(visible, result["json"]["findings"]), sep="\n")
-    saved.attach(short, result)
+    saved.attach(short, result, options.folder, path, service_file)
     write_file(path, student_page(NAME, result), ours=_IS_A_REPORT)
     for note in notes_on_documents(Place(options.folder, follow=True)):
         print(visible(note))
@@ -252,15 +254,19 @@ def main(argv: Sequence[str]) -> int:
             raise ProjectError("--language needs --new")
         if options.figures and options.out:
             raise ProjectError("--figures does not write a report; leave out --out")
+        if options.teams:
+            return _class(options)
+        options.service = list(map(locate, options.service))
         if options.new:
-            file = _service_file(options, options.new)
-            new_project(options.folder, options.new, options.raft, options.language, service_file=file)
+            raft, file = options.raft and locate(options.raft), _service_file(options, options.new)
+            new_project(place_for_project(options.folder), options.new, raft, options.language, service_file=file)
             return 0
+        options.folder = locate_project(options.folder)
         if options.search:
             team = read_team(options.folder, options.marking, services(options.service))
             _refuse_foreign(options)
             return int(not search_team(team, options.folder, options.seed, _service_file(options, team.brief.name)))
-        return _class(options) if options.teams else _as_processes(options) if options.processes else _own(options)
+        return _as_processes(options) if options.processes else _own(options)
     except ServiceFileError as error:
         print(visible(str(error)), file=sys.stderr)
     except (DslabError, MachineError, ServiceError) as error:

@@ -220,7 +220,7 @@ def _automatic_points(judged: Judged, earned: float, for_tests: float) -> tuple[
     marking = MARKINGS[judged.team.marking]
     if marking.safety_runs:
         points, rule = points_by_safety(judged, earned)
-        note = f"{rule} The score is therefore {points:g} points instead of the {earned} in the report's rows."
+        note = f"The score is {points:g} points instead of the {earned} in the report's rows. {rule}"
         return number(points), [note] if rule else []
     if judged.trial.failures and (points := marking.if_broken(for_tests)) < earned:
         return points, [f"A stated guarantee was violated, so only {points} of your {earned} points count."]
@@ -255,7 +255,7 @@ def result_of(name: str, judged: Judged, written: Sequence[str] = tuple(RUBRIC))
     earned = total(check["points"] for check in checks)
     points, why = _automatic_points(judged, earned, total(check["points"] for check in tests))
     checks += _by_hand(written, judged.team.design, cells)
-    notes = [*findings(judged), *judged.team.notes, *why]
+    notes = [*why, *findings(judged), *judged.team.notes]
     notes += map(plain, _how_it_is_marked(judged))
     data: Entry = {
         "name": name, "points": points, "max_points": marking.automatic + sum(cells[row].points for row in written),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import nullcontext, suppress
 from functools import partial
+from numbers import Real
 from pathlib import Path
 
 from dslab.check.exercises.printed import captured
@@ -16,7 +17,9 @@ from dslab.project.faults import PUBLISHED, RUSH, Scenario, hidden
 from dslab.project.guarantees import MAJORITY, Broken
 from dslab.project.hosting import loaded_here
 from dslab.project.lab_properties import properties_of, violations
+from dslab.project.location import locate, locate_project
 from dslab.project.markings import MARKINGS, THIRD
+from dslab.project.replay_call import replay_call
 from dslab.project.runs import Run, run_system
 from dslab.project.safety import saved
 from dslab.project.safety.search import Safety
@@ -24,7 +27,7 @@ from dslab.project.service_file import FromFile, services
 from dslab.project.starters import program_files
 from dslab.project.team import FORM, ProjectError, Team, read_team
 from dslab.protocols.kv_store import own_raft
-from dslab.terminal import command_line
+from dslab.terminal import command_line, path_argument
 from dslab.widgets import Lab
 from dslab.widgets.note import print_above_lab
 
@@ -86,11 +89,19 @@ def search_project(folder: str | Path, seed: str | int | None = None, service_fi
     Raises:
         DslabError: the project can't be read or run.
     """
-    team = read_team(Path(folder), briefs=services([service_file] if service_file else []))
-    search_team(team, Path(folder), None if seed is None else str(seed), service_file)
+    seed, folder = _seed_text(seed), locate_project(folder)
+    team = read_team(folder, briefs=services([service_file] if service_file else []))
+    search_team(team, folder, seed, Path(service_file) if service_file else None)
 
 
-def search_team(team: Team, folder: Path, seed: str | None, service_file: str | Path | None) -> bool:
+def _seed_text(seed: object) -> str | None:
+    """Returns a seed as the command line gives it. Any other object would silently select unrelated runs."""
+    if isinstance(seed, bool) or not isinstance(seed, Real | str | None):
+        raise ProjectError(f"the seed must be a number or text, as in seed=1, but it is {seed!r:.40}")
+    return None if seed is None else str(seed)
+
+
+def search_team(team: Team, folder: Path, seed: str | None, service_file: Path | None) -> bool:
     """As `search_project`, for a project that has been read. Returns whether no run failed or was flooded."""
     from dslab.project.safety.workers import SharedSearch, Workers  # a lab needs none of this
 
@@ -103,7 +114,7 @@ def search_team(team: Team, folder: Path, seed: str | None, service_file: str | 
     return not (safety.failing or safety.flood)
 
 
-def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str | Path | None,
+def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: Path | None,
                       team: Team | None = None) -> None:
     """Saves a search's short runs in `out`, and prints each with the call that opens it."""
     verdict = f"UNDECIDED in {safety.undecided} of" if safety.undecided else "survived"
@@ -113,27 +124,25 @@ def tell_failing_runs(safety: Safety, folder: Path, out: Path, service_file: str
     if not (runs := saved.short_runs(safety)):
         print("  This does not prove safety, and your lecturer's seed draws different runs, so try other seeds too.")
         return
-    files = f"report={str(saved.save(runs, out, team).resolve())!r}"
-    if service_file:
-        files += f", service_file={str(Path(service_file).resolve())!r}"
+    report = saved.save(runs, out, team)
     for run in runs:
         steps = run.steps() or ["No fault is needed."]
         print(f'\n"{run.guarantee}" is violated in the run "{run.scenario.name}":', *steps,
               visible(run.broken.why), sep="\n  ")
         print("If this is your own code, open the run in a notebook:")
-        print(f"  dslab.watch_project({str(folder.resolve())!r}, {run.guarantee!r}, {files})")
+        print(f"  {replay_call(folder, run.guarantee, report=report, service_file=service_file)}")
     print("After a fix, the same call replays the same faults. Then run the search again as well.\n")
 
 
-def _find_run(team: Team, run: str, seed: str | int | None, report: str | Path | None) -> Scenario:
+def _find_run(team: Team, run: str, seed: str | None, report: str | Path | None) -> Scenario:
     if report:
-        scenarios = saved.read(Path(report))
+        scenarios = saved.read(locate(report))
         if run == "kill":  # the default, which no report holds
             run = next(iter(scenarios))
         for scenario in list(scenarios.values()):
             scenarios.setdefault(scenario.name, scenario)
     else:
-        drawn = () if seed is None else hidden(str(seed))
+        drawn = () if seed is None else hidden(seed)
         scenarios = {scenario.name: scenario for scenario in (*team.tests, *PUBLISHED, RUSH, *drawn)}
     if run not in scenarios:
         advice = "" if report else '; for a safety run, add its report, as in report="my-project/report.html"'
@@ -167,7 +176,7 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
         run: the scenario: "kill", "partition", "power", "rush" or one of your tests. With a `seed`, you can also choose
             "hidden 1" to "hidden 8". With a `report`, you can name a guarantee that the report lists as broken, such as
             "fresh reads".
-        seed: the seed from which the hidden runs are generated.
+        seed: the number or text from which the hidden runs are generated.
         service_file: the file of your lecturer's own service, such as "auction.py".
         report: the path of your own report, of your lecturer's, or of a file in the folder failing-runs. The lab
             repeats the shortened failing run from that file.
@@ -175,10 +184,13 @@ def watch_project(folder: str | Path | None = None, run: str = "kill", seed: str
     Raises:
         DslabError: the project can't be read or run.
     """
-    team = read_team(Path(folder or SKELETON), briefs=services([service_file] if service_file else []))
+    seed, folder = _seed_text(seed), locate_project(folder or SKELETON)
+    team = read_team(folder, briefs=services([service_file] if service_file else []))
     if team.platform != "simulator":
-        raise ProjectError(f"a lab can't run a real cluster: in the course folder, run `{command_line('project')}`, "
-                           "whose report replays the runs")
+        service = f" --service {path_argument(Path(service_file))}" if service_file else ""
+        command = command_line(f"project {path_argument(folder)}{service}")
+        raise ProjectError(f"a lab can't run a real cluster: in the course folder, run `{command}`, whose report "
+                           "replays the runs")
     scenario = _find_run(team, run, seed, report)
     system = system_of(loaded_here(team), team.brief, scenario)
     with nullcontext() if team.program else captured():  # the lab runs a Node again

@@ -360,12 +360,12 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # ### See your points
 #
 # While tuning your design, run `python -m dslab project my-project --figures --seed 1`. It prints your figures, slowest
-# requests and most frequent messages, but does not judge safety.
+# requests and most frequent messages, but skips the search for failing runs.
 #
-# Run `python -m dslab project my-project --seed 1` in the folder that contains your project. It performs both kinds of
-# run, prints your points, and writes `my-project/report.html`. In the simulator, the same seed gives the same points.
-# Without a seed, the command measures the published runs. If Python runs in your browser, you have no terminal for this
-# command.
+# Run `python -m dslab project my-project --seed 1` in JupyterLab's terminal. It performs both kinds of run, prints your
+# points, and writes `my-project/report.html`. To play the report's runs in JupyterLab, press *Trust HTML*. In the
+# simulator, the same seed gives the same points. Without a seed, the command measures the published runs. If Python
+# runs in your browser, you have no terminal for this command.
 #
 # On Linux, it runs each server in a sandbox, as your lecturer's command does, which takes up to about ten times as long
 # as `--search`. Run it before you hand in, because servers that share a global variable may fail only in the sandbox.
@@ -554,6 +554,6 @@ dslab.watch_project(example, "nothing lost", report=f"{example}/failing-run.json
 # guarantee is still violated, fix your design or claim less.
 #
 # You receive a report that plays a failing run for each violated guarantee. If the search found that run, you can also
-# open it in a lab by passing the guarantee and the report file, as in
+# open it in a lab. Save the report beside this notebook, and pass the guarantee and the file, as in
 # `dslab.watch_project("my-project", "fresh reads", report="report.html")`. With your lecturer's seed, you can reproduce
 # all the runs.

@@ -64,7 +64,7 @@ def test_the_figures_come_before_the_search_and_can_stand_alone(tmp_path, capsys
     before_search = capsys.readouterr().out
     assert cli.main([str(tmp_path), "--figures", "--allow-reduced"]) == 1
     printed = capsys.readouterr().out
-    assert printed.startswith(before_search + "Safety was not judged") and printed.count("Yours: ") == 8
+    assert printed.startswith(before_search + "The runs marked BROKEN") and printed.count("Yours: ") == 8
     assert "Heartbeat (100%)" in printed and not (tmp_path / "report.html").exists()
     history = simulated(loaded_here(team), team.brief, PUBLISHED[0]).trace.history
     history += simulated(loaded_here(team), team.brief, PUBLISHED[1]).trace.history

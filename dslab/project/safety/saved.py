@@ -15,6 +15,7 @@ from dslab.outputs import replace_file
 from dslab.programs.source import Source
 from dslab.project.faults import Scenario
 from dslab.project.files import ProjectError
+from dslab.project.replay_call import replay_call
 from dslab.project.safety.search import FailingRun, Safety
 from dslab.project.team import Team
 
@@ -56,13 +57,19 @@ def save(runs: list[FailingRun], folder: Path, team: Team | None = None) -> Path
     return path
 
 
-def attach(runs: list[FailingRun], result: Result) -> None:
-    """Puts the runs into a team's report, with the call that opens them. They do not contain the lecturer's seed."""
+def attach(
+    runs: list[FailingRun], result: Result, folder: str | Path, report: str | Path, service_file: str | Path | None
+) -> None:
+    """Puts the runs into a team's report, with the call that opens them. They do not contain the lecturer's seed.
+
+    A `report` that is text is the name under which the team should save the page, whose place we can't know.
+    """
     if runs:
         result["failing_runs"] = _to_json(runs)
+        save_it = f"save this page as {report} beside your notebook and " if isinstance(report, str) else ""
+        call = replay_call(folder, runs[0].guarantee, report=report, service_file=service_file)
         result["json"]["findings"].append(
-            "To replay a short run in a lab, even after a fix, pass your folder and the path of this report: "
-            f'dslab.watch_project("my-project", "{runs[0].guarantee}", report="report.html").'
+            f"To replay a short run in a lab, even after a fix, {save_it}run this in a cell: {call}"
         )
 
 
