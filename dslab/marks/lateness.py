@@ -76,6 +76,9 @@ def _take_columns(table: Listing, due: datetime) -> None:
     clocks = [at for at in table.places("", "due", "until") if any(map(_CLOCK.fullmatch, table.cells(at)))]
     for at in clocks:
         table.kinds[at] = "clock"
+    for at in table.places("note"):  # with numbers, it may be the German or French word for a grade
+        if not any(cell[:1].isdecimal() for cell in table.cells(at)):
+            table.kinds[at] = "remark"
     for kind in ("until", *_UNITS):
         table.take(kind, table.places(kind))
     if not any(table.cells(at) for at in table.places("until", *_UNITS)):

@@ -460,3 +460,10 @@ def test_the_final_file_has_no_total_that_moodle_refuses_and_its_letters_are_nam
     assert [float(row["Semester total"]) for row in rows("OUT/gradebook.csv")] == [100, 0]
     assert [float(row["total"]) for row in rows("OUT/marks.csv")] == [103, 0]
     assert "a@example.org: Moodle rejects" in notes and "the column contains (A)." in notes
+
+
+def test_a_worksheet_without_names_does_not_take_the_status_for_them():
+    with (INPUTS / "solo-worksheet.csv").open(encoding="utf-8-sig", newline="") as file:
+        rows = [[row[0], *row[2:]] for row in csv.reader(file)]
+    roster = Roster(rows, 0)
+    assert roster.display_name(1) == "s1" and rows[0][roster.worksheet.status] == "Status"

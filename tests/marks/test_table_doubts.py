@@ -71,3 +71,13 @@ def test_a_percentage_in_an_xls_file_never_becomes_points():
         read_marks("m.xls", rows, SCOPE._replace(new=["m.xls"]))
     found, _, doubts = read_marks("m.xls", rows, SCOPE)
     assert found == [] and held(doubts) == ["sb@example.org"]
+
+
+def test_a_note_beside_an_extension_is_a_remark_unless_it_may_be_a_grade():
+    scope = Scope(lambda name: Target((name,)) if name.endswith("@example.org") else None, new=["t.csv"])
+    rows = read_rows(places.ROOT / "tests/inputs/tables/extensions_with_note.csv")
+    deadlines, _, doubts = extended(Deadline(datetime(2026, 10, 16, 23, 59), 10, [("t.csv", rows)]), scope)
+    assert {name: f"{time:%F %R}" for name, time in deadlines.items()} == {row[0]: row[1] for row in rows[1:]}
+    assert len(deadlines) == 2 and not doubts
+    with pytest.raises(GradebookError, match="could change a mark"):
+        extensions([rows[0], [*rows[1][:2], "1,7"]], scope)

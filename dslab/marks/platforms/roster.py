@@ -178,7 +178,8 @@ class Roster:
                 if 2 * within <= len(pairs):
                     found[lacks] = [names.pop(0)]
         if not found["name"] and not found["last"] and not found["first"]:
-            places = found["other"] if self.written and found["other"] else free
+            # A worksheet has its names before the addresses. What follows them is the status.
+            places = found["other"] if self.written and (found["other"] or self.participants) else free
             texts = [at for at in places if (found["mail"] or not self.written) and at != self._numbered
                      and at not in found["login"] and mostly(at, _WORDS.fullmatch)]
             texts = list(filter(varies, texts)) or texts
