@@ -18,6 +18,8 @@ def main(argv: Sequence[str]) -> int:
                     description="Download optional components, such as Kafka, so that you can use them offline later. "
                                 "Otherwise, each is downloaded when you first use it.")
     parser.add_argument("names", nargs="+", choices=choices, metavar="NAME", help=", ".join(choices))
+    if not argv:
+        parser.error(f"name what to download: {', '.join(choices)}")
     status = 0
     named = parser.parse_args(argv).names
     for name in _expand(named):

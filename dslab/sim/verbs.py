@@ -275,7 +275,7 @@ VERB_TABLE = {
         "{node} will draw the outcomes {outcomes}",
         {"node": (REQUIRED, _node), "outcomes": (REQUIRED, _outcomes)}),
     "turn_traitor": Verb(
-        "Makes a node Byzantine: silent, equivocate (false `fields` to some), corrupt (to all) or delay (by ms).",
+        "Makes a node Byzantine, so that it withholds, delays or falsifies the messages that it sends.",
         "made {node} faulty",
         "{node} becomes Byzantine",
         {"node": (REQUIRED, _node), "behaviour": (REQUIRED, _choice(*BEHAVIOURS)),

@@ -224,3 +224,8 @@ def test_a_key_may_be_a_list():
     text = "\n".join(json.dumps({"process": 0, "type": kind, "f": "get", "key": [1], "value": ""})
                      for kind in ("invoke", "ok"))
     assert check_history(read_history(text, "porcupine-kv"), "key-value").verdict == "ok"
+
+
+def test_something_that_is_no_history_is_refused():
+    with pytest.raises(HistoryError, match="a history is a list of operations"):
+        check_history(5)

@@ -138,6 +138,13 @@ def test_the_command_says_what_is_there_or_what_to_do(repository, monkeypatch, c
     assert "needs Java 8 or newer; point DSLAB_JAVA to a suitable version" in capsys.readouterr().err
 
 
+def test_the_command_without_a_name_lists_the_names(capsys):
+    with pytest.raises(SystemExit, match="2"):
+        command.main([])
+    said = capsys.readouterr().err
+    assert all(name in said for name in ("all", "kafka", "zookeeper"))
+
+
 def test_the_command_goes_on_after_a_system_that_fails(repository, monkeypatch, capsys):
     monkeypatch.setenv("DSLAB_KAFKA", "none")
     assert command.main(["kafka", "zookeeper"]) == 1

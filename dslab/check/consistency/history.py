@@ -157,9 +157,10 @@ def check_history(history: Any, model: str = "register", consistency: str = "lin
 
     Args:
         history: a list of `Operation` objects, a `Trace`, or the value of `Trace.history`.
-        model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue".
-        consistency: the consistency model to check, such as "linearizable", "sequential", "causal", "read your writes",
-            "eventual" or "serializable".
+        model: the kind of object, such as "register", "key-value", "mutex", "set", "counter" or "fifo-queue". For a
+            history of transactions, pass "list-append" or "rw-register".
+        consistency: the consistency model to check, such as "linearizable", "sequential", "causal", "read your writes"
+            or "eventual". For transactions, pass an isolation level, such as "snapshot isolation" or "serializable".
         options: further keyword arguments for the checker, such as `initial=0` for each object's initial value. Without
             `initial`, a register starts empty. For a history from a file, the checker also accepts a first value of 0.
 
@@ -201,6 +202,8 @@ def operations(history: Any) -> list[Operation]:
     """
     if isinstance(history, Trace):
         history = history.history
+    if not isinstance(history, Iterable):
+        raise HistoryError(f"a history is a list of operations or a Trace, but this is {history!r:.60}")
     found, misplaced = [], None
     for number, entry in enumerate(history):
         if isinstance(entry, Operation):

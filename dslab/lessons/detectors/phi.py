@@ -60,7 +60,7 @@ def _random(seed: int) -> Situation:
 
 
 def judge_phi(name: str, answer: Callable[..., Any], *, seeds: Iterable[int] = (), minutes: int = 15) -> str:
-    """Checks your function, which computes after how many ms of silence a phi accrual detector reaches its threshold.
+    """Checks your function, which returns how many ms a phi accrual detector waits before it suspects a server.
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 

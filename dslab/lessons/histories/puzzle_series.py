@@ -20,7 +20,7 @@ def judge_puzzles(name: str, answers: Any, series: Mapping[str, tuple[int, int]]
 
     Run the cell as it is to see whether your answer passes. The exercise's author has chosen the arguments.
 
-    A check earns all of its points or none. To give points for each puzzle, an author writes one check per puzzle.
+    The check earns its points only if all of its puzzles are answered correctly.
 
     Args:
         name: the exercise's id.

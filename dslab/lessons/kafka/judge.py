@@ -52,7 +52,7 @@ def judge_count(name: str, function: Callable[..., Any], *trials: str, then: Rou
 
     Raises:
         CheckFailed: the counts are not what they should be. During grading, a missing answer fails too.
-        MachineError: Kafka does not work on this machine now.
+        MachineError: Kafka could not be started or stopped responding, which is not your answer's fault.
         DslabError: there is no such trial.
     """
     _judge(name, function, orders, trials, then, seed, minutes)

@@ -48,8 +48,9 @@ def judge_lock(name: str, function: Callable[..., Any], *trials: str, clients: i
         minutes: how many minutes the exercise is expected to take.
 
     Raises:
-        CheckFailed: the clients did not do what they should. During grading, a missing answer fails too.
-        MachineError: ZooKeeper does not work on this machine now.
+        CheckFailed: a trial fails, for example because two clients hold the lock at once or one never acquires it.
+            During grading, a missing answer fails too.
+        MachineError: ZooKeeper could not be started or stopped responding, which is not your answer's fault.
         DslabError: there is no such trial.
     """
     _judge(name, function, _chosen(name, scripts.LOCK, trials, clients), clients, minutes, in_line=False)
