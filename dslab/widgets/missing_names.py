@@ -11,10 +11,12 @@ from dslab.host import cell_id
 
 from .error_cards import explain_errors
 from .needed import Cell
+from .unreadable_answers import FORMS, explain_unreadable_answers, is_in_blank
 
 
 def explain_missing_names() -> None:
-    """From now on, show that advice in place of a NameError's traceback."""
+    """From now on, show that advice in place of a NameError's traceback, and explain a problem's SyntaxError."""
+    explain_unreadable_answers()
     explain_errors((NameError,), _show_advice)
     explain_errors((AttributeError,), _note_missing_call)
 
@@ -31,14 +33,17 @@ def _show_advice(error: BaseException, request: dict[str, Any], trace: Traceback
     in_a_call = trace and trace.tb_next and trace.tb_next.tb_next  # the first frame is IPython's
     if not isinstance(error, NameError) or not error.name or in_a_call:
         return ""
-    advice = advice_for(error.name, cell_id(request), request["content"].get("code", ""))
+    code = request["content"].get("code", "")
+    if is_in_blank(error.name, code):
+        head, advice = f"Python does not know the word `{error.name}`.", FORMS
+    else:
+        head, advice = f"This cell needs `{error.name}`.", advice_for(error.name, cell_id(request), code)
     if not advice:
         return ""
     from IPython.display import display
 
     from .progress.verdicts import stopped_card
 
-    head = f"This cell needs `{error.name}`."
     display({"text/plain": f"{head} {advice}", "text/html": stopped_card(head, advice)}, raw=True)
     return f"NameError: {error}"
 
