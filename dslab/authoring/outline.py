@@ -13,7 +13,6 @@ from dslab.authoring.course import Course, read_course
 from dslab.authoring.folders import notebook_name, notebook_place
 from dslab.authoring.parts import CLAIM, PROOF, Part, parts_in, parts_of, title_of
 from dslab.authoring.plain_checks import as_run
-from dslab.authoring.questions import required_questions
 from dslab.authoring.rules import BUILD_TAGS
 from dslab.authoring.schedule import schedule_of
 from dslab.authoring.settings import read_settings
@@ -88,7 +87,7 @@ def _notebook(source: Source, course: Course) -> dict[str, Any]:
             if part.folder and (other := read_settings(part.folder / "part.toml").get(key, int)) is not None:
                 parts.get(part.cells[0].name, {})[key] = other
     for cells in source.parts:
-        if questions := required_questions(source, cells):
+        if questions := [cell.name for cell, _ in source.checked if cell in cells]:
             parts.get(cells[0].name, {})["questions"] = questions
     return {"name": source.name, "title": title, "place": notebook_place(source.path).as_posix(),
             "outcome": course.catalogue.table(source.name).get("outcome", int), "parts": list(parts.values())}

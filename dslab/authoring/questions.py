@@ -12,7 +12,6 @@ from symtable import symtable
 
 from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.course import read_course
-from dslab.authoring.expected import expected_problems, problem_number
 from dslab.authoring.settings import read_settings
 from dslab.authoring.source import read_source
 from dslab.contents import PROBLEMS
@@ -97,16 +96,6 @@ def _with_practice(source: Source) -> Source:
             cells += [text, replace(text, kind="code", name=name, text=code, tags=tags, keys=keys)]
         cells += part[place:]
     return replace(source, cells=tuple(cells))
-
-
-def required_questions(source: Source, part: tuple[SourceCell, ...]) -> list[str]:
-    """Return the ids of a part's checked questions, except those of problems that its part.toml does not expect."""
-    checked = [cell for cell, _ in source.checked if cell in part]
-    folder = part[0].keys.get("folder") if checked else None
-    expected = expected_problems(read_settings(folder / "part.toml")) if folder else None
-    if expected is not None:
-        checked = [cell for cell in checked if "problem" not in cell.tags or problem_number(cell) in expected]
-    return [cell.name for cell in checked]
 
 
 def _folded_by(source: Source, place: int) -> Iterator[SourceCell]:

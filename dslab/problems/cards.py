@@ -36,7 +36,8 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
     elif isinstance(result, WrongFormError):
         _show_open(f"`{name}` could not be checked.", f"{result} {so_far}")
     elif not right and request_of_person() and is_solved(problem_id):
-        _show_open("You solved this problem earlier.", f"To try it again: {find_run or _FILL_IN}")
+        head, advice = "You solved this problem earlier.", f"To try it again: {find_run or _FILL_IN}"
+        _show(f"{head} {advice}", right_card(head, advice))
     elif not right:
         _show_open("This problem is not answered yet.", f"{find_run or _FILL_IN} Problems earn no marks.")
     elif left := [f"`{name}`" for name, result in results.items() if not result]:

@@ -9,7 +9,8 @@ import traitlets
 from .bundle import STATIC, program, with_imports
 from .onpage import OnPage
 from .progress.pieces import _style
-from .progress.show import record_question
+from .progress.show import is_solved, record_question
+from .shell import request_of_person
 
 
 class LinePicker(OnPage):
@@ -23,13 +24,15 @@ class LinePicker(OnPage):
         self._question_id = question_id
         style = _style() + (STATIC / "question.css").read_text("utf-8")
         self._run_in_page(program(with_imports(["proof/question"]), "render: renderQuestion"), style)
-        super().__init__(lines=lines)
+        solved = request_of_person() is not None and is_solved(question_id)
+        picked = [line["fate"] for line in lines].index("first") if solved else -1
+        super().__init__(lines=lines, picked=picked, solved=solved)
         self.on_msg(lambda *_: self._catch_up())
 
     @traitlets.observe("picked")
     def _record(self, _change: Any) -> None:
         # Only a person can pick, so there is no need to ask who ran the cell.
-        if 0 <= self.picked < len(self.lines) and self.lines[self.picked]["fate"] == "first":
+        if not self.solved and 0 <= self.picked < len(self.lines) and self.lines[self.picked]["fate"] == "first":
             record_question(self._question_id)
             self.solved = True
 

@@ -2,7 +2,6 @@
 
 import json
 import re
-import shutil
 from types import SimpleNamespace
 
 import pytest
@@ -10,10 +9,12 @@ import pytest
 from dslab import problems
 from dslab.authoring.course import read_course
 from dslab.authoring.folders import NOTEBOOKS
-from dslab.authoring.questions import required_questions
+from dslab.authoring.outline import outline_of
+from dslab.authoring.questions import with_questions
 from dslab.authoring.source import read_source
 from dslab.contents import OUTLINE, PROBLEMS, read_outline
 from dslab.problems import cards, keys
+from dslab.widgets import false_line
 from dslab.widgets.progress.record import FILE
 from dslab.widgets.progress.show import Progress
 
@@ -129,11 +130,23 @@ def test_only_the_first_false_line_is_recorded_and_a_saved_question_has_no_verdi
     assert "skipped" not in saved
 
 
-def test_a_problem_counts_only_if_it_is_expected(tmp_path):
-    shutil.copytree(NOTEBOOKS / "source", tmp_path / "source")
-    settings = tmp_path / "source/02_consensus/raft/part.toml"
-    settings.write_text(re.sub(r"expected_problems = .*", "expected_problems = [2]", settings.read_text()))
-    source = read_source(tmp_path / "source/02_consensus", read_course(tmp_path))
-    required = {name for part in source.parts for name in required_questions(source, part)}
-    assert {"raft-problem-saved", "raft-notes-without"} <= required
-    assert "raft-problem-retries" in {cell.name for cell, _ in source.checked} - required
+def test_a_solved_first_false_line_opens_solved_for_a_person_only(shown, monkeypatch):
+    monkeypatch.setattr(false_line, "request_of_person", lambda: {"content": {}})
+    question = problems.first_false_line("line")
+    assert question.picked == -1
+    question.picked = 1
+    assert problems.first_false_line("line").picked == 1
+    monkeypatch.setattr(false_line, "request_of_person", lambda: None)
+    assert problems.first_false_line("line").picked == -1
+
+
+@pytest.mark.slow
+def test_each_heading_counts_the_questions_that_the_panel_and_the_card_count():
+    course = read_course(NOTEBOOKS)
+    outline = json.loads(outline_of(NOTEBOOKS))
+    counted = {part["cell"]: part.get("questions", []) for notebook in outline for part in notebook["parts"]}
+    assert any("placement-problem-measure" in questions for questions in counted.values())
+    for path in course.sources:
+        for part in filter(None, with_questions(read_source(path, course)).parts):
+            inside = re.findall(r"\((\d+) questions? inside\)", "\n".join(cell.text for cell in part))
+            assert sum(map(int, inside)) == len(counted.get(part[0].name, [])), part[0].name

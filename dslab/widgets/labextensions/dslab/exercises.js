@@ -1,6 +1,7 @@
 // Which cells of a notebook make an exercise, and which of them a check depends on. All functions take cell models.
 
 export const MARKER = /^[ \t]*(?:#|\/\/) -+ exercise: ([a-z0-9][a-z0-9-]*)/m;
+const QUESTION = /^problems\.(?:check|first_false_line)\(\s*"([^"]+)"/m;
 const DEFINITION = /^(?:(?:async +)?def|class) +(\w+)|^([A-Z][A-Z\d_]*) *=/gm, ASSIGNMENT = /^(\w+) *=/gm;
 
 export const sourceOf = (cell) => cell.sharedModel.getSource();
@@ -8,6 +9,12 @@ export const about = (cell) => (cell.type === "code" && cell.getMetadata("dslab"
 export const isCheck = (cell) => about(cell).role === "check";
 /** Empty lines and blanks at the ends of lines make no difference, as for `digest` in `progress/answers.py`. */
 export const plain = (code) => code.trim().split(/\s*\n/).join("\n");
+
+/** Whether this is a set-up cell with imports. It may define more, but it starts nothing, since the grader runs it too. */
+export const hasImports = (cell) => about(cell).role === "setup" && /^[ \t]*(from [\w.]+ )?import \S/m.test(sourceOf(cell));
+
+/** The id of the checked question that a cell asks, if any. */
+export const questionOf = (cell) => (cell.type === "code" ? QUESTION.exec(sourceOf(cell))?.[1] : undefined);
 
 /** Whether this is a cell of the course that has nothing but imports. */
 export function onlyImports(cell) {

@@ -1,4 +1,5 @@
 // Puts the course into the side panel wherever there is one, and keeps the panel and the student's place up to date.
+import { questionOf } from "../exercises.js";
 import { findCourse, folderOf, nameOf } from "./files.js";
 import { followReader, offerOnCards, rememberPlace } from "./place.js";
 import { checksumOfCells, keepTicks, readProgress } from "./ticks.js";
@@ -73,8 +74,16 @@ class CoursePanel {
   async draw() {
     const { course, lab: { app, panels } } = this;
     if (!course) return;
-    this.view.draw(course, await readProgress(course, panels));
-    for (const panel of panels) if (course.notebookOf(panel)) offerOnCards(app, course, panel);
+    const progress = await readProgress(course, panels);
+    this.view.draw(course, progress);
+    for (const panel of panels) {
+      if (!course.notebookOf(panel)) continue;
+      offerOnCards(app, course, panel);
+      for (const cell of panel.content.widgets) {
+        const question = questionOf(cell.model);
+        cell.toggleClass("dslab-solved", Boolean(question && progress.isSolved(question)));
+      }
+    }
   }
 
   redraw = debounced(() => this.draw());

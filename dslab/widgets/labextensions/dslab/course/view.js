@@ -28,6 +28,10 @@ export const STYLE = `
 .dslab-ticks span { box-sizing: border-box; width: 14px; height: 14px; border: 1px solid; border-radius: 3px; font-size: 10px; line-height: 12px; text-align: center; }
 .dslab-ticks .is-done { border-color: transparent; background: var(--jp-ui-font-color0); color: var(--jp-layout-color1); }
 .dslab-ticks .is-once { border-style: dashed; }
+/* A solved question says so also if its card was not saved, or its widget has gone with the kernel. */
+.dslab-solved:not(:has(.dc-tick, .dc-lines))::after { content: "✓ You have solved this question."; display: block;
+  margin-left: calc(var(--jp-cell-prompt-width) + var(--jp-cell-collapser-width));
+  font: 600 var(--jp-ui-font-size1)/2 var(--jp-ui-font-family); color: var(--jp-ui-font-color0); }
 .dslab-card.dslab-card .dslab-continue ~ a.dc-button { border-color: var(--ds-line2); background: none; color: inherit; }
 .dslab-continue.dslab-continue { padding: 6px 12px; border: 1px solid transparent; border-radius: 6px; background: var(--jp-ui-font-color0);
   color: var(--jp-layout-color1); font: inherit; font-weight: 600; cursor: pointer; }`;
