@@ -17,12 +17,25 @@ CELLS = {
     "line": 'problems.first_false_line("line")',
     "lab": 'problems.lab("stale")',
     "answer": 'problems.check("stale", run=problems.clicks("stale"))',
+    "per-cent": 'problems.check(\n    "sum",\n    a=120%,\n    b=...,\n)',
+    "word": 'problems.check(\n    "sum",\n    a=commit,\n    b=...,\n)',
 }
 RUN = """async (index) => {
   const app = window.jupyterapp, panel = app.shell.currentWidget;
   await panel.sessionContext.ready;
   if (index !== null) panel.content.activeCellIndex = index;
   await app.commands.execute(index === null ? 'notebook:run-all-cells' : 'notebook:run-cell');
+}"""
+SOLVED_NOTICES = """() => window.jupyterapp.shell.currentWidget.content.widgets
+  .filter(({ node }) => getComputedStyle(node, '::after').content.includes('solved')).map(({ model }) => model.id)"""
+RUN_BELOW = """async ([id, source]) => {
+  const app = window.jupyterapp, { content, sessionContext } = app.shell.currentWidget;
+  await sessionContext.ready;
+  const index = content.widgets.findIndex(({ model }) => model.id === id) + 1;
+  content.model.sharedModel.insertCell(index, { cell_type: 'code', source });
+  content.activeCellIndex = index;
+  await app.commands.execute('notebook:run-cell');
+  return content.widgets[index].model.toJSON().outputs.map(({ text }) => text).join('');
 }"""
 
 
@@ -54,6 +67,10 @@ def test_questions_are_answered_counted_and_saved(page: Page, course: Path, axe:
         page.evaluate(RUN, 3)
         expect(page.locator(".dslab-speech")).to_contain_text("Right. Your run violates")
         expect(panel).to_contain_text("2 of 3 questions solved")
+        expect(page.locator(".jp-Cell").nth(4)).to_contain_text("Python cannot read your answer for a.")
+        page.evaluate(RUN, 5)
+        expect(page.locator(".jp-Cell").nth(5)).to_contain_text("Python does not know the word commit.")
+        expect(page.locator("[data-mime-type$=error]:visible, [data-mime-type$=stderr]:visible")).to_have_count(0)
         save(page)
     with day(course) as address:
         open_notebook(page, address.format("01-a"))
@@ -61,3 +78,17 @@ def test_questions_are_answered_counted_and_saved(page: Page, course: Path, axe:
         saved = page.locator(".dslab-saved", has_text="step 3: All agree.")
         expect(saved).to_contain_text("Run this cell")
         expect(saved).not_to_contain_text("first false")
+        expect(page.locator(".dslab-solved")).to_have_count(2)
+        assert page.evaluate(SOLVED_NOTICES) == ["line"]  # the problem still has its card
+        page.evaluate(RUN, 1)
+        expect(question.get_by_role("button", pressed=True)).to_contain_text("✓ first false line")
+        assert page.evaluate(SOLVED_NOTICES) == []
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+def test_a_set_up_cell_with_more_than_imports_runs_before_a_cell_below_it(page: Page, course: Path):  # noqa: F811
+    with day(course) as address:
+        open_notebook(page, address.format("07-lab-kafka"))
+        expect(page.locator(".dslab-folded").first).to_be_attached()  # the extension has seen the notebook
+        assert "kafka.scenes" in page.evaluate(RUN_BELOW, ["twice-setup", "print(scenes)"])

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
 import test from "node:test";
-import { answerOf, helpersOf, onlyImports, plain } from "../../dslab/widgets/labextensions/dslab/exercises.js";
+import { answerOf, hasImports, helpersOf, onlyImports, plain } from "../../dslab/widgets/labextensions/dslab/exercises.js";
 
 const cell = (id, source, dslab) => ({ id, type: "code", sharedModel: { getSource: () => source }, getMetadata: () => dslab });
 
-test("only a cell of the course with nothing but imports is folded and run unasked", () => {
+test("only a cell of the course with nothing but imports is folded", () => {
   const setup = (source) => onlyImports(cell("a", source, { role: "setup" }));
   assert.ok(setup("import a.b as c  # why\n\nfrom d import (e,\n    f)"));
   for (const source of ["", "import a; a.b()", "import a\nb = 1", "from a import (b)\nb()", "%pip install a"]) assert.ok(!setup(source), source);
@@ -35,4 +36,16 @@ test("the other half of a split answer is a helper, but another exercise's answe
 test("blanks at the ends of lines change no answer, but indentation does", () => {
   assert.equal(plain("if a:  \r\n\r\n    b\n"), plain("if a:\n    b"));
   assert.notEqual(plain("if a:\n    b\n    c"), plain("if a:\n    b\nc"));
+});
+
+test("each set-up cell of the course that imports something is run after a restart, and no other cell", () => {
+  const folder = new URL("../../notebooks/", import.meta.url);
+  const names = readdirSync(folder, { recursive: true }).filter((name) => /^(workshops.)?[\w-]+\.ipynb$/.test(name));
+  assert.ok(names.includes("07-lab-kafka.ipynb"));
+  for (const name of names) {
+    for (const { id, source, metadata } of JSON.parse(readFileSync(new URL(name, folder))).cells) {
+      const code = [source].flat().join(""), imports = metadata.dslab?.role === "setup" && /\bimport\b/.test(code);
+      assert.equal(hasImports(cell(id, code, metadata.dslab)), imports, id);
+    }
+  }
 });

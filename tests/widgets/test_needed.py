@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import builtins
 import json
+import re
 
 import pytest
 
@@ -70,3 +71,26 @@ def test_every_lab_of_the_course_finds_what_it_needs(path):
         given |= {"display"}  # IPython has it
         missing = [name for name in Cell(sources[i]).names()[1] - given if not hasattr(builtins, name)]
         assert not missing, cells[i]["id"]
+
+
+def imported_by(source: str) -> set[str]:
+    """The notebook's names that a cell imports."""
+    lines = "\n".join(re.findall(r"(?m)^\s*(?:from \S+ )?import (?:\([^)]*\)|.*)", source))
+    return set(re.findall(r"\w+", lines)) & Cell(source).names()[0]
+
+
+@pytest.mark.parametrize("path", BUILT, ids=lambda path: path.stem)
+def test_every_cell_finds_its_imports_in_a_set_up_cell_of_its_own_part(path):
+    """After a restart, the extension runs only those; tests/js/exercises.test.js sees to it that it runs them all."""
+    imported, recovered = set(), set()
+    for cell in json.loads(path.read_text("utf-8"))["cells"]:
+        source, role = "".join(cell["source"]), cell["metadata"].get("dslab", {}).get("role")
+        if cell["cell_type"] != "code":
+            if "tags" in cell["metadata"] and re.search("(?m)^## ", source):
+                recovered = set()
+            continue
+        bound, read = Cell(source).names()
+        assert role == "check" or read & imported <= recovered, cell["id"]  # a check has `run_needed`
+        imported = (imported - bound) | imported_by(source)
+        if role == "setup" and imported_by(source):
+            recovered |= bound

@@ -1,7 +1,7 @@
 // What the page says about the kernel is true: a cell that has not run in this kernel has no number, a check first runs the
 // code that it judges, and a verdict or lab about code that has changed since says so.
 import { element, outputsOf } from "./cells.js";
-import { about, above, answerOf, answersUsedBy, checksOf, helpersOf, isCheck, onlyImports, plain, sourceOf } from "./exercises.js";
+import { about, above, answerOf, answersUsedBy, checksOf, hasImports, helpersOf, isCheck, plain, sourceOf } from "./exercises.js";
 
 const STYLE = `
 .dslab-not-run :is(.jp-InputPrompt, .jp-OutputPrompt) { font-size: 0; }
@@ -56,7 +56,10 @@ class Runs {
 function neededBy(cell, cells, runs) {
   const takenAway = /^%%take_away +(\S+)/.exec(sourceOf(cell))?.[1]; // such a cell needs what its exercise's checks need
   const part = above(cells, cell), { role, exercise = takenAway } = about(cell);
-  if (role !== "check" && !takenAway) return part.filter((one) => onlyImports(one) && !runs.isCurrent(one));
+  if (role !== "check" && !takenAway) {
+    const setups = part.filter((one) => hasImports(one) && !runs.isCurrent(one));
+    return setups.flatMap((setup) => [...answersNeededBy(setup, cells, runs), setup]); // it may ask `yours_or` for them
+  }
   const answer = answerOf(cells, exercise), helpers = answer ? helpersOf(cells, answer, runs.has) : [];
   const given = part.filter((one) => ["setup", "answer"].includes(about(one).role) && one.id !== answer?.id
     && (about(one).role === "setup" || about(one).exercise !== exercise));
