@@ -104,6 +104,10 @@ class FrozenDict(dict, Sealed):
         return self if STAY_FROZEN in memo else copy.deepcopy(dict(self), memo)
 
 
+# Python's own errors, such as "'list' object has no attribute 'add'", must name the class that the sender has used.
+FrozenList.__name__, FrozenDict.__name__ = "list", "dict"
+
+
 def _frozen_list(items: Iterable[Any]) -> FrozenList:
     return FrozenList(items)
 

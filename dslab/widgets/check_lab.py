@@ -1,8 +1,8 @@
-"""The lab of a failed check: it opens where the hint points, and tries its scenario again with the edited answer."""
+"""The lab of a failed check: it opens calmly at the failure, and tries its scenario again with the edited answer."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
@@ -11,16 +11,23 @@ from ipywidgets import Box
 
 from dslab.check.exercises.attribute_advice import LISTING
 from dslab.check.exercises.divergence import first_change
-from dslab.check.exercises.feedback import CheckFailed, folded, sentence
+from dslab.check.exercises.feedback import ANOTHER_CASE, CheckFailed, folded, sentence
+from dslab.check.exercises.pointer import place_of
 from dslab.check.exercises.printed import captured
 from dslab.check.exercises.retry import Attempt, Retry
+from dslab.check.grading_mode import is_grading
+from dslab.check.invariants import VIOLATED
+from dslab.debug import Step
+from dslab.debug.visibility import course_module
 from dslab.sim import DslabError, System
 from dslab.sim.case import Case
 from dslab.sim.commands import as_task, declared, misread
+from dslab.sim.schedule import to_us
 
+from . import hints
 from .counterexample import CounterexampleLab
-from .hints import add_hint
 from .lab import Lab
+from .listing import function_name
 from .note import WIDGET, Note
 from .onpage import InCell
 from .progress.verdicts import retry_card
@@ -74,15 +81,54 @@ class CheckLab(CounterexampleLab):
             if self.spec["definitions"]:
                 self.spec = {**self.spec, "definitions": COPY_NOTE}
             if failed:
-                broken = failed.verdict.title if failed.verdict else None
-                # With a verdict, `observed` may be about a direct call, which is not a part of this run.
-                violation = failed.verdict.violation if failed.verdict else None
-                text = f"{violation.text}." if violation else LISTING.sub("", failed.observed)
-                self.spec = {**self.spec, "failure": {"title": broken, "text": text, "actions": self._branch_actions()}}
-            if failed and (hint := failed.hint):
-                with suppress(Exception):       # the lab is of use without it
-                    self._show_hint(" ".join(hint.observations), hint.suspects)
-                    self.recording()            # before an edit changes the globals of this code
+                with suppress(*hints.IGNORED):      # the lab is of use without it
+                    self._show_line(failed)
+                self._show_failure(failed)
+
+    def _show_line(self, failed: CheckFailed) -> None:
+        """Names the line that the card suspects. *Code* opens on the event from which the card has its values."""
+        if not (failed.hint and self.spec["debugger"]):
+            return
+        steps = self.recording().steps      # now, because an edit changes the globals of this code
+        places: list[Any] = list(failed.hint.suspects)
+        if failed.pointer and failed.has_opening and not failed.run_is_another_case:
+            if (quoted := _quoted_step(steps, failed)) is None:
+                return
+            function = function_name(quoted.function)
+            places = [quoted, *(place for place in places if function_name(place.function) != function)]
+        self._show_hint(" ".join(failed.hint.observations), places)
+        for first in places[:1]:
+            code = next(step.source for step in steps if (step.file, step.line) == (first.file, first.line))
+            self.spec = {**self.spec, "own_line": code.partition("\n")[0]}
+
+    def _show_failure(self, failed: CheckFailed) -> None:
+        """Opens the lab at the failure, with the sentence that the card has about it."""
+        events, verdict = self.trace().events, failed.verdict
+        violated = [found for found in self.verdicts() if found.status == VIOLATED and found.event is not None]
+        violated.sort(key=lambda found: found.event or 0)
+        stops = bool(failed.error and not verdict and self._run(None).stopped)
+        if verdict:
+            violated = [found for found in violated if found.name == verdict.name]
+        elif stops or "is_wrong_by" in (failed.clues or {}):        # the card tells something else than a property
+            violated = []
+        text = f"{verdict.violation.text}." if verdict and verdict.violation else LISTING.sub("", failed.observed)
+        if violated:
+            event, us = violated[0].event, violated[0].time_us
+        elif stops:
+            event, us = len(events) - 1, None
+            if not is_grading():        # the grader's page stands alone
+                text = f"The run stops at {events[-1].time_us / 1000:g} ms, with the error that the check reports."
+        elif verdict and verdict.kind != "always":      # such as a request that is still unanswered when the run ends
+            event, us = None, self.trace().until_us
+        elif failed.hint:
+            event, us = min(failed.hint.event, len(events) - 1), None
+        else:
+            event, us = None, to_us(failed.start) or events[-1].time_us
+        self._set_cursor(self.branch, us or events[event or 0].time_us)
+        failure = {"title": verdict.title if verdict else None, "text": text, "actions": self._branch_actions(),
+                   "event": event, "stops": stops, "is_property": bool(violated),
+                   "aside": ANOTHER_CASE if failed.run_is_another_case else ""}
+        self.spec = {**self.spec, "failure": failure, "start_us": self.cursor["time_us"], "details": False, "tab": None}
 
     def _branch_actions(self) -> Any:
         """Returns the actions of the branch at the cursor, as the page has them."""
@@ -126,7 +172,7 @@ class CheckLab(CounterexampleLab):
                               "differ.")
         if failed := last.failure:
             assert failed.system is not None and failed.case is not None
-            add_hint(failed)
+            hints.add_hint(failed)
             if last is not same_seed:
                 how += f" Nothing went wrong with the old seed, but seed {last.case.seed} fails."
             lab = CheckLab(failed.system, failed.case, "the new run, which fails", failed.start, failed)
@@ -141,6 +187,17 @@ class CheckLab(CounterexampleLab):
         lab = CheckLab(same_seed.system, same_seed.case, "the new run", min(ms, same_seed.case.until),
                        picture=self.spec["picture"])
         return Outcome(reached > 0, headline, folded(how, "", *difference), lab)
+
+
+def _quoted_step(steps: Sequence[Step], failed: CheckFailed) -> Step | None:
+    """Returns the execution of the card's suspect line that the card describes, or else the last up to the failure."""
+    assert failed.pointer is not None
+    line, event = failed.pointer.lines[0], failed.pointer.event
+    ran = [step for step in steps if step.line <= line.number <= step.end_line and course_module(step.file) is None
+           and place_of(step.file, failed.name) == line.file]
+    if event is None:
+        event = failed.hint.event
+    return next((step for step in reversed(ran) if step.event <= event), ran[0] if ran else None)
 
 
 class RetryButton(InCell, Box):

@@ -152,6 +152,7 @@ def page(
         HTML; equal arguments give equal text.
     """
     state = {**state, "spec": {**state["spec"], "definitions": ""}}     # they may be the solution of an exercise
+    state["spec"].pop("own_line", None)
     player = Player(modules_of(parts), "render", css(), THREADS_NOTE if "strip" in parts else NOTE)
     if "live" in state["spec"]:  # it has no messages to look at
         player = player._replace(note=CHART_NOTE)

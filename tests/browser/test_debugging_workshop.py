@@ -11,7 +11,7 @@ from tests.sections import section
 
 from .assertions import expect
 from .conftest import ROOT
-from .tabs import choose_item
+from .tabs import choose_item, open_details
 from .test_verdicts import READY, Student
 
 NOTEBOOK = ROOT / "notebooks" / "workshops" / "debugging.ipynb"
@@ -36,6 +36,7 @@ def test_clicks_lead_from_the_second_ticket_to_the_late_answer(page: Page, lab_u
     expect(output).to_contain_text("Where to look first")
     again = output.get_by_role("button", name="Try again with my code")
     again.scroll_into_view_if_needed()
+    open_details(output)
     output.locator(".ds-dbg-hint").get_by_role("button", name="on_approved").click()
     expect(output.locator(".ds-dbg-state")).to_contain_text("client='c4'")
     for link in "from bank", "from office":
@@ -70,6 +71,7 @@ def test_each_tool_shows_why_the_queue_is_stuck(page: Page, lab_url: str):
     output = student.run("stuck-queue-check")
     expect(output.get_by_label("Result of the check")).to_contain_text("2 False")
     output.get_by_role("button", name="Try again with my code").scroll_into_view_if_needed()
+    open_details(output)
     expect(output.locator(".ds-chip-failure")).to_contain_text("Requests are answered")
     output.get_by_role("button", name="Why?").click()
     expect(output.locator(".ds-dbg-hint code", has_text="worker_ready")).to_be_visible()

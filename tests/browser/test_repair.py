@@ -6,6 +6,7 @@ from playwright.sync_api import Page
 
 from .assertions import expect
 from .conftest import ROOT
+from .tabs import open_details
 from .test_verdicts import Student
 
 WRONG = (ROOT / "tests" / "inputs" / "builds" / "match_kept.py").read_text()
@@ -24,6 +25,7 @@ def test_clicks_lead_to_the_faulty_line_and_its_repair_passes(page: Page, lab_ur
     expect(output.get_by_label("Result of the check")).to_contain_text("Where to look first")
     code = output.locator(".ds-dbg").first
     output.get_by_role("button", name="Try again with my code").scroll_into_view_if_needed()
+    open_details(output)
     expect(code.locator(".ds-dbg-line[aria-current]")).to_be_visible()
     code.locator(".ds-dbg-state [data-name=match_index]").click()
     code.locator(".ds-dbg-moment", has_text="134").first.click()

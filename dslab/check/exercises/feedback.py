@@ -128,7 +128,9 @@ class CheckFailed(AssertionError):
     def report(self) -> str:
         """Returns the full report without its question, which is shown as a hint."""
         text = re.sub(rf"\n\n{QUESTION}.+(\n.+)*", "", str(self), count=1) if self.question else str(self)
-        return text.replace(": the property", f": {ANOTHER_CASE}\nThe property", 1) if self.run_is_another_case else text
+        if self.run_is_another_case:
+            return text.replace(": the property", f": {ANOTHER_CASE}\nThe property", 1)
+        return text
 
     def plain_text(self) -> str:
         """Returns all that the card shows, in the card's order."""
@@ -316,18 +318,13 @@ def folded(*lines: str) -> str:
     return "\n".join(parts)
 
 
-def student_line(error: DslabError) -> str:
-    """One sentence about an exception in a student's code: the line, if known, and what Python says."""
-    # the lists and dicts in messages have classes of their own, which a student has never seen
-    return re.sub(r"\bFrozen(List|Dict)\b", lambda found: found[1].lower(), _exception_line(error))
-
-
 def without_place(error: DslabError) -> str:
     """As `student_line`, but without the handler and the time."""
     return student_line(error).removeprefix(f"{error.place}: ").replace(f" ({error.place})", "")
 
 
-def _exception_line(error: DslabError) -> str:
+def student_line(error: DslabError) -> str:
+    """One sentence about an exception in a student's code: the line, if known, and what Python says."""
     cause = error.__cause__
     if cause is None:
         return sentence(error)

@@ -147,8 +147,7 @@ class Replay:
             return f"a list in a cell cannot be changed; write `{cell} = [*{cell}, item]`"
         if isinstance(error, DeterminismError):
             return NO_CHANCE
-        told = str(error).replace("FrozenList", "list").replace("FrozenDict", "dict")
-        return told if isinstance(error, DslabError) else f"{type(error).__name__}: {told}".removesuffix(": ")
+        return str(error) if isinstance(error, DslabError) else f"{type(error).__name__}: {error}".removesuffix(": ")
 
     def _state(self) -> str:
         return fingerprint([(call.name, call.statement, dict(sorted(call.variables.items())), sorted(call.began),

@@ -132,8 +132,8 @@ dslab.lessons.debugging.judge.judge_repair("sold-twice", Office)
 # The second ticket is the *symptom*: the part that the check can see. The check quotes up to three of your lines, but
 # they are only a guess, so you need evidence.
 #
-# The check's lab opens on the *Code* tab, which shows the lines that ran during one *event*, such as the arrival of a
-# message.
+# The check's lab opens at the symptom. Press *Details* to open its *Code* tab, which shows the lines that ran during
+# one *event*, such as the arrival of a message.
 #
 # 1. Next to *Look here first*, click `on_approved`. The office gives c4 a ticket because a message told it to.
 # 2. Click *from bank* above the code to jump to the line that sent this message. Then click *from office*.
@@ -284,8 +284,8 @@ dslab.lessons.debugging.judge.judge_repair("stuck-queue", Dispatcher)
 # ### Look for what did not happen
 #
 # 1. Open the full report, and read "Where to look first". Which stage does c1's request fail to reach?
-# 2. In the *Code* tab, switch on *Whole source*. Find the lines marked "never ran". Which `if` keeps `Resize` from
-#    being sent?
+# 2. In the *Code* tab under *Details*, switch on *Whole source*. Find the lines marked "never ran". Which `if` keeps
+#    `Resize` from being sent?
 # 3. Find the "never read" marker. Why would a server write a value that it never reads?
 #
 # <details><summary>Answer</summary>

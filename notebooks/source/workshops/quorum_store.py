@@ -9,7 +9,7 @@
 # Work through [part 3.2](../03-storage.ipynb#quorum), on quorums, before you start. The store is the one described in
 # that part's notes, and R1 to R13 are the rules in the boxes there.
 #
-# When a failed check opens a lab, the *Code* tab shows which of your lines ran, along with their variables. The
+# When a failed check opens a lab, *Details* shows which of your lines ran, along with their variables. The
 # [Debugging a protocol](debugging.ipynb) workshop explains how to get from there to the faulty line.
 
 # %% name="quorum-store-progress" tags=["explain"] fold="Your progress"

@@ -186,7 +186,7 @@ Lab(kv_store.one_group(clients=1), schedule=kv_store.cases.POWER_CUT.schedule, u
 #
 # #### When a check fails
 #
-# The check suggests where to look first and opens its lab at the *Code* tab. Click a value to jump to where it was last
+# The check's lab suggests a line, and *Details* opens the *Code* tab there. Click a value to jump to where it was last
 # written, or a message to jump to the line that sent it. You may use `print`; the last lines of its output appear with
 # the result. After an edit, *Try again with my code* repeats the scenario and keeps the old run, whereas rerunning the
 # check replaces that run.

@@ -61,7 +61,7 @@ export function createCalm({ doc, store, spec }, root, changed) {
   function update() {
     store.hasTask = Boolean(step);
     const showsAll = spec.details ?? !(step || spec.predict);
-    button.hidden = Boolean(showsAll || spec.failure || store.guided);
+    button.hidden = Boolean(showsAll || store.guided);
     store.calm = !button.hidden && !wantsDetails(doc);
     root.classList.toggle("is-calm", store.calm);
     setAttrs(button, { "aria-expanded": String(!store.calm) });

@@ -2,6 +2,7 @@
 
 import { clockText, countText } from "../shared/format.js";
 import { violationsOf } from "../time/moments.js";
+import { isAtCheckedFailure, isCheckedRun } from "../shared/checked.js";
 import { LISTED, isFailure, storyAt } from "../time/story.js";
 import { asLine, leadAt } from "./lead.js";
 /** @import { Store, Why } from "../shared/context.js" */
@@ -10,6 +11,10 @@ import { asLine, leadAt } from "./lead.js";
 // Headlines that any event can have, and the titles of a proof's lines; see view/story/verdicts.py.
 const ROUTINE = /^\S+ (receives|hears from|takes a step)|timer expires$|^Time passes$/;
 const OF_A_PROOF = /^(Step|Lemma) [\d.]+$/;
+/** @type {import("./lead.js").Lead} */
+const ONLY_THE_FAILURE = ["", ""]; // the red sentence of panels/chips.js stands alone
+// The place of an error, as sim/diagnosis.py gives it. In a check it may be a line of the course's own code.
+const ERROR_PLACE = / \(line \d+:.* in \S+\)/;
 
 /**
  * @typedef {object} Words
@@ -43,6 +48,7 @@ export function wordsAt(store, spec) {
   const saidAt = store.trace.saidAt(store.cursor.event);
   const deadEnd = !store.asking && store.cursor.event === store.trace.n - 1 && store.branch.dead_end;
   const needsOneSentence = !story || (deadEnd && store.guided);
+  if (needsOneSentence && store.calm && isAtCheckedFailure(store, spec)) return { sentence: ONLY_THE_FAILURE };
   if (needsOneSentence) return { sentence: limit ?? sentenceWithoutStory(store, spec, saidAt, deadEnd) };
 
   const passed = story.heading ? [...story.list, story.heading] : story.list;
@@ -59,9 +65,10 @@ export function wordsAt(store, spec) {
   const sentence = limit ?? [headline, reason === situation ? "" : reason];
   const isAtOpening = store.cursor.time_us === spec.start_us;
   const told = { sentence, turns, situation, isDeadEnd: Boolean(deadEnd), isAtOpening };
+  const lead = () => (isAtCheckedFailure(store, spec) ? ONLY_THE_FAILURE : leadAt(store, told));
   return {
     sentence,
-    lead: store.calm && !store.asking && !limit ? leadAt(store, told) : null,
+    lead: store.calm && !store.asking && !limit ? lead() : null,
     situation: store.asking ? "" : situation,
     turn,
     listed: others.slice(-LISTED),
@@ -131,8 +138,12 @@ function standsAtMainMoment({ presenting, playing, trace, cursor: { event, time_
  * @param {Store} store
  * @param {Record<string, any>} spec
  */
-function limitSentence({ asking, cursor, trace, branch }, spec) {
-  const why = !asking && branch.truncated;
+function limitSentence(store, spec) {
+  const { asking, cursor, trace, branch } = store;
+  const why = !asking && (spec.failure ? branch.truncated?.replace(ERROR_PLACE, "") : branch.truncated);
+  if (why && cursor.event === trace.n - 1 && spec.failure?.stops && isCheckedRun(store, spec)) {
+    return store.calm ? ONLY_THE_FAILURE : ["The run stops here", ""]; // the check's card has the error
+  }
   if (why && cursor.event === trace.n - 1) return ["The run stops here", `${why}.`];
   if (why && spec.words?.program && !cursor.time_us) {
     return [`This run stops after ${clockText(trace.endUs)} s`, `${why}.`];

@@ -1,4 +1,5 @@
 // Properties: a red sentence on what went wrong, a view that lists them all, and the bar that explains a chosen one.
+import { isAtCheckedFailure, isCheckedRun } from "../shared/checked.js";
 import { clockText, h, icon, markup, plainText } from "../shared/format.js";
 import { isPresentFailure } from "../time/story.js";
 import { chipFace, chipIcon } from "./chipface.js";
@@ -38,13 +39,37 @@ function whyUnjudged({ name }, verdict) {
 
 /** A check can fail a run in which none of the lab's properties breaks, as when a request gets no reply. */
 function failsOnlyCheck({ spec, store }, items) {
-  return Boolean(spec.failure) && JSON.stringify(store.branch.actions) === JSON.stringify(spec.failure.actions)
-    && !items.some(({ verdict }) => verdict?.status === "violated");
+  return isCheckedRun(store, spec) && !items.some(({ verdict }) => verdict?.status === "violated");
+}
+
+/** Where a calm lab opens, it tells the failure that the check reports, whatever else goes wrong in the run. */
+function tellsOnlyCheck({ spec, store }) {
+  return Boolean(store.calm) && isAtCheckedFailure(store, spec) && !spec.failure.is_property;
+}
+
+/** The line that the check suspects. A click shows it in the tab Code, with its values. */
+function ownLine({ doc, spec, noKernel, showCode }) {
+  const [{ file, line, event }] = spec.hint.places;
+  return h(doc, "button", {
+    class: "ds-own-line", type: "button", "data-control": "own-line", disabled: Boolean(noKernel),
+    title: "Show this line with its values. The mistake may be elsewhere.", onclick: () => showCode({ about: "place", file, line, event }),
+  }, h(doc, "span", {}, `Look at your line ${line}: `), h(doc, "code", { class: "ds-mono" }, spec.own_line));
+}
+
+/** Under a failed check, says if the run is not the card's case, and names the student's line. */
+function aroundFailure(ctx, failure) {
+  const { doc, store, spec } = ctx;
+  if (!isCheckedRun(store, spec)) return failure;
+  return [
+    spec.failure.aside && h(doc, "p", { class: "ds-other-case" }, spec.failure.aside),
+    ...failure,
+    store.calm && spec.own_line && isAtCheckedFailure(store, spec) && ownLine(ctx),
+  ].filter(Boolean);
 }
 
 function failureChip(doc, { title, text }) {
   return h(doc, "span", { class: "ds-chip ds-banner is-violated ds-chip-failure", title: "See the check's feedback for details." }, h(doc, "span", { class: "ds-disc" }, chipIcon(doc, "violated")),
-    h(doc, "span", { class: "ds-failure" }, title ? `The check “${title}” fails. ` : "The check fails. ", text && markup(doc, asSentence(text))));
+    h(doc, "span", { class: "ds-failure" }, title && `The check “${title}” fails. `, text ? markup(doc, asSentence(text)) : "The check fails."));
 }
 
 /** The lab of a stall opens where progress ended, long before the verdict. */
@@ -101,6 +126,7 @@ export function createChips(ctx) {
   }
 
   function banner(first, items) {
+    if (tellsOnlyCheck(ctx)) return [failureChip(doc, { ...spec.failure, title: null })];
     if (isQuiet(store, first)) return [quietLink(ctx, first, activate)];
     const breaksUs = comingFailureUs(items);
     const others = items.filter(({ status }) => status === "violated").length - 1;
@@ -146,23 +172,23 @@ export function createChips(ctx) {
     const items = statuses();
     const first = toldFailure(items, store, chosen());
     const subject = items.find((item) => item.property.name === chosen());
-    const look = JSON.stringify([failsOnlyCheck(ctx, items), first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
+    const look = JSON.stringify([failsOnlyCheck(ctx, items), store.calm, isAtCheckedFailure(store, spec), isCheckedRun(store, spec), ctx.noKernel, first && [first.verdict, isQuiet(store, first), failureTime(first.verdict, store.cursor)], items.map((item) => [item.property, item.status, item.verdict?.time_us]), comingFailureUs(items), chosen(), store.branch.id, store.causalOnly, subject?.verdict, minimiser.job(), store.locked]);
     if (look === shown) return;
     shown = look;
     const focused = /** @type {HTMLElement} */ (doc.activeElement);
     const places = [el, list, bar];
     const { property, control } = places.some((place) => place.contains(focused)) ? focused.dataset : /** @type {DOMStringMap} */ ({});
-    el.replaceChildren(...banner(first, items));
+    el.replaceChildren(...aroundFailure(ctx, banner(first, items)));
     list.replaceChildren(...listing(first, items));
     drawBar(subject, first);
     const buttons = places.flatMap((place) => [...place.querySelectorAll("button")]);
     if (property || control) buttons.find(({ dataset }) => dataset.property === property && dataset.control === control)?.focus();
   }
 
-  /** Only a failed check opens the bar by itself, for its tools. */
+  /** Only the details of a failed check open the bar by themselves, for its tools. */
   function drawBar(subject, failure) {
     const report = failure ? minimiser.report() : [];
-    const isDebugged = spec.failure && failure && (!subject || subject === failure);
+    const isDebugged = spec.failure && !store.calm && failure && (!subject || subject === failure);
     const asked = subject ?? (report.length ? failure : null);
     const { assumption, excused } = (isDebugged ? failure : subject)?.verdict ?? {};
     bar.replaceChildren(...[

@@ -1,0 +1,19 @@
+// The run that a check has failed. widgets/check_lab.py describes it in `spec.failure`.
+
+/** @import { Store } from "./context.js" */
+
+/**
+ * Whether the lab shows that run, and not an experiment of the reader's.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ */
+export const isCheckedRun = ({ branch }, { failure }) =>
+  Boolean(failure) && JSON.stringify(branch.actions) === JSON.stringify(failure.actions);
+
+/**
+ * Whether the lab rests where it opens, which is the moment of the failure.
+ * @param {Store} store
+ * @param {Record<string, any>} spec
+ */
+export const isAtCheckedFailure = (store, spec) =>
+  isCheckedRun(store, spec) && !store.playing && store.cursor.time_us === spec.start_us;

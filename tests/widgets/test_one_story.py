@@ -1,0 +1,92 @@
+"""The card of a failed check and the lab under it tell one story, whichever of the course's wrong answers is given."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+
+import pytest
+
+pytest.importorskip("resource")  # each answer is tried in a fork
+
+from IPython.core.interactiveshell import InteractiveShell
+from traitlets.config import Config
+
+import dslab
+from dslab.widgets import hints
+from tests.benchmarks import pointing
+
+pytestmark = pytest.mark.slow
+# Checks with real servers have no simulated run, and the two whole builds have tests/debug/test_try_again.py.
+SOURCES = [*pointing.LESSONS, *sorted(pointing.SOURCE.glob("00*.py")), *sorted(pointing.SOURCE.glob("workshops/*.py"))]
+EXERCISES = [
+    (path, exercise)
+    for path in SOURCES
+    for exercise in (pointing.exercises([path]) if '"check"' in path.read_text("utf-8") else ())
+    if not exercise["service"] and exercise["kind"] != pointing.BUILD
+]
+
+
+def mutants_of(path, exercise):
+    cells = pointing.cells(path)
+    return [
+        cell for cell in cells if "mutant" in cell["tags"] and cell["name"].startswith(f"{exercise['name']}-mutant")
+    ]
+
+
+def disagreements(failed, lab):
+    """Compares what the card quotes with what the page of the lab is given, and with the lab's own recording."""
+    failure, places = lab.spec["failure"], lab.spec.get("hint", {}).get("places")
+    card = " ".join(failed.plain_text().partition("The full report:")[0].split())
+    found = []
+    if re.search(r"Frozen(List|Dict)", f"{failed} {failure} {lab.branches[0]['truncated']}"):
+        found.append("an internal class is named")
+    if failure.get("aside"):
+        return found + ([] if failure["aside"] in failed.plain_text() else ["the report does not admit its case"])
+    if not failure.get("stops") and " ".join(failure["text"].split()).rstrip(".") not in card:
+        found.append(f"case: the card does not say {failure['text']!r}")
+    if (lab.spec["seed"], len(lab.trace().servers)) != (failed.case.seed, len(failed.system.servers)):
+        found.append("case: another seed, or other servers")
+    if places and failed.pointer and failed.has_opening:
+        line, place = failed.pointer.lines[0], places[0]
+        steps = [step for step in lab.recording().steps if (step.event, step.line) == (place["event"], place["line"])]
+        told = re.search(r"values are from ([\d.]+) ms", card)
+        if not any(step.line <= line.number <= step.end_line and line.code in step.source for step in steps):
+            found.append(f"line: the card suspects {line.number}, and the lab {place['line']}")
+        elif told and float(told[1]) != float(f"{lab.trace().events[place['event']].time_us / 1000:g}"):
+            found.append(f"values: the card's are from {told[1]} ms, and the lab's are not")
+    return found
+
+
+def try_mutant(shell, exercise, mutant):
+    """Returns the disagreements, or None if there is no lab."""
+    pointing.run_cell(shell, pointing.HEADING.format(exercise["name"]) + mutant["source"])
+    for check in exercise["checks"]:
+        if isinstance(failed := shell.run_cell(check).error_in_exec, dslab.CheckFailed):
+            try:
+                return {"found": disagreements(failed, dslab.failed_lab())}
+            except dslab.DslabError:  # the card stands alone
+                break
+            except Exception as error:
+                return {"found": [repr(error)]}
+    return {"found": None}
+
+
+def try_mutants(exercise, mutants):
+    hints.IGNORED = ()
+    shell = InteractiveShell.instance(config=Config(HistoryManager={"enabled": False}))
+    for cell in ["import dslab", *exercise["before"]]:
+        imports = re.findall(r"(?m)^(?:import .*|from \S+ import (?:\([^)]*\)|.*))", cell)
+        pointing.run_cell(shell, cell if re.search(r"(?m)^(class|def) ", cell) else "\n".join(imports))
+    return {
+        mutant["name"]: pointing.forked(partial(try_mutant, shell, exercise, mutant), pointing.VERDICT_SECONDS)
+        for mutant in mutants
+    }
+
+
+@pytest.mark.parametrize(("path", "exercise"), EXERCISES, ids=[exercise["name"] for _, exercise in EXERCISES])
+def test_card_and_lab_agree_or_say_that_they_differ(path, exercise, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    results = pointing.forked(partial(try_mutants, exercise, mutants_of(path, exercise)), pointing.EXERCISE_SECONDS)
+    assert results
+    assert {name: result for name, result in results.items() if result is None or result["found"]} == {}
