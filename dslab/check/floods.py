@@ -12,7 +12,7 @@ from dslab.sim import Simulation, System, Trace
 from dslab.sim.diagnosis import what_goes_round
 from dslab.sim.errors import StormError
 
-MOST_IN_TRANSIT = 10_000  # messages at once; a large system may have `MOST_PER_LINK` on each link instead
+MOST_IN_TRANSIT = 5_000  # messages at once; a large system may have `MOST_PER_LINK` on each link instead
 MOST_PER_LINK = 10
 
 

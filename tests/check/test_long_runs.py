@@ -1,12 +1,14 @@
 """A flood is judged, and stopped, long before it has used up its budget. Other runs do not notice."""
 
 from math import inf
+from types import SimpleNamespace
 
 import pytest
 from networkx import cycle_graph
 
-from dslab import Case, CheckFailed, Lab, Node, System, find_failure, message, raft, verify
+from dslab import Case, CheckFailed, Lab, Node, System, find_failure, message, raft, simulate, verify
 from dslab.check import floods
+from dslab.check.exercises.runs import judge_runs
 from dslab.check.random_search import runs
 from dslab.sim.assumptions import NO_CRASH, assumes
 
@@ -119,3 +121,31 @@ def test_timers_that_were_restarted_are_not_a_flood(monkeypatch):
     monkeypatch.setattr(floods, "MOST_IN_TRANSIT", 0)
     lab = Lab(System(Postponing, nodes=3), until=2_000)
     assert len(lab.trace()) > 600 and not lab.branches[0]["truncated"]
+
+
+def failure_of_runs(server):
+    """Returns the failure of an exercise whose only rule is that nobody tells its neighbours twice."""
+    exercise = SimpleNamespace(
+        CASES=[Case("calm", "", [], until=1_000, nodes=3, clients=0)],
+        RIGHT="",
+        system=lambda answer, case: System(answer, case.nodes),
+        random_case=None,
+        judge=lambda case, trace: ["Somebody tells it twice."] if len(trace.messages) > 6 else [],
+    )
+    with pytest.raises(CheckFailed, match="tells it twice") as caught:
+        judge_runs("rumour", server, exercise)
+    return caught.value
+
+
+def test_the_lab_of_a_storm_shows_only_its_start():
+    failed = failure_of_runs(Repeating)
+    trace = simulate(failed.system, seed=failed.case.seed, until=failed.case.until)
+    assert len(trace.messages) > 6 and len(trace) < 400
+
+
+def test_a_storm_in_which_time_stands_still_gets_no_lab():
+    class Muttering(Repeating):
+        def tell_all(self):
+            self.send(self.id, Rumour())
+
+    assert failure_of_runs(Muttering).case is None

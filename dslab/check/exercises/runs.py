@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any, Protocol
 
@@ -14,10 +15,11 @@ from dslab.sim.errors import BudgetError, DeterminismError
 from ..emptiness import note_case, note_empty
 from .answers import not_answered, stub_used
 from .feedback import CheckFailed, folded, without_place, wrong_answer
-from .printed import held_back
+from .printed import captured, held_back
 from .retry import Attempt, Retry, can_be_shown
 
 MOST_EVENTS = 3_000  # of one run
+STORM_CUTS = (MOST_EVENTS // 16, MOST_EVENTS // 4)  # numbers of events
 SENDING = "Which message does the receiver expect?"
 
 
@@ -94,7 +96,7 @@ def judge_runs(name: str, answer: Any, exercise: Exercise, *, seeds: Iterable[in
 
 def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
     """Plays one case. A failure that has no run to show is raised."""
-    shown, failed = case, None
+    shown, failed, is_storm = case, None, False
     try:
         system = exercise.system(answer, case)
         trace = getattr(exercise, "simulate_case", _simulate_case)(system, case)
@@ -104,7 +106,12 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
         if lines := _explained(error, exercise):
             failed = wrong_answer(name, case.shows, *lines, system=system, case=case)
         elif _goes_round(error) and exercise.judge(case, error.trace):
-            shown = case._replace(until=error.trace.until_us // 1000 + 1)
+            earlier = sum(event.time_us < error.trace.until_us for event in error.trace.events)
+            if len(error.trace) - earlier > STORM_CUTS[-1]:  # time stands still, so no lab could end this run
+                failed = wrong_answer(name, case.shows, *exercise.judge(case, error.trace))
+                failed.clues = {"system": system, "case": case, "budget": earlier + STORM_CUTS[0]}
+                raise failed from None
+            shown, is_storm = case._replace(until=error.trace.until_us // 1000 + 1), True
         else:
             failed = _stopped(name, case, error, exercise)
             if not can_be_shown(error):
@@ -115,7 +122,9 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
         if failed:
             failed.caused_by(error)
     if not failed and (wrong := exercise.judge(shown, trace)):
-        if len(trace) >= MOST_EVENTS:  # the exercise may have ended a busy run early, and its lab must end there too
+        if is_storm:
+            shown, trace = _start_of_storm(exercise, system, shown, trace, wrong)
+        elif len(trace) >= MOST_EVENTS:  # the exercise may have ended a busy run early, and its lab must end there too
             shown = shown._replace(until=min(shown.until, trace.until_us // 1000 + 1))
         failed = wrong_answer(name, case.shows, *wrong, system=system, case=shown)
         failed.clues = {"is_wrong_by": partial(_is_wrong_by, exercise, system, shown, wrong), "said": " ".join(wrong)}
@@ -123,6 +132,17 @@ def _attempt(name: str, answer: Any, exercise: Exercise, case: Case) -> Attempt:
     if failed:
         failed.retry = Retry(attempt, lambda edited, *_: _attempt(name, edited, exercise, case), "timed")
     return attempt
+
+
+def _start_of_storm(exercise: Exercise, system: System, case: Case, trace: Trace,
+                    wrong: list[str]) -> tuple[Case, Trace]:
+    """Cuts a run without an end where it already has the same verdict, since its hint and its lab trace every event."""
+    for events in STORM_CUTS:
+        shorter = case._replace(until=trace.events[events].time_us // 1000 + 1)
+        with suppress(DslabError), captured():
+            if exercise.judge(shorter, start := _simulate_case(system, shorter)) == wrong:
+                return shorter, start
+    return case, trace
 
 
 def _is_wrong_by(exercise: Exercise, system: System, case: Case, wrong: list[str], ms: float) -> bool:
