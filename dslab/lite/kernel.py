@@ -22,6 +22,7 @@ from IPython.display import clear_output, display
 from dslab.sim import watchdog
 from dslab.widgets.needed import Cell
 from dslab.widgets.shell import cell_errors, register_take_away, watch_cells
+from dslab.widgets.unreadable_answers import explain_unreadable_answers
 
 from . import browser, recorded
 from .elsewhere import NotHere, Refusals
@@ -126,6 +127,7 @@ def start() -> None:
     shell.Completer.use_jedi = False    # the site leaves it out
     watch_cells()
     register_take_away()
+    explain_unreadable_answers()
     runner.refusals.guard_calls()
     sys.meta_path.insert(0, OnDemand(runner.refusals))
     sys.path[:] = [*filter(None, sys.path), ""]     # each look into the working folder is a question to the page
