@@ -64,9 +64,11 @@ def try_mutant(shell, exercise, mutant):
     for check in exercise["checks"]:
         if isinstance(failed := shell.run_cell(check).error_in_exec, dslab.CheckFailed):
             try:
-                return {"found": disagreements(failed, dslab.failed_lab())}
+                lab = dslab.failed_lab()
             except dslab.DslabError:  # the card stands alone
                 break
+            try:
+                return {"found": disagreements(failed, lab)}
             except Exception as error:
                 return {"found": [repr(error)]}
     return {"found": None}
