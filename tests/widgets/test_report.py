@@ -64,7 +64,7 @@ def test_failing_run_opens_below_the_text_of_the_failure(shown):
     assert (name, shown.events.waiting) == ("post_run_cell", [])
     assert isinstance(lab, Lab)
     assert [v.status for v in lab.verdicts() if v.name == "echoes"] == ["violated"]
-    assert lab.cursor["time_us"] < next(v.time_us for v in lab.verdicts() if v.name == "echoes")
+    assert lab.cursor["time_us"] == next(v.time_us for v in lab.verdicts() if v.name == "echoes")
 
 
 def test_nothing_opens_while_grading(shown, monkeypatch):
@@ -100,7 +100,7 @@ def test_grading_keeps_the_failing_run_as_a_page(monkeypatch, tmp_path):
         check(lambda command: "hello")
     text = page.read_text("utf-8")
     assert text.startswith("<!doctype html>") and "the run that fails" in text
-    assert f'"cursor":{{"branch":"A","time_us":{round(caught.value.start * 1000)},' in text
+    assert f'"cursor":{{"branch":"A","time_us":{caught.value.verdict.time_us},' in text
 
 
 def test_outside_grading_no_page_is_kept(monkeypatch, tmp_path):
