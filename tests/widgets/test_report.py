@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pydoc
+
 import pytest
 from IPython.core.interactiveshell import InteractiveShell
 
@@ -143,4 +145,5 @@ def test_a_run_that_ends_with_an_exception_opens_and_prints_once(shown, capsys):
 
 
 def test_help_names_the_arguments_of_a_check():
-    assert report.verify.__doc__.startswith("verify(name, answer, ") and "Args:" in report.verify.__doc__
+    text = pydoc.plaintext.document(report.verify)
+    assert text.startswith("verify(name, answer, ") and text.count("verify(name") == 1 and "Args:" in text
