@@ -16,6 +16,7 @@ from dslab.problems.limits import MOST_PARTS
 
 _WORDS = {"true": True, "yes": True, "false": False, "no": False, "none": None}
 _NOTHING = r"nothing|none|nobody|no one|neither|empty"
+_COUNTS = ["zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"]
 _NUMBER = r"[-+]?(?:\d{1,3}(?:,\d{3})+|\d*\.?\d+)"
 _LABELS = r"step|day|term|index|offset|token|partition|version"  # words that stand before a number
 _SEPARATORS = r",? (?:and then|and|then|&) |->|→|;"
@@ -42,6 +43,7 @@ def plain(value: Any) -> Any:
     if isinstance(value, bool) or value is None:
         return value
     text = re.sub(r"[\s`]", "", str(value)).casefold().replace("−", "-").removesuffix(".")
+    text = re.sub(r"(?<=[a-z]{3})_(?=[a-z]{3})", "", text)  # It is a space in NOT_FOUND, but a gap in "x_yx".
     with suppress(ValueError, ZeroDivisionError):
         numerator, _, denominator = text.partition("/")
         return float(numerator) / float(denominator or 1)
@@ -102,6 +104,8 @@ def read_like(answer: Any, sample: Any, prompt: str) -> Any:
         return answer if isinstance(answer, Mapping) else _read_list(answer, sample, prompt)
     if is_list(answer) and len(answer) == 1:
         [answer] = answer
+    if is_number(sample) and re.search(r"how many|number of", prompt) and gist(answer) is None:
+        return 0  # "None" is a count, but it is not the index 0 or the time 0.
     return _read_number(answer, plain(sample), prompt) if isinstance(answer, str) and is_number(sample) else answer
 
 
@@ -140,6 +144,7 @@ def _hashable(item: Any) -> Any:
 def _read_number(answer: str, sample: float, prompt: str) -> Any:
     """Read a number with the prompt's own unit, with the noun that the prompt counts, or after a label like "step"."""
     prompt, text = prompt.casefold(), answer.casefold().replace("−", "-").strip().removesuffix(".")
+    text = re.sub(r"[a-z]+", lambda word: str(_COUNTS.index(word[0])) if word[0] in _COUNTS else word[0], text)
     labels = [*re.findall(_LABELS, prompt), *(f"{letter} ?=" for letter in re.findall(r"\b[b-z]\b", prompt))]
     labels += ["v"] if "version" in prompt else []
     found = re.fullmatch(rf"(?:{'|'.join(['only', *labels])})? ?(€?)({_NUMBER}) ?(\D*)", text)

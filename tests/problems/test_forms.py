@@ -51,6 +51,9 @@ RIGHT = {
     "liars-question-new-view.second": ["no-op", "noop", "null request", None],
     "money-problem-line.roll_back": [BLANKS["money-problem-line.roll_back"].model().upper() + "."],
     "storm-problem-limit.limit": ["50"],
+    "rpc-problem-times.codes": [["OK", *["deadline exceeded"] * 2], "ok, Deadline exceeded, deadline_exceeded"],
+    "placement-problem-neighbour.running": ["none", "None.", None, "zero", "zero servers"],
+    "liars-problem-sizes.overlap": ["one", "only one"],
 }
 UNCLEAR = {
     "quorum-problem-sizes.returned": ["v4", 4, ["n2", 4]],  # the name that breaks the tie is what the question is about
@@ -68,6 +71,9 @@ UNCLEAR = {
     "many-problem-orders.values": ["123", "1/2"],
     "total-problem-queue.sender": ["server n2", 2],
     "storm-problem-limit.limit": [True, "many"],
+    "rpc-problem-times.codes": [["OK", "timed out", "timed out"]],
+    "liars-problem-sizes.overlap": ["one or two", "not one", "one hundred"],
+    "commit-question-replies.n3": ["none"],
     "storm-problem-measure.goodputs": [{"low": 10}, {10, 20, 30, 0}, 10],
 }
 WRONG = {
@@ -82,6 +88,9 @@ WRONG = {
     "transfer-problem-restart.prepared_for": ["30 ms"],
     "transfer-question-silence.change": ["-30 euros"],
     "liars-question-new-view.first": ["no-op"],
+    "placement-problem-neighbour.running": ["nine"],
+    "transfer-problem-restart.messages": ["none"],
+    "job-problem-appends.s1": ["xy_xx"],
 }
 
 
