@@ -25,7 +25,7 @@ class Actions:
         """Fixes a node's next draws from self.random, given as outcome indices counted from 0."""
     def turn_traitor(self, node: str, behaviour: str, fields: Mapping[str, Any] | None = None,
                      to: Sequence[str] | None = None, by: float | None = None, *, at: float | None = None) -> None:
-        """Makes a node Byzantine: silent, equivocate (false `fields` to some), corrupt (to all) or delay (by ms)."""
+        """Makes a node Byzantine, so that it withholds, delays or falsifies the messages that it sends."""
     def turn_loyal(self, node: str, *, at: float | None = None) -> None:
         """Makes a Byzantine node follow its code again."""
     def partition(self, groups: Sequence[Sequence[str]], in_flight: str = "lost", *, at: float | None = None) -> None:
