@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from dslab.first_answers import record_name
 from dslab.sim import DslabError
 
 # What can become of a line, and how the reply to a student who picks it begins.
@@ -48,3 +49,7 @@ class FalseLine:
             raise DslabError(f'a `FalseLine` needs three or more lines: one "first", and the others from {others}')
         self.assumption, self.run, self.lines = assumption, run, lines
         self.first = lines[fates.index("first")]
+
+    def record_name(self, problem_id: str) -> str:
+        """Return the name under which a student's first answer is saved."""
+        return record_name(problem_id, self.assumption, [line.label for line in self.lines])

@@ -11,6 +11,7 @@ from typing import Any
 
 from dslab.check.exercises.feedback import CheckFailed, stopped_answer, wrong_answer
 from dslab.check.exercises.printed import held_back
+from dslab.first_answers import record_name
 from dslab.problems import limits
 from dslab.problems.reading import is_list, is_number, read_like, with_example
 from dslab.sim import DslabError
@@ -55,9 +56,11 @@ class Blank:
         prompt: the comment beside the blank.
         mistakes: wrong answers, each with words that its feedback must contain.
         text: Markdown that follows the problem's text in a notebook.
+        is_data: its answer is a value that is judged in bounded time, so the lecturer's machine may judge it again.
     """
 
     prompt: str
+    is_data = False
     mistakes: Mistakes = ()
     text = ""
 
@@ -210,6 +213,10 @@ class Problem:
         self.blanks, self.afterwards, self.opposites = blanks, afterwards, opposites or {}
         self.starter = textwrap.dedent(starter).strip()
         self.text = "\n\n".join(filter(None, [intro, *(blank.text for blank in blanks.values())]))
+
+    def record_name(self, problem_id: str) -> str:
+        """Return the name under which a student's first answers are saved."""
+        return record_name(problem_id, self.text, [(name, blank.prompt) for name, blank in self.blanks.items()])
 
     def answer_cell(self, problem_id: str) -> str:
         """Return the code that students fill in. Prompts that do not fit beside their blanks stand above them."""

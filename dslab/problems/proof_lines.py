@@ -21,6 +21,7 @@ class ProofLines(Blank):
     """
 
     prompt = 'the letters of your proof in order, written like "XYZ"'
+    is_data = True
 
     def __init__(self, steps: Mapping[str, Collection[int]], traps: Mapping[str, str]) -> None:
         for number, used in enumerate(steps.values(), start=1):

@@ -75,6 +75,8 @@ class Value(Blank):
         also: other answers that are right.
     """
 
+    is_data = True
+
     def __init__(
         self,
         prompt: str,
@@ -188,6 +190,8 @@ class Choice(Blank):
         wrong: each other option, with a question aimed at it.
         question: is asked if a right option is missing from the student's list.
     """
+
+    is_data = True
 
     def __init__(self, prompt: str, right: str | list[str], wrong: Mapping[str, str], question: str = "") -> None:
         self.is_list, self.wrong, self.question = not isinstance(right, str), wrong, question

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any
 
+from dslab.first_answers import record_name
 from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 
@@ -72,6 +73,11 @@ class Prediction:
                                   f"({', '.join(map(repr, ids))})")
         if self.shuffle:
             object.__setattr__(self, "options", _shuffled(self.question, self.options))
+
+    @property
+    def _record_name(self) -> str:
+        """Names the question in a student's first answers. A prediction has no id but its wording."""
+        return record_name("prediction", self.question, sorted(option[0] for option in self.options))
 
     def spec(self) -> dict[str, Any]:
         """What the browser may know before the answer is given."""
