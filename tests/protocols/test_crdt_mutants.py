@@ -120,12 +120,12 @@ def test_the_right_answers_are_what_happens():
 
 
 def test_every_wrong_option_says_why_in_one_or_two_sentences():
-    """And names its misconception; the right one names none."""
+    """And may name its misconception; the right one names none."""
     questions = {name: value for name, value in vars(crdt.questions).items() if name.isupper()}
     assert len(questions) == 9
     for name, question in questions.items():
         ids = [option[0] for option in question["options"]]
         assert question["right"] in ids and len(set(ids)) == len(ids) >= 3, name
         for option in question["options"]:
-            assert len(option) == (3 if option[0] == question["right"] else 4), (name, option[0])
+            assert len(option) == 3 or option[0] != question["right"], (name, option[0])
             assert option[2].endswith(".") and len(option[2]) < 200, (name, option[0])

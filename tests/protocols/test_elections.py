@@ -190,5 +190,5 @@ def test_lost_messages_are_beyond_what_bully_promises():
 
 @pytest.mark.parametrize("question", [q for q in vars(ring.questions).values() if isinstance(q, dict) and "right" in q])
 def test_questions_have_one_right_option(question):
-    assert sum(len(option) == 3 for option in question["options"]) == 1
-    assert next(option for option in question["options"] if len(option) == 3)[0] == question["right"]
+    assert [len(option) for option in question["options"] if option[0] == question["right"]] == [3]
+    assert any(len(option) == 4 for option in question["options"])

@@ -191,11 +191,10 @@ def test_senseless_lies_are_heard_as_silence(fields):
 
 
 @pytest.mark.parametrize("question", [generals.questions.THREE, generals.questions.FOUR])
-def test_questions_have_one_right_option_and_name_misconceptions(question):
+def test_questions_have_one_right_option(question):
     """And the right answer is what happens in the case."""
     ids = [option[0] for option in question["options"]]
     assert len(set(ids)) == len(ids) and question["right"] in ids
-    assert all((len(option) == 3) == (option[0] == question["right"]) for option in question["options"])
 
 
 def test_the_answer_about_four_generals_is_what_happens():

@@ -6,7 +6,7 @@ WHOSE_TOKEN = {
     "question": "Mallory presents the shop with the access token that her quiz received for Ann. What happens?",
     "options": [
         ("refused", "It is rejected, as it was issued to the quiz.",
-         "The photo service sees only a valid token, and can't tell whether the quiz or the shop sent it.", "X10"),
+         "The photo service sees only a valid token, and can't tell whether the quiz or the shop sent it."),
         ("mallory", "The shop logs Mallory in as Mallory.",
          "The token says whose photos it unlocks, but not who is holding it.", "X10"),
         ("ann", "The shop logs Mallory in as Ann.",

@@ -8,7 +8,7 @@ TWO_SENDS = {
         ("first", "The first message: `add 100`.",
          "`recv` returns the bytes that have arrived, and nothing in them says where the first message ends.", "F1"),
         ("list", "A list of the two messages.",
-         "To build a list, `recv` would have to know where the first message ends, but all it gets is bytes.", "F1"),
+         "To build a list, `recv` would have to know where the first message ends, but all it gets is bytes."),
         ("joined", "Both in one piece: `add 100add 250`.",
          "`recv` returns the bytes that have arrived, and the server treats them as one message."),
         ("waits", "Nothing yet. It waits until it has 1024 bytes.",

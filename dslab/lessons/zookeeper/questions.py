@@ -88,7 +88,7 @@ CUT_OFF_FOLLOWER = {
         ("keeps", "c1 keeps the lock, and c2 keeps waiting.",
          "The leader no longer hears about c1's pings, so it ends c1's session."),
         ("stops", "c1 stops, and then c2 gets the lock.",
-         "z1 still answers c1's pings, so c1 is not yet SUSPENDED when its session ends.", "L3"),
+         "z1 still answers c1's pings, so c1 is not yet SUSPENDED when its session ends.", "T8"),
         ("both", "c2 gets the lock while c1 is still working.",
          "The leader ends c1's session while z1 is still answering c1's pings."),
     ],

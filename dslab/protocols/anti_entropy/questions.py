@@ -24,7 +24,7 @@ WHO_HEARS = {
                 "is lost, and no peer crashes. Will all ten hear it?",
     "options": [
         ("all", "Yes, it reaches everybody or nobody.",
-         "Every message arrives, but three peers are never called. The others don't know this when they stop.", "F13"),
+         "Every message arrives, but three peers are never called. The others don't know this when they stop."),
         ("some", "Maybe, if the right peers are called.",
          "A peer hears the update only if somebody happens to call it. In this run, three of the ten never hear it."),
         ("never", "No, the last one is always missed.",

@@ -5,7 +5,7 @@ ON_ITS_WAY = {
                 "while only n1 and n2 have the new value. What does c2 get?",
     "options": [
         ("two", "It gets 2, which is linearizable.",
-         "A chain does not count replicas. The tail answers with its own value, which is still 1.", "S6"),
+         "A chain does not count replicas. The tail answers with its own value, which is still 1."),
         ("one-right", "It gets 1, which is linearizable.",
          "The write is not complete until it reaches the tail. The two operations overlap, so the read may "
          "take effect first."),

@@ -30,7 +30,7 @@ WHICH_BALANCES: dict[str, Any] = {
         ("start", "100, 100 and 100.",
          "These were the balances when n1 started, but n2 pays before it records.", "F16"),
         ("end", "110, 80 and 110.", "These are the final balances, but n1 records immediately, and only once.", "F16"),
-        ("overtaken", "100, 80 and 110.", "The 10 travels behind n1's marker, so n3 records before it arrives.", "F16"),
+        ("overtaken", "100, 80 and 110.", "The 10 travels behind n1's marker, so n3 records before it arrives."),
         ("cut", "100, 80 and 100.", "Only n2 pays before it records. n1 records the missing 20 as money in transit."),
     ],
     "right": "cut", "reveal": 300, "shuffle": True,

@@ -10,7 +10,7 @@ NEW_NEIGHBOUR = {
                 "“I may be your predecessor.” What does n2 do?",
     "options": [
         ("nearer", "It keeps n5, because 45 is nearer to 14.",
-         "Distances are measured clockwise. It is 33 steps from 45 to 14, but only 18 from 60.", "S13"),
+         "Distances are measured clockwise. It is 33 steps from 45 to 14, but only 18 from 60."),
         ("takes", "It takes n6, because 60 is between 45 and 14.",
          "After 63, the ring wraps around to 0, so the path from 45 to 14 passes 60."),
         ("larger", "It keeps n5, because 60 is larger than 45 and 14.",

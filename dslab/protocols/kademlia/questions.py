@@ -6,7 +6,7 @@ NEAREST = {
     "options": [
         ("n3", "n3, at position 7.",
          "In binary, 7 is 0111 and 8 is 1000. They differ in every bit, so their distance is 15, the largest "
-         "possible.", "S13"),
+         "possible."),
         ("n4", "n4, at position 10.",
          "In binary, 10 is 1010 and 8 is 1000. Their XOR is 0010, so the distance is 2."),
         ("n5", "n5, at position 12.",

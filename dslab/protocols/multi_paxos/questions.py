@@ -10,7 +10,7 @@ HOLE = {
          "A command can still be chosen for slot 2. If n2 skipped the slot, the servers could execute commands in "
          "different orders.", "C31"),
         ("retry", "Once c2 has resent y=2 for slot 2.",
-         "c2 might never resend it, and then z=3 would wait forever. In this run, y=2 ends up in slot 4.", "C31"),
+         "c2 might never resend it, and then z=3 would wait forever. In this run, y=2 ends up in slot 4."),
         ("noop", "Once any command is chosen for slot 2.",
          "n2 fills slot 2 with a no-op, a command that does nothing, and then executes z=3. Later, y=2 gets slot 4."),
     ],

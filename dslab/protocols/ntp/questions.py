@@ -5,7 +5,7 @@ MORE_SAMPLES = {
                 "client averages more and more estimates, which value does the average approach?",
     "options": [
         ("exact", "300 ms, because the errors cancel out.",
-         "Only the random part cancels out. Queries are slower than replies in every sample.", "F17"),
+         "Only the random part cancels out. Queries are slower than replies in every sample."),
         ("half", "330 ms, because half of the difference remains.",
          "The formula assumes 50 ms each way. A query takes 30 ms longer, so the server's clock seems further ahead."),
         ("whole", "360 ms, because the whole difference remains.",
@@ -20,7 +20,7 @@ SURE_LIMIT = {
     "question": "On average, a query takes 80 ms and a reply 20 ms, but the client does not know this. Both clocks run "
                 "at the true rate, without jumps. What bound on an estimate's error can the client be sure of?",
     "options": [("spread", "The spread of its estimates.",
-                 "They are all too high, which their spread can't reveal.", "F17"),
+                 "They are all too high, which their spread can't reveal."),
                 ("half", "Half of that sample's round-trip delay.",
                  "At worst, one direction accounted for the whole delay."),
                 ("none", "None, without measuring each direction.", "Each direction takes at most the measured sum.")],

@@ -6,7 +6,7 @@ LOST_HEARTBEATS = {
     "question": "The threshold is 3, and 1% of 600 heartbeats are lost. How many false alarms are there?",
     "options": [
         ("none", "None, because the detector learns from the gaps.",
-         "It learns only a mean and a standard deviation, and a rare long gap barely changes either.", "T2"),
+         "It learns only a mean and a standard deviation, and a rare long gap barely changes either."),
         ("promised", "At most one, because 3 means a 1 in 1,000 chance.",
          "That figure holds only if the gaps follow a normal distribution, which a lost heartbeat does not fit."),
         ("lost", "About six, because each loss creates a long gap.",

@@ -15,7 +15,7 @@ OLD_TAIL = {
         ("one", "It gets 1, which is a stale read.",
          "The master's message can't reach n3, so n3 still acts as the tail and answers with a stale value."),
         ("other", "It gets the name of the new tail.",
-         "n3 would have to know that it has been replaced, but no message from the master reaches it.", "T4"),
+         "n3 would have to know that it has been replaced, but no message from the master reaches it.", "C3"),
     ],
     "right": "one",
     "reveal": 1_620, "shuffle": True,

@@ -13,7 +13,7 @@ AGREED = {                                               # steps_cases.AGREED on
          "Three replicas still have 0, so a later read could hear from two of them and return 0.", "S6"),
         ("three", "When three replicas have 1.",
          "Three are a majority, but a read needs only two answers, which could come from the other two "
-         "replicas.", "S6"),
+         "replicas."),
         ("four", "When four replicas have 1.",
          "Then only one replica can still have 0, so any two answers to a later read include the new value."),
     ],
@@ -31,7 +31,7 @@ ASKED_AGAIN = {                                          # steps_cases.ASKED_AGA
         ("one", "1, which is not linearizable.",
          "The retry gets a new version. Clients have now read 1, 2 and 1, so one write has taken effect twice."),
         ("fine", "1, which is still linearizable.",
-         "c2 read 1 before writing 2, so c1's write had already taken effect, and it can't do so a second time.", "S4"),
+         "c2 read 1 before writing 2, so c1's write had already taken effect, and it can't do so a second time."),
     ],
     "right": "one",
     "reveal": 495, "shuffle": True,
@@ -42,9 +42,9 @@ FAR_BEHIND = {                                           # workshop_cases.FAR_BE
                 "lost. Now c2 reads at n3. What is the oldest value it can get?",
     "options": [
         ("four", "4, because all the writes have finished.",
-         "With W=1, a write finishes as soon as one replica has it, so n3 may not have heard of it.", "S10"),
+         "With W=1, a write finishes as soon as one replica has it, so n3 may not have heard of it."),
         ("three", "3, because only the last write can be late.",
-         "n1 does not wait for n3 before accepting the next write. Here, all four are still in transit.", "S10"),
+         "n1 does not wait for n3 before accepting the next write. Here, all four are still in transit."),
         ("zero", "0, because all four writes can be late.",
          "No write waits for n3, so n3 can be any number of writes behind."),
     ],
@@ -91,7 +91,7 @@ AFTER_THE_RESTART = {   # CRASH_IN_A_WRITE on quorum.steps.restarted(3, clients=
     "options": [
         ("unanswered", "It gets 1, because the write got no reply.",
          "A write without a reply can still take effect. n1 finds x=2 on its disk, and that is the newest "
-         "value.", "S4"),
+         "value.", "S7"),
         ("majority", "It gets 1, because two replicas have 1.",
          "A read does not count matching answers. It takes the newest value, even if only one replica has it."),
         ("two", "It gets 2, because n1 has saved it.",

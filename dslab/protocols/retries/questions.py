@@ -11,7 +11,7 @@ SLOW_DISK = {
          "That would happen without retries. With them, requests arrive faster than the server can handle "
          "them.", "T15"),
         ("minute", "After about a minute, when the retries are over.",
-         "Each client gives up after three tries, but new users keep coming, and their clients retry too.", "T15"),
+         "Each client gives up after three tries, but new users keep coming, and their clients retry too."),
         ("never", "Never, if users keep coming at this rate.",
          "Every reply comes too late, so 60 users per second generate 180 requests. The server can handle only 100."),
     ],

@@ -6,7 +6,7 @@ ONE_WAY = {
     "question": "All servers are running, but every message from n2 to n1 is lost. Who suspects whom?",
     "options": [
         ("nobody", "Nobody suspects anybody, because no server has crashed.",
-         "A server can't see a crash. It sees only that no ack arrives, and a broken link has the same effect.", "T3"),
+         "A server can't see a crash. It sees only that no ack arrives, and a broken link has the same effect.", "T1"),
         ("one", "n1 suspects n2, and that is all.",
          "n2's pings also need the link from n2 to n1, so n1 never answers them, and n2 suspects n1 too."),
         ("both", "n1 and n2 suspect each other.",
