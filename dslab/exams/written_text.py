@@ -84,7 +84,8 @@ def formula_html(formula: str) -> str:
     return " ".join(shown.replace("</i><i>", "").split())
 
 
-def _formula(state: Any, silent: bool) -> bool:
+def read_formula(state: Any, silent: bool) -> bool:
+    """The rule by which markdown-it reads a formula. Raises TextError."""
     if not (found := _FORMULA.match(state.src, state.pos, state.posMax)):
         return False
     if not silent:
@@ -126,7 +127,7 @@ def html_of(text: str, folder: Path) -> str:
     from markdown_it import MarkdownIt  # only who writes exams with a written half needs it
 
     reader = MarkdownIt("js-default").disable(["link", "autolink", "reference", "lheading"])
-    reader.inline.ruler.before("escape", "formula", _formula)
+    reader.inline.ruler.before("escape", "formula", read_formula)
     reader.add_render_rule("image", lambda _, tokens, at, *__: _picture(
         folder, reader.normalizeLinkText(tokens[at].attrs["src"]), tokens[at].content))
     pieces = re.split(r"(?s)(```.*?```)", text)

@@ -3,7 +3,8 @@
 No kernel and no network: the page works from a file, and in a frame that may do nothing but run scripts. What
 people have typed stands in data blocks only, so the page's one script is always the same and its policy names it.
 
-In a frame, the end of its address says what the page shows. It posts {dslab: "ready"} to its parent in both cases.
+In a frame, the end of its address says what the page shows; a frame without an address says it in its name. The page
+posts {dslab: "ready"} to its parent in both cases.
 
     #embedded  The widget alone. It posts {dslab: "height", px} and {dslab: "moment", moment} when these change.
     #present   The widget in presenter mode, light. It takes {dslab: "key", key} as a key that is pressed, and posts

@@ -15,10 +15,11 @@ function exportedModel(doc) {
 export function runExported(win, draw) {
   const doc = win.document;
   const el = doc.getElementById("dslab-lab");
-  const [embedded, presenting] = ["#embedded", "#present"].map((hash) => win.location.hash === hash);
+  const mode = win.location.hash || win.name;
+  const [embedded, presenting] = ["#embedded", "#present"].map((hash) => mode === hash);
   const tell = (dslab, more) => win.parent.postMessage({ dslab, ...more }, "*");      // a file has no origin to name
   const press = (key) => el.querySelector(".dslab-lab").dispatchEvent(new win.KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
-  if (embedded || presenting) doc.documentElement.dataset.framed = win.location.hash.slice(1);
+  if (embedded || presenting) doc.documentElement.dataset.framed = mode.slice(1);
   doc.body.dataset.room = /room=(\d+)/.exec(win.location.search)?.[1] ?? "";      // px that the page around it can show at once
   draw({ model: exportedModel(doc), el, presenting });
   if (embedded) new win.ResizeObserver(() => tell("height", { px: Math.ceil(el.getBoundingClientRect().height) })).observe(el);
