@@ -207,6 +207,8 @@ def adjustments(result: Entry) -> list[str]:
     if is_accepted := any("accepted" in mark for mark in added):
         added = [mark for mark in added if "accepted" in mark or "title" in mark]
     lines += [f"{_by_a_person(one)} {one['remark']}".strip() for one in added]
+    lines += [f'A tutor\'s mark for "{title}" does not count any more, because your code or its automatic points have '
+              "changed since." for title in result.get("lapsed", ())]
     if result.get("excused"):
         lines.append("You are excused from this assignment, so these points do not count.")
     if result.get("members_differ"):
@@ -223,6 +225,8 @@ def adjustments(result: Entry) -> list[str]:
 def _by_a_person(mark: Data) -> str:
     if "title" in mark:
         now, before = points_text(mark["now"]), points_text(mark["before"])
+        if now == before and "reviewed" in mark:
+            return f"{mark['title']} was reviewed by hand, and its points stay the same."
         return f"{mark['title']} was marked by hand: {now} instead of {before}."
     if "now" in mark:
         return f"The total was set by hand: {points_text(mark['now'])}."

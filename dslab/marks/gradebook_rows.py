@@ -29,6 +29,7 @@ from dslab.marks.steps.matching import Matching, match_students
 from dslab.marks.steps.measuring import measure_lateness
 from dslab.marks.steps.penalties import apply_penalties, penalised
 from dslab.marks.steps.reading_marks import read_all_marks
+from dslab.marks.steps.reviewing_code import Reviews
 from dslab.marks.steps.rules import Rules
 from dslab.marks.steps.striking import strike_out
 from dslab.marks.steps.submissions import owner_doubts, submission_doubts
@@ -47,15 +48,17 @@ def settle(results: Sequence[Entry], roster: Roster, rules: Rules, excused: Coll
     most = next((hand_in["max_points"] for hand_in in results if "max_points" in hand_in), None)
     matching, hand_ins = match_students(results, roster, rules.history)
 
-    hand_ins, marks = read_all_marks(hand_ins, most, matching, rules, log)
+    hand_ins, marks, decisions = read_all_marks(hand_ins, most, matching, rules, log)
+    reviews = Reviews(decisions, marks, matching, log)
     marking = Marking(matching, Ledger(rules.accepted), rules.proven, log)
     hand_ins = give_marks(hand_ins, marks, marking, written=True)  # a struck-out question may get their average
-    hand_ins = strike_out(hand_ins, matching, rules, log)
+    hand_ins = reviews.give(strike_out(hand_ins, matching, rules, log))
     on_time = without_decided_problems(give_marks(hand_ins, marks, marking, written=False))
 
     lateness = measure_lateness(on_time, matching, rules, log)
     hand_ins = apply_penalties(on_time, lateness, percent, matching, log)
     hand_ins, counted = choose_attempts(hand_ins, matching, rules.best, log)
+    reviews.raise_doubts(hand_ins, rules.best)
 
     for row, own in personal_marks(marks).items():
         if team := counted.get(row):  # a member's marks come before the penalty too

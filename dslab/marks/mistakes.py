@@ -40,6 +40,12 @@ def diagnosis(check: Check) -> tuple[str, str]:
     return question or check.get("hint") or story or shown(check)["words"], call[1] if call else check.get("call", "")
 
 
+def mistake_key(check: Check) -> tuple[str, str, str]:
+    """Returns what two failed checks have in common if they show the same mistake."""
+    heading, call = diagnosis(check)
+    return check["id"], _DETAIL.sub("", heading), call
+
+
 class Mistakes:
     """Counts a hand-in once for each exercise, at its first failed check, since later ones often fail with it."""
 
@@ -61,11 +67,10 @@ class Mistakes:
         for check in first.values():
             check["message"] = _COMMENT.sub("", check.get("message", ""))  # students sign their code
             check["code"] = _COMMENT.sub("", check.get("code", ""))
-            heading, call = diagnosis(check)
+            heading, key = diagnosis(check)[0], mistake_key(check)
             run = "" if check["hidden"] else result["runs"].get(check["id"], "")
             is_signed = any(word in str(check).lower() for word in re.findall(r"[^\W_]{3,}", hand_in["name"].lower()))
             rank = is_signed, not run, len(check.get("schedule", ())), len(check["message"])
-            key = check["id"], _DETAIL.sub("", heading), call
             self.counts[key] += 1
             if key not in self._examples or rank < self._examples[key].rank:
                 self._examples[key] = Example(rank, heading, check, run)

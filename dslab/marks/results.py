@@ -105,6 +105,7 @@ class Entry(_Entry, Submission, total=False):
     problem: str                # why it could not be graded
     earlier_names: list[str]    # of this student's hand-in, oldest first
     absent: bool                # the last download lacked it, so this is its earlier result
+    failed_code: dict[str, str]  # by exercise, the fingerprint of an answer that lacks points
     # An exam:
     exam: str
     written_for: list[str]
@@ -129,6 +130,7 @@ class Entry(_Entry, Submission, total=False):
     entered: list[str]          # the ids of the checks whose points a person has set
     appeals: list[float]        # the changes to marks for written answers
     outdated_marks: bool        # a mark was for an earlier version of an answer
+    lapsed: list[str]           # the titles of the exercises for which a tutor's mark has stopped counting
     bonus_waits: bool           # a table's bonus or deduction has no mark to adjust yet
     no_paper: bool              # a marker has found that the student was absent
     added: list[dict[str, Any]]

@@ -39,7 +39,7 @@ def table(text):
 def read(text, *results, proven=()):
     """Return the hand-ins, the marks in a table, and what is needed to give them."""
     matching, hand_ins = matched(*results)
-    hand_ins, marks = read_all_marks(hand_ins, 20, matching, Rules(table(text)), Log())
+    hand_ins, marks, _ = read_all_marks(hand_ins, 20, matching, Rules(table(text)), Log())
     return hand_ins, marks, Marking(matching, Ledger(), proven, Log())
 
 

@@ -288,6 +288,13 @@ KINDS: dict[str, Kind] = {
         "the points have changed since a mark was given by hand; correct or remove that mark",
         can_confirm=True,
     ),
+    "review": Kind(
+        HOLD,
+        "A tutor's mark for your code has to be checked.",
+        "a tutor's mark for code is disputed or does not fit, so it does not count; mark the answer again in "
+        "by-hand.html, or enter the exercise's points under `marks`",
+        can_confirm=True,
+    ),
     "table": Kind(
         HOLD,
         _BY_HAND,

@@ -43,13 +43,18 @@ def is_oral(hand_in: Mapping[str, Any], check: Mapping[str, Any]) -> bool:
     return "marking" in hand_in and check["id"] == "defence"
 
 
+def owner_of(hand_in: Mapping[str, Any]) -> str:
+    """Returns what stands for the student in the ids of answers. It stays the same after a new upload."""
+    return str(hand_in.get("exam") or digest(hand_in.get("earlier_names", [hand_in["name"]])[0]))
+
+
 def answers_in(hand_in: Mapping[str, Any]) -> Iterator[Answer]:
     """Yields the answers of a hand-in of results.json."""
     questions: dict[str, list[dict[str, Any]]] = {}
     for check in filter(by_hand, hand_in.get("checks", ())):
         question = check["title"] if is_oral(hand_in, check) else check.get("exercise", check["id"])
         questions.setdefault(question, []).append(check)
-    owner = hand_in.get("exam") or digest(hand_in.get("earlier_names", [hand_in["name"]])[0])
+    owner = owner_of(hand_in)
     for question, checks in questions.items():
         rows = checks[0].get("scheme") or [(check.get("title"), check["max_points"]) for check in checks]
         weights = [float(points) for _, points in rows]

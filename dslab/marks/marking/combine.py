@@ -5,13 +5,15 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
 from dslab.marks.assignment import number, total
 from dslab.marks.holds.doubts import Doubts
 from dslab.marks.manual_marks import Mark
 from dslab.marks.marking.answers import Answer, answers_in, digest
-from dslab.marks.marking.files import Decision, Decisions
+from dslab.marks.marking.code_answers import code_in, is_for_code
+from dslab.marks.marking.files import Decision, Decisions, overruled_in
 from dslab.marks.overrides import checks_named
 from dslab.marks.platforms.lists import Target
 from dslab.marks.platforms.tables import GradebookError, Rows, saved_marks
@@ -20,6 +22,8 @@ from dslab.marks.text import points_text, some, visible
 
 Data = dict[str, Any]
 Numbered = list[tuple[int, Mark]]  # each mark with the number of its file
+_SKIPPED = ("some of its marks were skipped, because the answers are not in the reports; this is expected if a student "
+            "has left the class")
 
 
 class Opinion(NamedTuple):
@@ -52,6 +56,7 @@ class Combined:
 
     Attributes:
         hand_ins: their checks now say who marked them, and which rows were earned. The points are in `marks`.
+        saved: all that the markers' files say, also about code.
         lines, routine, doubts: as in `Log`. An answer without a mark holds its student, so no doubt here has rows.
 
     Raises:
@@ -60,7 +65,7 @@ class Combined:
 
     def __init__(self, hand_ins: Mapping[str, Entry], files: Sequence[tuple[str, Rows]], from_tables: Numbered,
                  assignment: str, former: Iterable[str] = ()) -> None:
-        self.hand_ins, self._saved = dict(hand_ins), Decisions()
+        self.hand_ins, self.saved = dict(hand_ins), Decisions()
         self.doubts = Doubts()
         self.routine: set[str] = set()
         self.marks: Numbered = []
@@ -69,25 +74,28 @@ class Combined:
         self._tables = {name: table for table, (name, _) in enumerate(files)}
         answers = [answer for hand_in in hand_ins.values() for answer in answers_in(hand_in)]
         self._by_check = {(answer.hand_in, check["id"]): answer for answer in answers for check in answer.checks}
-        owners = {answer.owner for answer in answers} | set(map(digest, former if answers else ()))
-        self.lines = [self._saved.read(name, text, assignment, owners) for name, rows in files
+        code = [answer for hand_in in hand_ins.values() for answer in code_in(hand_in)]
+        owners = {answer.owner for answer in answers} | {answer.owner for answer in code}
+        owners |= set(map(digest, former if owners else ()))
+        self.lines = [self.saved.read(name, text, assignment, owners) for name, rows in files
                       if (text := saved_marks(rows))]
         examples = {answer.question: answer for answer in answers}
         self._weights = {question: self._weights_for(answer) for question, answer in examples.items()}
         rest = [(table, left) for table, mark in from_tables if (left := self._take(table, mark))]
         self._note_unused(answers, {answer.id for answer in answers if not self._decide(answer)})
+        self._note_unused_reviews({answer.place for answer in code})
         self.marks += rest
         for warning, names in sorted(self._warned.items()):
             whom = some(visible(name, 120) for name in sorted(names))
             self.doubts.raise_doubt("rule", (), f"{whom}: {visible(warning)}.")
         marked = {name for _, mark in self.marks if mark.question for name in mark.target.hand_ins}
         for name, hand_in in self.hand_ins.items():
-            if "on_paper" in hand_in and name not in marked and self._saved.is_absent(hand_in.get("exam", "")):
+            if "on_paper" in hand_in and name not in marked and self.saved.is_absent(hand_in.get("exam", "")):
                 self.hand_ins[name] = hand_in | {"no_paper": True}
 
     def _weights_for(self, answer: Answer) -> list[float]:
         changes = {}
-        for change in sorted(self._saved.weights[answer.question].values()):
+        for change in sorted(self.saved.weights[answer.question].values()):
             if change.scheme != answer.scheme or len(change.rows) != len(answer.weights):
                 warning = f"the weights for {answer.title} are not used, as its scheme has changed"
                 self._warned[warning].add(change.file)
@@ -154,20 +162,19 @@ class Combined:
 
     def _opinions(self, answer: Answer) -> list[Opinion]:
         """Returns them in an order that does not depend on that of the files."""
-        done = {marker: saved for marker, saved in sorted(self._saved.marks[answer.id].items()) if saved.done}
+        done = {marker: saved for marker, saved in sorted(self.saved.marks[answer.id].items()) if saved.done}
         for marker, saved in list(done.items()):
             if saved.sketched not in ("", answer.checks[0].get("sketches")):
                 self._warned[f"the mark in {done.pop(marker).file} for {answer.title} is not used, because a sketch "
                              "has changed; mark it again in the new by-hand.html"].add(answer.hand_in)
         valid = {marker: saved for marker, saved in done.items()
                  if saved.scheme == answer.scheme and len(saved.rows) == len(answer.weights)}
-        if any(is_on for _, is_on in self._saved.flags[answer.id].values()):
+        if any(is_on for _, is_on in self.saved.flags[answer.id].values()):
             self._warned[f"a marker has flagged {answer.title}; review it in by-hand.html"].add(answer.hand_in)
         for marker in done.keys() - valid.keys():
             self._warned[f"the mark in {done[marker].file} for {answer.title} is not used, because the scheme has "
                          "changed; confirm it in the new by-hand.html, or restore the old scheme"].add(answer.hand_in)
-        overruled = {marker for settler, saved in valid.items() for marker, seen in saved.settles
-                     if marker != settler and marker in valid and valid[marker].at <= seen}
+        overruled = overruled_in(valid)
         is_settled = any(saved.is_settlement for saved in valid.values())
         sheets = [Opinion(next(iter(marks.values())).table, table, marks, {}, is_settled)
                   for table, marks in self._in_sheets(answer).items()]
@@ -194,7 +201,7 @@ class Combined:
             self.doubts.raise_doubt("unread", (), f"{said}. These marks disagree, so none counts yet; open the "
                                     f"markers' files in by-hand.html and settle answer {answer.owner}, or correct or "
                                     "drop a sheet.")
-        opinions += [self._from_page(answer, first, True) for saved in self._saved.marks[answer.id].values()
+        opinions += [self._from_page(answer, first, True) for saved in self.saved.marks[answer.id].values()
                      for first in saved.first if any(opinion.marker == saved.marker for opinion in opinions)]
         hand_in = self.hand_ins[answer.hand_in]
         checks: list[Any] = [dict(check) for check in hand_in["checks"]]
@@ -208,18 +215,24 @@ class Combined:
         self.hand_ins[answer.hand_in] = hand_in | {"checks": checks}
         return True
 
+    def _note_unused_reviews(self, places: set[str]) -> None:
+        """Names the files with marks for code that is gone. `Reviews` deals with all other marks for code."""
+        for name, by_marker in self.saved.marks.items():
+            if is_for_code(name) and name.rpartition(":")[0] not in places:
+                for saved in (saved for saved in by_marker.values() if saved.done):
+                    self._warned[_SKIPPED].add(saved.file)
+
     def _note_unused(self, answers: Sequence[Answer], unmarked: set[str]) -> None:
         """Names the marks for answers that have changed and are not marked again, or that are gone."""
         current = {answer.id.rpartition(":")[0]: answer for answer in answers}
-        for name in sorted(self._saved.marks.keys() - {answer.id for answer in answers}):
+        for name in sorted(filterfalse(is_for_code, self.saved.marks.keys() - {answer.id for answer in answers})):
             answer, code = current.get(name.rpartition(":")[0]), name.partition(":")[0]
-            for saved in (saved for saved in self._saved.marks[name].values() if saved.done):
+            for saved in (saved for saved in self.saved.marks[name].values() if saved.done):
                 if answer and answer.id in unmarked:
                     self._warned[f"the mark in {saved.file} for {answer.title} is not used, because the answer has "
                                  "changed; mark it again in the new by-hand.html"].add(answer.hand_in)
-                elif not answer and "exam" not in self.hand_ins[answers[0].hand_in]:
-                    self._warned["some of its marks were skipped, because the answers are not in the reports; this is "
-                                 "expected if a student has left the class"].add(saved.file)
+                elif not answer and not any("exam" in self.hand_ins[first.hand_in] for first in answers[:1]):
+                    self._warned[_SKIPPED].add(saved.file)
                 elif not answer and (any(saved.rows) or saved.other > 0):
                     raise GradebookError(f"{saved.file}: it gives points to exam {visible(code, 40)}, which was "
                                          'entered as absent or is missing; grade again without "absent", and if the '

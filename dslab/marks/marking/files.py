@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
+from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from dslab.limits import MARKS_FILE_BYTES, MB
@@ -45,6 +46,12 @@ def _decision(saved: dict[str, Any], rows: list[float], marker: str, file: str) 
     return Decision(_number(saved["at"]), saved["scheme"].strip(), rows, _number(saved.get("other", 0), -1e5, 1e5),
                     saved.get("remark", "").strip(), saved.get("done") is True, saved.get("settles") is not None,
                     settles, marker, file, first, saved.get("sketched", "").strip())
+
+
+def overruled_in(marks: Mapping[str, Decision]) -> set[str]:
+    """Returns the markers whose mark for an answer another marker has seen and settled."""
+    return {marker for settler, saved in marks.items() for marker, seen in saved.settles
+            if marker != settler and marker in marks and marks[marker].at <= seen}
 
 
 class Decisions:

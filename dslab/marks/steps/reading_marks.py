@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dslab.marks.manual_marks import Mark
 from dslab.marks.mark_tables import read_marks
 from dslab.marks.marking.combine import Combined, Numbered
+from dslab.marks.marking.files import Decisions
 from dslab.marks.overrides import check_maximum, checks_named
 from dslab.marks.platforms.lists import Target
 from dslab.marks.platforms.tables import GradebookError, saved_marks
@@ -18,8 +19,8 @@ from dslab.marks.steps.rules import Rules
 
 def read_all_marks(
     hand_ins: Mapping[str, Entry], most: float | None, matching: Matching, rules: Rules, log: Log
-) -> tuple[dict[str, Entry], Numbered]:
-    """Return the hand-ins, whose checks say who marked them; and the marks, in the order in which they apply.
+) -> tuple[dict[str, Entry], Numbered, Decisions]:
+    """Return the hand-ins, whose checks say who marked them; the marks, in their order; and the markers' decisions.
 
     Raises:
         GradebookError: a table or a marker's file can't be meant as it is.
@@ -35,7 +36,8 @@ def read_all_marks(
     log.lines.extend(combined.lines)
     log.routine.update(combined.routine)
     log.doubts.extend(combined.doubts)
-    return combined.hand_ins, sorted(combined.marks, key=lambda numbered: _order(numbered, combined.hand_ins, rules))
+    in_order = sorted(combined.marks, key=lambda numbered: _order(numbered, combined.hand_ins, rules))
+    return combined.hand_ins, in_order, combined.saved
 
 
 def _checked(
