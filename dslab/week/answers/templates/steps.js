@@ -1,32 +1,43 @@
 // Fits each step of a sheet to the window, and lets Page Down and Page Up, which a presenter's remote control sends,
 // walk through all steps. A run plays in presenter mode, as on a slide; widgets/export.py describes its messages.
 const TEXT_SIZES = [1.5, 1.35, 1.2, 1.1, 1, 0.9, 0.8];
-const sections = [...document.querySelectorAll("main > section")];
+const sections = [...document.querySelectorAll("section")];
 const readyPlayers = new Set();
 
 const sectionInView = () => sections.findLast((section) => section.getBoundingClientRect().top < innerHeight / 2);
-const chosenStep = (section) => section.querySelector(".steps :checked");
+/** @param {HTMLElement} section */
+const chosenStep = (section) => [...section.querySelectorAll("input")].find((step) => step.checked);
 
-/** Gives a sheet the largest text with which it needs no scrolling, or else the smallest. */
+/**
+ * Gives a sheet the largest text with which it needs no scrolling, or else the smallest.
+ * @param {HTMLElement} section
+ */
 function fit(section) {
   for (const size of TEXT_SIZES) {
-    section.style.setProperty("--fit", size);
+    section.style.setProperty("--fit", String(size));
     if (section.offsetHeight <= innerHeight + 1) return;
   }
 }
 
-/** Shows a section from its top. Its run is loaded when its step is first chosen. */
+/**
+ * Shows a section from its top. Its run is loaded when its step is first chosen.
+ * @param {HTMLElement} section
+ */
 function show(section) {
   const step = chosenStep(section);
-  if (step?.value === "run") section.querySelector(".run").open = true;
+  if (step?.value === "run") section.querySelector(".run").toggleAttribute("open", true);
   fit(section);
   (step ?? section).focus({ preventScroll: true });
   section.scrollIntoView();
 }
 
-/** Goes to the next step (1) or the previous one (-1), which may be on another sheet. */
+/**
+ * Goes to another step, which may be on another sheet.
+ * @param {HTMLElement} section
+ * @param {number} by 1 for the next step, and -1 for the previous one
+ */
 function turn(section, by) {
-  const steps = [...section.querySelectorAll(".steps input")];
+  const steps = [...section.querySelectorAll("input")];
   const next = steps[steps.indexOf(chosenStep(section)) + by];
   if (next) next.checked = true;
   show(next ? section : (sections[sections.indexOf(section) + by] ?? section));
@@ -49,7 +60,7 @@ addEventListener("message", ({ source, data }) => {
   if (data?.dslab === "ready") readyPlayers.add(source);
   if (data?.dslab === "beyond" && source === section.querySelector("iframe")?.contentWindow) turn(section, data.by);
 });
-document.addEventListener("change", (event) => show(event.target.closest("section")));
+for (const section of sections) section.addEventListener("change", () => show(section));
 addEventListener("load", () => sections.forEach(fit));
 addEventListener("resize", () => {
   sections.forEach(fit);
