@@ -166,7 +166,7 @@ def read_data(here: Path, file: Path) -> dict[str, Any]:
     return {}
 
 
-@lru_cache(maxsize=2)  # every lab reads the notes; callers must not change the result
+@lru_cache(maxsize=3)  # every lab reads the notes; callers must not change the result
 def _parse_data(data: bytes) -> dict[str, Any]:
     return dict(json.loads(data))
 

@@ -5,6 +5,9 @@ of the line below a question:
 
     {"dslab": {"first": {"format": 1, "answers": {"raft-question-old-leader@edfad741": {"term": "2"}}}}}
 
+The course's extension and `update` also gather them, in the same form, under "dslab_first" in the notebook's own
+metadata, where they outlast the outputs.
+
 A question is named by its id and a fingerprint of its wording. Each blank of a problem has its value as a Python
 literal or, if there is no short one, only whether it was right. A prediction has a "choice" and a "confidence", and a
 false line has a "choice". Students can edit all of this, so whatever does not fit the format is skipped.
@@ -20,6 +23,7 @@ from itertools import islice
 from typing import Any
 
 FORMAT = 1
+IN_NOTEBOOK = "dslab_first"
 LONGEST = 200  # characters of an answer or a name
 MOST_BLANKS = 30  # of one question
 MOST_QUESTIONS = 1000  # of one notebook
@@ -39,6 +43,12 @@ def read_literal(text: object) -> Any:
         with suppress(ValueError, SyntaxError, TypeError, OverflowError, MemoryError, RecursionError):
             return ast.literal_eval(str(text))
     return ...
+
+
+def as_literal(answer: Any) -> str:
+    """Return an answer's value as a short literal, or "" if it has none."""
+    text = repr(answer.tolist() if hasattr(answer, "tolist") else answer)  # NumPy's numbers and arrays
+    return "" if read_literal(text) is ... else text
 
 
 def stored(records: Records) -> dict[str, Any]:
@@ -64,7 +74,20 @@ def merged(stored_forms: Iterable[object]) -> Records:
 def records_in(notebook: object) -> Records:
     """Return the first answers in a notebook's parsed JSON, whatever else it contains."""
     outputs = (output for cell in _list_at(notebook, "cells") for output in _list_at(cell, "outputs"))
-    return merged(_at(part, "metadata", "dslab", "first") for part in (*outputs, notebook))
+    return merged([_at(notebook, "metadata", IN_NOTEBOOK), *map(_form_in, outputs)])
+
+
+def remove_records(notebook: Any) -> None:
+    """Remove the first answers from a notebook's parsed JSON, together with the lines that hold them."""
+    if _at(notebook, "metadata", IN_NOTEBOOK) is not None:
+        del notebook["metadata"][IN_NOTEBOOK]
+    for cell in _list_at(notebook, "cells"):
+        outputs = _list_at(cell, "outputs")
+        outputs[:] = [output for output in outputs if _form_in(output) is None]
+
+
+def _form_in(output: object) -> object:
+    return _at(output, "metadata", "dslab", "first")
 
 
 def _is_short(text: object) -> bool:

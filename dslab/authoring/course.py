@@ -13,7 +13,7 @@ from dslab.authoring.settings import Settings, read_settings, suggestion
 
 PART_NAME = re.compile(r"[a-z][a-z0-9]*(?:-[a-z0-9]+)*")
 _COURSE_KEYS = ("section", "workshops", "outcomes", "week", "weights", "minimum", "hours", "minutes", "build", "title",
-                "welcome", "quiz")
+                "welcome", "quiz", "first_answers")
 _SECTION_KEYS = ("name", "parts", "elective", "covers")
 _PART_KEYS = ("number", "summary", "outcome", "needs", "former_titles", "topics", "terms", "defines", "book",
               "formerly", "question_outcome", "problem_outcome", "switches", "expected_problems", "expected_reading")

@@ -46,10 +46,11 @@ def course_data_of(folder: Path) -> str | None:
     sections = [notebook_name(path) for path in course.sources + course.omitted if path.name[0].isdigit()]
     covers = {table.keys["name"]: table.names("covers", sections, "section")
               for table in course.settings.tables("section") if "covers" in table.keys}
-    words = {key: course.settings.get(key, str) for key in ("title", "welcome") if key in course.settings.keys}
+    kinds = {"title": str, "welcome": str, "first_answers": bool}
+    optional = {key: course.settings.get(key, kind) for key, kind in kinds.items() if key in course.settings.keys}
     return _json({"made_from": choice_digest(folder), "outcomes": course.outcomes, "covers": covers,
                   "omitted": [notebook_place(path).as_posix() for path in course.omitted],
-                  "schedule": schedule_of(course), **words})
+                  "schedule": schedule_of(course), **optional})
 
 
 def notes_of(folder: Path) -> str | None:

@@ -18,6 +18,7 @@ from urllib.parse import unquote
 
 from dslab.arguments import Parser
 from dslab.disk_space import why_no_room
+from dslab.first_answers import remove_records
 from dslab.grading.reading import regions
 from dslab.grading.reading.assignment import NBGRADER_STUB, assignment_of, read_instructors
 from dslab.grading.reading.delimiters import changed_marks, with_usual_marks
@@ -210,6 +211,7 @@ def student_version(notebook: dict[str, Any], files: Sequence[tuple[str, bytes]]
     harmless = _run_before_answers(cells)
     kept = [_released(cells[at], text, at < harmless) for at, text in enumerate(texts) if text is not None]
     result |= {"cells": kept, "metadata": metadata}
+    remove_records(result)
     leak = _leak(cells, texts, result, files)
     if leak:
         raise ReleaseError(leak)

@@ -72,7 +72,8 @@ def first_false_line(problem_id: str) -> Any:
     question = find_key(problem_id)
     if not isinstance(question, FalseLine):
         return show_missing(problem_id)
-    return LinePicker(problem_id, [line._asdict() | {"verdict": FATES[line.fate]} for line in question.lines])
+    lines = [line._asdict() | {"verdict": FATES[line.fate]} for line in question.lines]
+    return LinePicker(problem_id, lines, question.record_name(problem_id))
 
 
 def run_in(problem: Problem | FalseLine | None) -> Run | None:

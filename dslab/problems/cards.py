@@ -8,9 +8,11 @@ from typing import Any
 from IPython.display import display
 
 from dslab.check.exercises.feedback import CheckFailed
-from dslab.problems.problem import Problem, WrongFormError
+from dslab.first_answers import Answers, as_literal
+from dslab.problems.problem import Problem, Result, WrongFormError
 from dslab.problems.runs import Run
 from dslab.sim.wording import listed
+from dslab.widgets.progress.first_answers import ask_question, note_answers
 from dslab.widgets.progress.show import is_solved, record_question
 from dslab.widgets.progress.verdicts import open_card, right_card, wrong_card
 from dslab.widgets.shell import request_of_person
@@ -23,6 +25,9 @@ _CLICKS_GO = "The lab forgets your clicks when its cell runs again or the kernel
 def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) -> None:
     """Show the first blank that is wrong or unreadable, or else the open ones, or else a tick."""
     results = problem.results(answers)
+    ask_question(record_name := problem.record_name(problem_id))
+    if request_of_person() and not is_solved(problem_id):  # whoever has solved it is past the first attempt
+        note_answers(record_name, _attempts(problem, answers, results))
     runs = {name: blank for name, blank in problem.blanks.items() if isinstance(blank, Run)}
     right = [f"`{name}`" for name, result in results.items() if result is True]
     facts = [run.violation for name, run in runs.items() if results[name] is True]
@@ -47,6 +52,18 @@ def show_results(problem_id: str, problem: Problem, answers: Mapping[str, Any]) 
         tick = {"tick": record_question(problem_id), "judged": ""} if request_of_person() else {}
         text = " ".join([*facts, problem.afterwards])
         _show(f"Right. {text}", right_card("Right.", text), **tick)
+
+
+def _attempts(problem: Problem, answers: Mapping[str, Any], results: Mapping[str, Result]) -> Answers:
+    """Return the value of each blank that was judged, or else its verdict. Empty and unreadable ones are left out."""
+    attempts: Answers = {}
+    for name, result in results.items():
+        answer = answers.get(name)
+        is_empty = isinstance(answer, str) and not answer.strip()
+        if result is True or (isinstance(result, CheckFailed) and not is_empty):
+            is_data = name not in problem.blanks or problem.blanks[name].is_data  # one of `opposites` is a `Value`
+            attempts[name] = (is_data and as_literal(answer)) or result is True
+    return attempts
 
 
 def show_missing(problem_id: str) -> None:

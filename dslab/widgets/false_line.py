@@ -8,6 +8,7 @@ import traitlets
 
 from .bundle import STATIC, program, with_imports
 from .onpage import OnPage
+from .progress.first_answers import ask_question, note_answers
 from .progress.pieces import _style
 from .progress.show import is_solved, record_question
 from .shell import request_of_person
@@ -20,8 +21,9 @@ class LinePicker(OnPage):
     picked = traitlets.Int(-1).tag(sync=True)  # from the page
     solved = traitlets.Bool().tag(sync=True)  # tells the page that the tick has been recorded
 
-    def __init__(self, question_id: str, lines: list[dict[str, str]]) -> None:
-        self._question_id = question_id
+    def __init__(self, question_id: str, lines: list[dict[str, str]], record_name: str) -> None:
+        self._question_id, self._record_name = question_id, record_name
+        ask_question(record_name)
         style = _style() + (STATIC / "question.css").read_text("utf-8")
         self._run_in_page(program(with_imports(["proof/question"]), "render: renderQuestion"), style)
         solved = request_of_person() is not None and is_solved(question_id)
@@ -32,7 +34,10 @@ class LinePicker(OnPage):
     @traitlets.observe("picked")
     def _record(self, _change: Any) -> None:
         # Only a person can pick, so there is no need to ask who ran the cell.
-        if not self.solved and 0 <= self.picked < len(self.lines) and self.lines[self.picked]["fate"] == "first":
+        if self.solved or not 0 <= self.picked < len(self.lines):
+            return
+        note_answers(self._record_name, {"choice": self.lines[self.picked]["label"]})
+        if self.lines[self.picked]["fate"] == "first":
             record_question(self._question_id)
             self.solved = True
 

@@ -130,6 +130,8 @@ class LiveLab(Lab):
 
     def __init__(self, before: Replay, predict: Prediction | None = None) -> None:
         self._before, self._predict, self._guide, self._answered = before, predict, None, None
+        if predict:
+            predict._ask()
         self._round, self._is_growing = 0, False
         self.buttons: list[str] = []
         self._on_press: Callable[[str], None] = lambda button: None

@@ -12,6 +12,8 @@ from dslab.first_answers import record_name
 from dslab.sim import DslabError
 from dslab.sim.schedule import to_us
 
+from .progress.first_answers import ask_question, note_answers
+
 COUNTED_FROM = 3  # answers with the same confidence; fewer say nothing
 _NUMBER = re.compile(r"-?\b\d[\d,]*(?:\.\d+)?")
 
@@ -79,6 +81,10 @@ class Prediction:
         """Names the question in a student's first answers. A prediction has no id but its wording."""
         return record_name("prediction", self.question, sorted(option[0] for option in self.options))
 
+    def _ask(self) -> None:
+        """Is called by each widget that asks this question, so that the first answer to it is saved."""
+        ask_question(self._record_name)
+
     def spec(self) -> dict[str, Any]:
         """What the browser may know before the answer is given."""
         options = [{"id": key, "text": text} for key, text, *_ in self.options]
@@ -113,6 +119,9 @@ class Prediction:
         answers = _first_answers if shown else dict(_first_answers)
         key = (self.question, *(option[1] for option in self.options))
         answers.setdefault(key, (confidence, choice == self.right))
+        if shown:
+            how_sure = {"confidence": str(confidence)} if confidence in (1, 2, 3) else {}
+            note_answers(self._record_name, {"choice": choice, **how_sure}, whole=True)
         alike = [right for sure, right in answers.values() if sure == confidence]
         count = [sum(alike), len(alike)] if confidence in (1, 2, 3) and len(alike) >= COUNTED_FROM else None
         return {**self.feedback(choice), "answer_reason": self.option(self.right)[2], "count": count, "shown": shown}

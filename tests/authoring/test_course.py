@@ -12,7 +12,7 @@ from dslab.authoring.omissions import warnings_of
 from dslab.authoring.parts import parts_of
 from dslab.authoring.source import read_source
 from dslab.commands.course.front_page import front_page
-from dslab.contents import read_contents, why_outdated
+from dslab.contents import COURSE_DATA, read_contents, read_data, why_outdated
 
 LIST = '"oak", "elm", "ash"'
 
@@ -209,3 +209,9 @@ def test_the_lecturers_words_reach_the_front_page_as_they_are(folder, quote):
     edit(folder, "course.toml", "[[", f"title =\u00a0'<DS>' # it's\nwelcome = {quote}*Room*\u00a0#2{quote}\u00a0\n[[")
     renew_files(folder)
     assert front_page(read_contents(folder), {}, True).startswith("# \\<DS\\>\n\n*Room*\u00a0#2\n\n## Start")
+
+
+def test_the_switch_for_first_answers_reaches_the_courses_data(folder):
+    edit(folder, "course.toml", "[[", "first_answers = false\n[[")
+    renew_files(folder)
+    assert read_data(folder, COURSE_DATA)["first_answers"] is False

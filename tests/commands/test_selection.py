@@ -19,7 +19,8 @@ from pygments import formatters, highlight, lexers
 from dslab.commands.course.files import RELEASED, CourseError, names_below, parts_for_students
 from dslab.commands.course.given import given_in, to_json
 from dslab.commands.course.selection import unpacking
-from dslab.commands.course.selection.decision import select
+from dslab.commands.course.selection.decision import notebook_fault, select
+from dslab.first_answers import IN_NOTEBOOK, stored
 from dslab.outputs import Output
 from dslab.places import ROOT
 from tests.commands.releases import release_course
@@ -227,3 +228,15 @@ def test_no_file_of_the_package_is_held_back():
     """If this fails for a new file, add it to Git and run `python -m tests.editions.record`."""
     files = select(ROOT, ["dslab"]).check().files
     assert files.keys() == {name for name in names_below(ROOT, "dslab") if "/." not in name}
+
+
+@pytest.mark.parametrize("in_output", [True, False])
+def test_the_lecturers_first_answers_never_go_out(tmp_path, in_output):
+    form = stored({"sum@1": {"a": "'canary'"}})
+    line = {"output_type": "display_data", "data": {}, "metadata": {"dslab": {"first": form}}}
+    cell = {"id": "sum-answer", "cell_type": "code", "source": "", "outputs": [line] if in_output else []}
+    metadata = {"dslab": {"kind": "student"}} | ({} if in_output else {IN_NOTEBOOK: form})
+    data = json.dumps({"cells": [cell], "metadata": metadata}).encode()
+    files = decide(tmp_path, {"notebooks/extra.ipynb": data, "notebooks/.dslab-first-answers": json.dumps(form)}).files
+    assert list(files) == ["notebooks/extra.ipynb"] and b"canary" not in files["notebooks/extra.ipynb"]
+    assert "contains your first answers" in notebook_fault("notebooks/12-own.ipynb", data)

@@ -22,6 +22,7 @@ from dslab.commands.course.cells import new_cell, parse, to_bytes
 from dslab.commands.course.files import CourseError
 from dslab.commands.main import main
 from dslab.commands.trust import trust_notebooks
+from dslab.first_answers import records_in, stored
 from dslab.grading.reading import regions
 from dslab.locks import take_lock
 from tests.commands.releases import release_course
@@ -400,3 +401,19 @@ def test_an_omitted_notebook_leaves_the_release_but_not_a_student_who_worked_in_
     assert tree(out).keys() == {ONE, "notebooks/data/course.json"} and (root / RING).exists()
     assert "left in place" in update(own, root)
     assert tree(own) == tree(out) | {RING: before[RING]}
+
+
+def test_first_answers_outlast_their_outputs_and_follow_their_cells(tmp_path):
+    folder = tmp_path / "mine"
+    release_course(course(tmp_path / "old", OLD | LISTED), folder, package=True)
+    found, records = cells(folder / ONE), {"one-demo": {"a@1": {"x": "2"}}, "ring-check": {"b@1": {"choice": "no"}}}
+    for one in found:
+        if one["id"] in records:
+            metadata = {"dslab": {"first": stored(records[one["id"]])}}
+            one["outputs"] = [{"output_type": "display_data", "data": {}, "metadata": metadata}]
+    put(folder / ONE, found)
+    for name, files in (("new", NEW), ("newer", NEW | {ONE: [*NEW[ONE], cell("one-more")]})):
+        update(folder, course(tmp_path / name, files))
+        first = {place: records_in(parse((folder / place).read_bytes())) for place in (ONE, TWO, RING)}
+        assert first == {ONE: records["one-demo"] | records["ring-check"], TWO: {}, RING: records["ring-check"]}
+        nbformat.validate(nbformat.read(folder / ONE, 4))

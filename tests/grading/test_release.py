@@ -14,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 from hand_ins.courses import Course
 
+from dslab.first_answers import IN_NOTEBOOK, stored
 from dslab.grading.reading.assignment import assignment_of
 from dslab.grading.reading.hand_in_file import hand_in_of
 from dslab.grading.release import ReleaseError, changes, main, student_version
@@ -216,3 +217,11 @@ def test_wrong_files_and_folders_are_one_sentence(tmp_path, capsys, sheet):
     assert main([fine, "--out", str(place)]) == 1 and "choose a different one" in capsys.readouterr().err
     assert main([fine, fine, "--out", str(tmp_path / "out")]) == 2 and "same name" in capsys.readouterr().err
     assert main([fine, "--out", fine]) == 2 and "a separate folder" in capsys.readouterr().err
+
+
+def test_the_lecturers_first_answers_are_removed(sheet):
+    form = sheet["metadata"][IN_NOTEBOOK] = stored({"sum@1": {"a": "'my guess'"}})
+    line = {"output_type": "display_data", "data": {}, "metadata": {"dslab": {"first": form}}}
+    by_id(sheet)["setup"].update(outputs=[{"output_type": "stream", "text": "seen"}, line], execution_count=1)
+    released = json.dumps(student_version(sheet))
+    assert '"seen"' in released and "my guess" not in released

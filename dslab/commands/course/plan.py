@@ -21,6 +21,7 @@ from dslab.commands.course.files import (
 )
 from dslab.commands.course.given import Given, State, file_hash
 from dslab.commands.course.merge import Merge
+from dslab.first_answers import IN_NOTEBOOK, Records, merged, records_in, stored
 
 _PROGRAMS = ("dslab/", "tests/", SOURCES)  # here a file that the course has dropped would still be run
 
@@ -116,7 +117,9 @@ def _plan_notebooks(plan: Plan, folder: Path, files: Files, state: State, given:
         same = name in old and _texts(cells) == _texts(old[name]["cells"])
         if same and (name, file_hash(files[name])) in state.received:
             continue
-        data = files[name] if cells == notebook["cells"] else _merged(notebook, old.get(name, notebook), cells)
+        first = _first_answers(old.get(name), [old[place] for place in ours], cells)
+        is_plain = cells == notebook["cells"] and not first
+        data = files[name] if is_plain else _merged(notebook, old.get(name, notebook), cells, first)
         if data != saved.get(name):
             plan.changes[name] = (saved.get(name), data)
             plan.notes[name] = ["updated" if name in saved else "new", *merge.notes[name]]
@@ -133,8 +136,17 @@ def _shows_only_text(cell: Cell) -> bool:
     return all(set(output.get("data", ())) <= {"text/plain"} for output in cell.get("outputs") or ())
 
 
-def _merged(new: Notebook, old: Notebook, cells: list[Cell]) -> bytes:
+def _first_answers(old: Notebook | None, others: list[Notebook], cells: list[Cell]) -> Records:
+    """Return the first answers in a notebook, and in the cells that move into it. Their outputs will be replaced."""
+    ids = {cell["id"] for cell in cells}
+    arriving = [cell for notebook in others for cell in notebook["cells"] if cell["id"] and cell["id"] in ids]
+    return merged([stored(records_in(old)), stored(records_in({"cells": arriving}))])
+
+
+def _merged(new: Notebook, old: Notebook, cells: list[Cell], first_answers: Records) -> bytes:
     """The file of a new notebook with these cells, and with the student's settings, such as the kernel."""
     settings = {name: value for name, value in old["metadata"].items() if name not in ("dslab", "widgets")}
+    if first_answers:
+        settings[IN_NOTEBOOK] = stored(first_answers)
     cells = [cell | {"id": cell["id"] or id_from(str(index))} for index, cell in enumerate(cells)]
     return to_bytes(new | {"cells": cells, "metadata": new["metadata"] | settings, "nbformat_minor": 5})

@@ -40,6 +40,8 @@ class StreamChart(OnPage):
         cuts = self._checked_cuts({"value": cuts})
         self._run_in_page(program(MODULES, "render: renderStream"), css(STYLES))
         super().__init__(cuts=cuts, chart=self._chart(cuts, None))
+        if predict:
+            predict._ask()
         self.observe(self._draw, ["cuts", "prediction"])
         self.on_msg(lambda *_: self._catch_up())
 

@@ -67,6 +67,8 @@ class Chart(OnPage):
             self._compute()
         self._run_in_page(program(MODULES, ENTRY), STYLE)
         super().__init__(chart=self._for_page())
+        if predict:
+            predict._ask()
         self.observe(self._grant, "wish")
         self.observe(lambda _: self._show(), "prediction")
         self.on_msg(lambda *_: self._catch_up())

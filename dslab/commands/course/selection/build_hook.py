@@ -58,6 +58,9 @@ class SelectionHook(BuildHookInterface):
         selection = select(root, ("dslab", "notebooks", "README.md", "requirements.txt"))
         ignored = set(filter(self.build_config.path_is_excluded, selection.files.keys() - selection.public))
         selection.held |= dict.fromkeys(ignored, ".gitignore or pyproject.toml excludes it")
+        cleaned = {name for name, data in selection.files.items() if data != read(root / name)}
+        selection.held |= dict.fromkeys(cleaned, "it contains your first answers, which only `release` can remove")
+        ignored |= cleaned
         selection.own = [name for name in selection.own if name not in ignored]
         names = selection.files.keys() - ignored
         if (root / SOURCES).is_dir():

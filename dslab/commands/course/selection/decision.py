@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from dslab.commands.course.cells import has_name, is_answered, key, parse
+from dslab.commands.course.cells import has_name, is_answered, key, parse, to_bytes
 from dslab.commands.course.files import COURSE_FILE, SOURCES, CourseError, Files, is_local, omitted_in, read
 from dslab.commands.course.front_page import README, has_own_readme
 from dslab.commands.course.selection import hand_ins, signatures
@@ -17,6 +17,7 @@ from dslab.commands.course.selection.named import named_files, paths_in_hints, p
 from dslab.commands.course.selection.secret_text import Secrets, secrets_in
 from dslab.commands.course.selection.unpacking import UnreadableError, members_of
 from dslab.contents import contents_in, read_outline
+from dslab.first_answers import records_in, remove_records
 from dslab.outputs import record_of
 from dslab.terminal import command_line
 
@@ -248,6 +249,10 @@ class _Selector:
         left_out = selection.held.keys() | selection.faults.keys()
         selection.files = {name: data for name, data in self.candidates.items() if name not in left_out}
         selection.own = [name for name in selection.own if name not in left_out]
+        for name, data in selection.files.items():  # the course's own notebooks are refused instead, and built again
+            if name.endswith(".ipynb") and (notebook := parse(data)) and records_in(notebook):
+                remove_records(notebook)
+                selection.files[name] = to_bytes(notebook)
         return selection
 
     def _as_written(self, data: bytes) -> str:
@@ -318,6 +323,8 @@ def notebook_fault(name: str, data: bytes) -> str:
     remedy = f"run {build} first, which saves your version in a copy that students do not get"
     if any(map(is_answered, notebook["cells"])):
         return f"{name} contains an answer: {remedy}"
+    if records_in(notebook):
+        return f"{name} contains your first answers to its questions: run {build} to remove them"
     if any(cell["source"].strip() and not has_name(cell) for cell in notebook["cells"]):
         return f"{name} contains a cell that is not from its source: {remedy}"
     return ""

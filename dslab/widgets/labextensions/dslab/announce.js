@@ -1,6 +1,7 @@
 // Marks each request to run code, so that `has_extension` in dslab/host.py knows which buttons the student has.
 // A mark on the request outlives a restart of the kernel, and says nothing about another editor on the same kernel.
 import { about, isCheck, sourceOf } from "./exercises.js";
+import { IN_NOTEBOOK } from "./first_answers.js";
 
 /**
  * A check also gets the student's cells as they are on the screen, so that it can say which of them counts.
@@ -28,6 +29,7 @@ export function activate({ onNotebook }) {
           ...metadata,
           dslab_extension: true,
           dslab_cells: cellsFor(context.model, metadata?.cellId),
+          [IN_NOTEBOOK]: context.model.getMetadata(IN_NOTEBOOK),
         });
       kernel.requestExecute = sendMarked;
     };
