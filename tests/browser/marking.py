@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
 
 from playwright.sync_api import Page, expect
 
 from dslab.marks.assignment import Assignment
-from dslab.marks.report_pages import marking_page
+from dslab.marks.report_pages import _escaped_json, marking_page
 
 
 def made_up(answers: int = 4, weights: tuple[float, ...] = (2, 3, 5), questions: int = 1) -> dict:
@@ -28,7 +27,7 @@ def made_up(answers: int = 4, weights: tuple[float, ...] = (2, 3, 5), questions:
 def write_page(folder: Path, data: dict) -> Path:
     empty = marking_page(Assignment("quiz", (), {}, {}, 0, ()), [], "")
     path = folder / "by-hand.html"
-    path.write_text(re.sub(r'(?<=id="data">)[^<]*', lambda _: json.dumps(data), empty), "utf-8")
+    path.write_text(re.sub(r'(?<=id="data">)[^<]*', lambda _: _escaped_json(data), empty), "utf-8")
     return path
 
 

@@ -1,8 +1,10 @@
 // What a marker can do with the answer on the screen.
 import { counted, say } from "./dom.js";
-import { blankMark, givesPoints, labelOf } from "./points.js";
+import { blankMark, givesPoints, groupOf, isCode, labelOf } from "./points.js";
 /** @import { Mark } from "./points.js" */
 /** @import { Sitting } from "./sitting.js" */
+
+export const REVIEW_ADVICE = "Type the points and press Enter. R adds a remark, and another Enter confirms. B repeats your last mark.";
 
 /** Changes the points. A mark that loses its last tick is open again, because 0 is only given on purpose.
  * @param {Sitting} sitting @param {Partial<Mark>} changes */
@@ -22,23 +24,50 @@ export function toggleRow(sitting, row, share = 1) {
 /** @param {Sitting} sitting */
 const othersOpinions = (sitting) => sitting.ledger.opinions(sitting.answer).filter(({ marker }) => !sitting.isMe(marker));
 
-/** Makes the mark count, and goes on. @param {Sitting} sitting */
+/** @param {Sitting} sitting */
+function whatIsLeft({ answer, open, unreviewed }) {
+  if (open.size) return `The code is reviewed. Press N for ${counted(open.size, "unmarked answer")}.`;
+  if (isCode(answer) || !unreviewed.size) return "Your share is fully marked.";
+  return "Your share is fully marked. If you wish, press K to review failed code.";
+}
+
+/** Makes the mark count, and goes on. Code that was given no points keeps its automatic ones.
+ * @param {Sitting} sitting */
 export function finish(sitting, { overrule = sitting.settling, samePaper = false } = {}) {
-  if (!sitting.mark.done && !givesPoints(sitting.mark)) {
+  const { answer: finished, question, settling } = sitting;
+  const isBlank = !sitting.mark.done && !givesPoints(sitting.mark);
+  if (isBlank && !isCode(finished)) {
     return say("No row is ticked. Press Z to give no points, or → to leave the answer unmarked.", { problem: true });
   }
+  const done = isBlank ? { done: true, other: finished.automatic } : { done: true };
   const seen = Object.fromEntries(othersOpinions(sitting).map(({ marker, mark }) => [marker, mark.at]));
-  sitting.edit(overrule ? { done: true, settles: { ...sitting.mark.settles, ...seen } } : { done: true });
+  sitting.edit(overrule ? { ...done, settles: { ...sitting.mark.settles, ...seen } } : done);
   sitting.locked = true;
-  const { question, mark, settling } = sitting;
-  const given = `${overrule ? "Settled at" : "You gave"} ${sitting.ledger.points(question, mark)} of ${question.max_points}.`;
-  const left = settling ? sitting.disputed : sitting.open;
+  const given = `${overrule ? "Settled at" : "You gave"} ${sitting.ledger.points(question, sitting.mark)} of ${question.max_points}.`;
+  const left = settling ? sitting.disputed : sitting.leftLike(finished);
   const inPaper = samePaper ? [...left].filter((answer) => labelOf(answer) === labelOf(sitting.answer)) : [];
   const next = sitting.nextIn(inPaper.length ? new Set(inPaper) : left);
-  const finished = settling ? "No disagreements remain" : "Your share is fully marked";
-  if (!next) return say(`${given} ${finished}. Save your file with S.`);
+  if (!next) return say(`${given} ${settling ? "No disagreements remain." : whatIsLeft(sitting)} Save your file with S.`);
   sitting.show(next, settling);
-  say(sitting.question === question ? given : `${given} Next question: ${sitting.question.title}`);
+  if (sitting.question !== question) say(`${given} Next question: ${sitting.question.title}`);
+  else say(groupOf(next) === groupOf(finished) ? given : `${given} This answer fails in a different way.`);
+}
+
+/** Repeats the points and the remark of the marker's latest mark for this question, and goes on.
+ * It never takes automatic points away, because the key is pressed quickly. @param {Sitting} sitting */
+export function repeatLast(sitting) {
+  const { answer, question, ledger } = sitting;
+  const others = ledger.data.answers.filter((other) => other.question === question.id && other !== answer);
+  const marks = others.map((other) => sitting.markOf(other)).filter((mark) => mark.done);
+  const last = marks.sort((first, second) => first.at - second.at).at(-1);
+  if (!last) return say("You have not marked another answer to this question yet.", { problem: true });
+  const points = ledger.points(question, last);
+  if (points < answer.automatic) {
+    return say(`Your last mark, ${points}, is below this answer's automatic points, so it was not repeated. Type the points if you mean to lower them.`,
+      { problem: true });
+  }
+  adopt(sitting, last);
+  finish(sitting);
 }
 
 /** @param {Sitting} sitting */
@@ -101,6 +130,14 @@ export function skip(sitting) {
 export function showUnmarked(sitting) {
   sitting.show(sitting.nextIn(sitting.open) ?? sitting.answer);
   say(`Your share has ${counted(sitting.open.size, "unmarked answer")}.`);
+}
+
+/** @param {Sitting} sitting */
+export function showUnreviewed(sitting) {
+  const next = sitting.nextIn(sitting.unreviewed);
+  if (!next) return say("Your share has no failed code left to review.");
+  sitting.show(next);
+  say(REVIEW_ADVICE);
 }
 
 /** @param {Sitting} sitting */

@@ -1,5 +1,5 @@
 // The table of commands, from which keys, buttons and the help are served.
-import { adoptNext, finish, giveZero, score, showNextQuestion, showUnmarked, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
+import { adoptNext, finish, giveZero, repeatLast, score, showNextQuestion, showUnmarked, showUnreviewed, skip, toggleAbsent, toggleFlag, toggleRow, unmark } from "./actions.js";
 import { byId, element, say } from "./dom.js";
 import { toggleCode } from "./dossier.js";
 import { openFiles, saveFile } from "./files_dialog.js";
@@ -32,8 +32,9 @@ function overruleOthers(sitting) {
   else say("Nothing was overruled.");
 }
 
-const typeRowPoints = (sitting) => overtype(byId("rows").children[sitting.row].querySelector(".points"));
-const tickAll = (sitting) => score(sitting, { rows: sitting.mark.rows.map(() => 1) });
+const typePoints = (sitting) => overtype(byId("rows").children[sitting.row]?.querySelector(".points") ?? byId("other"));
+const tickAll = (sitting) =>
+  score(sitting, sitting.question.optional ? { other: sitting.question.max_points } : { rows: sitting.mark.rows.map(() => 1) });
 const undoLast = (sitting) => say(sitting.undo() ? "Undone." : "There is nothing to undo.");
 
 /** @type {Record<string, {key: string, help: string, run: (sitting: Sitting) => void}>} */
@@ -43,13 +44,14 @@ export const COMMANDS = {
   tick: { key: "Space", help: "Tick the current row", run: (sitting) => toggleRow(sitting, sitting.row) },
   half: { key: "H", help: "Give half points for the current row",
     run: (sitting) => toggleRow(sitting, sitting.row, 0.5) },
-  part: { key: "P", help: "Type the points for the current row", run: typeRowPoints },
+  part: { key: "P", help: "Type the points for the current row, or for code", run: typePoints },
   other: { key: "O", help: "Add or deduct points outside the scheme", run: () => overtype(byId("other")) },
-  all: { key: "A", help: "Tick all rows", run: tickAll },
+  all: { key: "A", help: "Tick all rows, or give code full points", run: tickAll },
   zero: { key: "Z", help: "Give no points", run: giveZero },
   remark: { key: "R", help: "Write a remark; ↓ chooses an earlier one, Shift+Enter adds a line, Enter finishes",
     run: () => byId("remark").focus() },
   finish: { key: "Enter", help: "Confirm the mark and continue", run: finishAndGoOn },
+  repeat: { key: "B", help: "Give the same points and remark as before, and continue", run: repeatLast },
   paper: { key: "E", help: "Confirm, but stay with this student", run: (sitting) => finishAndGoOn(sitting, true) },
   clear: { key: "X", help: "Remove your mark", run: unmark },
   absent: { key: "Delete", help: "Leave out a student with neither notebook nor paper", run: toggleAbsent },
@@ -59,6 +61,7 @@ export const COMMANDS = {
   forward: { key: "→", help: "Skip to the next answer", run: skip },
   back: { key: "←", help: "Go back", run: (sitting) => sitting.back() },
   unmarked: { key: "N", help: "Go to the next unmarked answer", run: showUnmarked },
+  review: { key: "K", help: "Go to the next failed code that nobody has reviewed", run: showUnreviewed },
   question: { key: "Q", help: "Go to the next question", run: showNextQuestion },
   find: { key: "G", help: "Find an answer by its paper's code or by its text", run: openFind },
   flagged: { key: "V", help: "List the flagged answers", run: (sitting) => openFind(sitting, "flagged") },

@@ -17,8 +17,8 @@ export const withLineNumbers = (code) =>
 const foldedText = (title, text) =>
   element("details", {}, element("summary", {}, title), element("pre", { className: "plain" }, text));
 
-/** Plays a run in a sandboxed frame, which cannot reach the marks. @param {Replay} run */
-function foldedPlayer({ title, page }) {
+/** Plays a run in a sandboxed frame, which cannot reach the marks. @param {{title: string, page?: string}} run */
+export function foldedPlayer({ title, page }) {
   const box = element("details", {}, element("summary", {}, "Play this run"));
   box.ontoggle = () => {
     box.querySelector("iframe")?.remove();

@@ -55,7 +55,7 @@ function listMarkers(sitting) {
 
 /** @param {Sitting} sitting @param {File[]} files */
 async function loadFiles(sitting, files) {
-  const wasOpen = sitting.open.has(sitting.answer);
+  const wasOpen = sitting.leftLike(sitting.answer).has(sitting.answer);
   const lines = [];
   for (const file of files) {
     try {
@@ -68,7 +68,8 @@ async function loadFiles(sitting, files) {
       lines.push(element("p", { className: "problem" }, `${file.name} was not loaded: ${error.message}`));
     }
   }
-  if (wasOpen && !sitting.open.has(sitting.answer)) sitting.show(sitting.nextIn(sitting.open) ?? sitting.answer);
+  const left = sitting.leftLike(sitting.answer);
+  if (wasOpen && !left.has(sitting.answer)) sitting.show(sitting.nextIn(left) ?? sitting.answer);
   byId("file").value = "";
   byId("loaded").replaceChildren(...lines);
   listMarkers(sitting);

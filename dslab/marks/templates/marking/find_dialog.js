@@ -1,6 +1,6 @@
 // Lists answers: by a paper's code, by their words, or by their state, such as the disagreements.
 import { byId, choice, counted, element, focusAnswer, linkByArrows, setText } from "./dom.js";
-import { labelOf } from "./points.js";
+import { isCode, labelOf } from "./points.js";
 /** @import { Answer } from "./points.js" */
 /** @import { Sitting } from "./sitting.js" */
 
@@ -12,7 +12,9 @@ const FILTERS = {
   "unmarked in your share": (sitting, answer) => sitting.open.has(answer),
   "begun, not done": (sitting, answer) => sitting.isBegun(answer),
   "marked by you": (sitting, answer) => sitting.markOf(answer).done,
-  "marked by nobody": (sitting, answer) => !sitting.ledger.opinions(answer).length,
+  "marked by nobody": (sitting, answer) => !isCode(answer) && !sitting.ledger.opinions(answer).length,
+  "code not reviewed in your share": (sitting, answer) => sitting.unreviewed.has(answer),
+  "code whose mark has lapsed": (sitting, answer) => sitting.ledger.lapsed(answer).length > 0,
   "flagged": (sitting, answer) => sitting.ledger.flaggedBy(answer).length > 0,
   "disagreements": (sitting, answer) => sitting.disputed.has(answer),
 };
@@ -25,7 +27,7 @@ function matching(sitting, query) {
   const code = bareCode(query);
   if (!code) return answers;
   const exact = answers.filter((answer) => bareCode(answer.code) === code);
-  const hasWords = (answer) => `${answer.text}\n${sitting.markOf(answer).remark}`.toLowerCase().includes(query);
+  const hasWords = (answer) => `${isCode(answer) ? answer.source : answer.text}\n${sitting.markOf(answer).remark}`.toLowerCase().includes(query);
   return exact.length ? exact
     : answers.filter((answer) => bareCode(answer.code).includes(code) || bareCode(labelOf(answer)).startsWith(code) || hasWords(answer));
 }
@@ -62,7 +64,7 @@ function listAnswers(sitting) {
     element("code", {}, answer.code || labelOf(answer)),
     ` · ${ledger.questionOf(answer).title} · `,
     element("b", {}, outcomeText(sitting, answer, settling)),
-    element("div", { className: "quiet" }, answer.text.slice(0, 80)),
+    element("div", { className: "quiet" }, answer.group ?? answer.text.slice(0, 80)),
   )));
 }
 

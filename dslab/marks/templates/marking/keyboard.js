@@ -6,7 +6,7 @@ import { rowDigits } from "./scheme_view.js";
 /** @import { Sitting } from "./sitting.js" */
 
 const KEY_NAMES = { "ArrowUp": "↑", "ArrowDown": "↓", "ArrowLeft": "←", "ArrowRight": "→", " ": "Space", "/": "G", "?": "?" };
-const SCORING_COMMANDS = ["tick", "half", "all", "zero", "clear", "adopt"];
+const SCORING_COMMANDS = ["tick", "half", "all", "zero", "clear", "adopt", "repeat"];
 
 /** Names a key by its sign, or by its place where the layout has no digit or Latin letter there.
  * @param {KeyboardEvent} event @returns {string} */
@@ -21,7 +21,7 @@ export function keyName({ key = "", code = "" }) {
 function belongsTo(target, key) {
   if (key === "Enter") return target.matches("button, summary, a");
   if (key === "Space") return target.matches("button, summary, input, #reference, #dossier");
-  return (key === "↑" || key === "↓") && target.matches("#reference, #dossier, #dossier *");
+  return (key === "↑" || key === "↓") && target.matches("#reference, #failure *, #dossier, #dossier *");
 }
 
 /** Makes a change, but asks first if the mark is finished. Enter keeps the mark, since it may follow a stray key.
@@ -74,6 +74,9 @@ export function connectKeyboard(sitting) {
       focusAnswer();
     } else if (isTyping || belongsTo(target, key) || (!sitting.settings.shortcuts && /^[\w?]$/.test(key))) {
       return;
+    } else if (/^\d$/.test(key) && sitting.marker && sitting.question.optional) {
+      changeMark(sitting, () => runCommand(sitting, "other"));
+      return; // The digit goes into the field.
     } else if (/^\d$/.test(key) && sitting.marker) {
       digits = event.repeat ? waiting : typeRowNumber(sitting, waiting + key);
     } else {

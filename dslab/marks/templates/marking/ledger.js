@@ -1,5 +1,5 @@
 // Says what all markers' records mean together: weights, points, flags and disagreements.
-import { fitsScheme, fitsSketches, pointsOf, standing } from "./points.js";
+import { fitsScheme, fitsSketches, isCode, pointsOf, standing } from "./points.js";
 /** @import { Answer, Mark, Opinion, PageData, Question } from "./points.js" */
 /** @import { Store } from "./store.js" */
 
@@ -10,6 +10,8 @@ export class Ledger {
     this.store = store;
     this.questions = new Map(data.questions.map((question) => [question.id, question]));
     this.answers = new Map(data.answers.map((answer) => [answer.id, answer]));
+    /** The ids of marked answers that are not on this page. They are few, so that `lapsed` is quick. */
+    this.retired = new Set(store.names.flatMap((marker) => [...store.recordsOf(marker).marks.keys()]).filter((id) => !this.answers.has(id)));
   }
 
   /** @param {Answer} answer */
@@ -45,6 +47,17 @@ export class Ledger {
       const counts = fitsScheme(mark, question) && fitsSketches(mark, answer) && mark.done;
       return counts ? [{ marker, mark, points: this.points(question, mark) }] : [];
     });
+  }
+
+  /** Returns the marks from before the code or its automatic points changed, until the answer is marked again.
+   * @param {Answer} answer @returns {Opinion[]} */
+  lapsed(answer) {
+    if (!isCode(answer) || this.opinions(answer).length) return [];
+    const anyVersion = answer.id.replace(/[^:]*$/, "");
+    const ids = [...this.retired].filter((id) => id.startsWith(anyVersion));
+    return this.store.names.flatMap((marker) => ids.map((id) => this.store.get(marker, "marks", id))
+      .filter((mark) => mark?.done)
+      .map((mark) => ({ marker, mark, points: this.points(this.questionOf(answer), mark) })));
   }
 
   /** Returns how many points lie between the marks that count; 0 if they agree. @param {Answer} answer */

@@ -1,4 +1,5 @@
 // Asks who is marking, and which share. It opens with the page, so that nobody marks under another's name.
+import { REVIEW_ADVICE } from "./actions.js";
 import { byId, counted, element, focusAnswer, say, setText } from "./dom.js";
 import { USUAL_SETTINGS, shareOf } from "./share.js";
 /** @import { Settings } from "./share.js" */
@@ -20,11 +21,12 @@ function typedSettings() {
 
 /** @param {Sitting} sitting @param {Settings} settings */
 function fillSettings({ ledger }, settings) {
-  byId("questions").replaceChildren(...ledger.data.questions.map(({ id, title }) => {
+  byId("questions").replaceChildren(...ledger.data.questions.map(({ id, title, optional }) => {
     const answers = ledger.data.answers.filter((answer) => answer.question === id);
     const marked = answers.filter((answer) => ledger.opinions(answer).length);
     const box = element("input", { type: "checkbox", value: id, checked: !settings.without.includes(id) });
-    return element("label", {}, box, ` ${title} `, element("span", { className: "quiet" }, `(${marked.length} of ${answers.length} marked)`));
+    const count = `${marked.length} of ${answers.length} ${optional ? "reviewed; failed code, optional" : "marked"}`;
+    return element("label", {}, box, ` ${title} `, element("span", { className: "quiet" }, `(${count})`));
   }));
   for (const name of ["part", "parts"]) byId(name).value = settings[name];
   for (const name of ["second", "shortcuts"]) byId(name).checked = settings[name];
@@ -51,6 +53,7 @@ function startMarking(sitting) {
     focusAnswer();
     say(sitting.open.size ? "Tick rows by their numbers, then press Enter. H gives half points, and P any amount."
       : "This share is marked. To re-mark answers that others have marked, press I and choose second marking.");
+    if (sitting.unreviewed.has(sitting.answer)) say(REVIEW_ADVICE);
     if (sitting.settings.uneven) say('Your share is divided as on the earlier page. All markers must tick "Keep the earlier division" under I.');
     if (before && !sitting.isMe(before)) {
       say(`You are now marking as "${sitting.marker}". ${before}'s marks are kept; press I to switch back.`,

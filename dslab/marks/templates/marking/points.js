@@ -1,12 +1,15 @@
 // What a mark is worth, and which of several marks count. The gradebook follows the same rules.
-/** @import { Dossier } from "./dossier.js" */
+/** @import { Dossier, Replay } from "./dossier.js" */
+/** @import { Failure } from "./failure.js" */
 
 /**
  * @typedef {{id: string, title: string, max_points: number, scheme: string, task: string, solution: string,
- *   rows: {html: string, points: number}[]}} Question
+ *   rows: {html: string, points: number}[], optional?: boolean}} Question An exercise is `optional`, and has no rows.
  * @typedef {{id: string, question: string, text: string, html: string, words: number, code: string,
  *   source: string, version: string, blank: string, sketches?: {uri: string, problem: string}[],
- *   dossier?: Dossier, sketched?: string}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
+ *   dossier?: Dossier, sketched?: string, automatic?: number, group?: string, failures?: Failure[],
+ *   run?: Replay}} Answer `blank` says why there may be no text, and `sketched` is the pictures' fingerprint.
+ *   Failed code has the `automatic` points of its checks, and its `group` describes the failure.
  * @typedef {{assignment: string, key: string, questions: Question[], answers: Answer[]}} PageData
  * @typedef {{scheme: string, rows: number[], other: number, remark: string, done: boolean, at?: number,
  *   settles?: Record<string, number>, first?: Mark | null, sketched?: string}} Mark `rows` has the earned share of each row, from 0 to 1,
@@ -25,6 +28,12 @@ export const markerId = (name) => name.trim().toLowerCase();
 
 /** Returns what markers call an answer, in place of a name. @param {Answer} answer */
 export const labelOf = (answer) => answer.id.split(":")[0];
+
+/** Returns what the answers that fail one exercise in the same way have in common. @param {Answer} answer */
+export const groupOf = ({ question, group }) => JSON.stringify([question, group]);
+
+/** Whether this is failed code, whose mark is its `other` points. @param {Answer} answer */
+export const isCode = (answer) => Boolean(answer?.failures);
 
 /** Reads typed points, with a decimal point or comma; anything else is NaN. @param {string} text */
 export function parsePoints(text) {

@@ -1,7 +1,7 @@
 // Shows the scheme with the marker's ticks, and reads typed points.
-import { adopt, score, toggleRow } from "./actions.js";
-import { byId, choice, element, say, setText } from "./dom.js";
-import { fitsScheme, givesPoints, parsePoints, rounded } from "./points.js";
+import { adopt, giveZero, score, toggleRow } from "./actions.js";
+import { byId, choice, counted, element, say, setText } from "./dom.js";
+import { fitsScheme, givesPoints, isCode, parsePoints, rounded } from "./points.js";
 /** @import { Mark, Question } from "./points.js" */
 /** @import { Sitting } from "./sitting.js" */
 
@@ -53,13 +53,18 @@ function schemeRow(sitting, row) {
 
 /** @param {Sitting} sitting */
 export function buildScheme(sitting) {
-  const { rows, max_points: most } = sitting.question;
+  const { rows, max_points: most, optional } = sitting.question;
   byId("rows").replaceChildren(...rows.map((_, row) => schemeRow(sitting, row)));
-  onPoints(sitting, byId("other"), () => [-most, most], (other) => score(sitting, { other }));
+  setText("other-label", optional ? "Points" : "Other points, + or −");
+  onPoints(sitting, byId("other"), () => [optional ? 0 : -most, most], (other) => {
+    if (optional && !other && byId("other").value) giveZero(sitting); // Only an empty field keeps the automatic points.
+    else score(sitting, { other });
+  });
 }
 
 /** @param {Mark} mark */
 function ticksText({ rows, other }) {
+  if (!rows.length) return "the code";
   const ticks = rows.flatMap((share, row) => {
     if (!share) return [];
     return share === 1 ? `${row + 1}` : `${row + 1} (${Math.round(100 * share)}%)`;
@@ -83,6 +88,22 @@ function drawOpinions(sitting) {
   }));
 }
 
+/** Says what failed code is worth without the marker, and which marks have lapsed.
+ * @param {Sitting} sitting @param {number | null} given */
+function drawAutomatic(sitting, given) {
+  const { answer, ledger } = sitting;
+  byId("automatic").hidden = !isCode(answer);
+  const automatic = rounded(answer.automatic);
+  const isLower = given !== null && given < automatic;
+  setText("automatic", `The checks gave ${counted(automatic, "point")}. `
+    + (isLower ? "Your mark is lower." : "Reviewing is optional: without a mark, the student keeps that result."));
+  byId("automatic").className = isLower ? "warning" : "quiet";
+  const lapsed = ledger.lapsed(answer).filter(({ marker }) => !sitting.isBlind || sitting.isMe(marker));
+  byId("lapsed").replaceChildren(...lapsed.map(({ marker, mark, points }) => element("p", { className: "warning" },
+    `The code or its automatic points have changed, so ${marker}'s mark of ${counted(points, "point")} no longer counts.`,
+    mark.remark && ` The remark was: ${mark.remark}`)));
+}
+
 /** @param {Sitting} sitting */
 export function drawMark(sitting) {
   const { answer, question, mark, ledger } = sitting;
@@ -97,9 +118,11 @@ export function drawMark(sitting) {
     item.classList.toggle("earned", share > 0);
     item.classList.toggle("current", row === sitting.row);
   });
-  fillUnlessTyping(byId("other"), mark.other || "");
+  fillUnlessTyping(byId("other"), mark.other || (isCode(answer) && mark.done ? 0 : ""));
   if (byId("remark").value !== mark.remark) byId("remark").value = mark.remark;
-  setText("total", `${mark.done || givesPoints(mark) ? ledger.points(question, mark) : "–"} of ${question.max_points} points`);
+  const given = mark.done || givesPoints(mark) ? ledger.points(question, mark) : null;
+  setText("total", `${given ?? answer.automatic ?? "–"} of ${question.max_points} points`);
+  drawAutomatic(sitting, given);
   setText("state", sitting.stateOf(answer) + (ledger.flaggedBy(answer).length ? ", flagged" : ""));
   byId("state").classList.toggle("done", mark.done);
   const stored = sitting.store.get(sitting.marker, "marks", answer.id);

@@ -1,5 +1,5 @@
 // One marker at work: the answer on the screen, what is left, and what can be undone.
-import { blankMark, fitsScheme, fitsSketches, givesPoints, labelOf, markerId, standing } from "./points.js";
+import { blankMark, fitsScheme, fitsSketches, givesPoints, isCode, labelOf, markerId, standing } from "./points.js";
 import { USUAL_SETTINGS, shareOf } from "./share.js";
 /** @import { Answer, Mark } from "./points.js" */
 /** @import { Ledger } from "./ledger.js" */
@@ -17,10 +17,12 @@ export class Sitting {
   locked = false;
   /** The paper that the marker has taken from a pile and looked up. */
   codeInHand = "";
-  /** These three follow each change, so that going to the next answer counts nothing. @type {Set<Answer>} */
+  /** These four follow each change, so that going to the next answer counts nothing. @type {Set<Answer>} */
   share = new Set();
   /** @type {Set<Answer>} */
   open = new Set();
+  /** Failed code keeps its automatic points without a mark, so it is never `open`. @type {Set<Answer>} */
+  unreviewed = new Set();
   /** @type {Set<Answer>} */
   disputed = new Set();
   /** @type {{kind: Kind, id: string, before: object, answer: Answer, settling: boolean, typing: boolean}[]} */
@@ -41,6 +43,7 @@ export class Sitting {
     this.store.onchange = (kind, id) => {
       if (kind === "weights" || kind === "absent") this.recount();
       if (kind === "marks" && ledger.answers.has(id)) this.#count(ledger.answers.get(id));
+      else if (kind === "marks") ledger.retired.add(id);
       redraw();
     };
   }
@@ -62,7 +65,8 @@ export class Sitting {
     const last = this.ledger.answers.get(this.store.get(marker, "local", "place")?.id);
     this.answer = null;
     this.#visited = [];
-    this.show(this.open.has(last) ? last : this.nextIn(this.open) ?? this.nextIn(this.share));
+    const left = [this.open, this.unreviewed].find((answers) => answers.size);
+    this.show(left?.has(last) ? last : this.nextIn(left ?? this.share));
   }
 
   /** @param {string} marker */
@@ -72,7 +76,12 @@ export class Sitting {
 
   /** Whether a second marker still has answers left, and so gets no hint of who agrees. */
   get isBlind() {
-    return this.settings.second && this.open.size > 0 && !this.settling;
+    return this.settings.second && this.leftLike(this.answer).size > 0 && !this.settling;
+  }
+
+  /** Returns what is left of this answer's kind of work: written answers, or failed code. @param {Answer} answer */
+  leftLike(answer) {
+    return isCode(answer) ? this.unreviewed : this.open;
   }
 
   get question() {
@@ -114,7 +123,9 @@ export class Sitting {
     if (mark.done) return mark.settles ? "Settled" : "Marked";
     if (this.isBegun(answer)) return "Begun, not done";
     if (this.isAbsent(answer) && !counting.length) return "Absent";
-    return counting.length && !this.settings.second ? `Marked by ${counting[0].marker}` : "Unmarked";
+    if (counting.length && !this.settings.second) return `Marked by ${counting[0].marker}`;
+    if (this.ledger.lapsed(answer).length) return "Mark lapsed";
+    return isCode(answer) ? "Not reviewed" : "Unmarked";
   }
 
   recount() {
@@ -124,9 +135,9 @@ export class Sitting {
 
   #count(answer) {
     const isMarked = this.settings.second ? this.markOf(answer).done : this.ledger.opinions(answer).length > 0;
-    this.open.delete(answer);
+    this.leftLike(answer).delete(answer);
     this.disputed.delete(answer);
-    if (this.share.has(answer) && !isMarked && !this.isAbsent(answer)) this.open.add(answer);
+    if (this.share.has(answer) && !isMarked && !this.isAbsent(answer)) this.leftLike(answer).add(answer);
     if (this.ledger.disagreement(answer)) this.disputed.add(answer);
   }
 

@@ -1,7 +1,8 @@
 // Draws the task, the answer and the progress. Only HTML that the grader has made safe is set as HTML.
 import { byId, counted, element, setText } from "./dom.js";
 import { drawDossier, withLineNumbers } from "./dossier.js";
-import { labelOf } from "./points.js";
+import { drawFailure, listing } from "./failure.js";
+import { isCode, labelOf } from "./points.js";
 import { buildScheme, drawMark } from "./scheme_view.js";
 import { placeSketches } from "./sketches.js";
 /** @import { Answer } from "./points.js" */
@@ -19,7 +20,8 @@ const WHY_BLANK = {
 
 /** @param {Sitting} sitting */
 function drawQuestion(sitting) {
-  const { title, task, solution } = sitting.question;
+  const { title, task, solution, optional } = sitting.question;
+  document.body.classList.toggle("reviewing", Boolean(optional));
   setText("question", title);
   byId("task").innerHTML = task;
   byId("solution").innerHTML = solution;
@@ -31,6 +33,7 @@ function drawQuestion(sitting) {
 /** @param {Answer} answer */
 function answerBody(answer) {
   const { html, text, code } = answer;
+  if (isCode(answer)) return listing(answer);
   if (html) return element("div", { className: "written", innerHTML: html });
   if (text.trim()) return element("div", { className: "typed" }, text);
   const lines = [WHY_BLANK[answer.blank] ?? WHY_BLANK.empty];
@@ -41,8 +44,8 @@ function answerBody(answer) {
   return element("div", { className: "quiet" }, ...lines.map((line) => element("p", {}, line)));
 }
 
-/** @param {Answer} answer */
-function drawAnswer(answer) {
+/** @param {Sitting} sitting */
+function drawAnswer({ answer, ledger }) {
   setText("place", answer.code ? "Answer from" : `Answer ${labelOf(answer)}`);
   setText("about", answer.words ? counted(answer.words, "word") : "");
   setText("code", answer.code);
@@ -50,8 +53,9 @@ function drawAnswer(answer) {
   placeSketches(answer, body);
   byId("text").replaceChildren(body);
   drawDossier(answer);
+  drawFailure(ledger, answer);
   byId("absent").hidden = answer.blank !== "no notebook";
-  byId("program").hidden = !answer.source;
+  byId("program").hidden = !answer.source || isCode(answer);
   setText("source", withLineNumbers(answer.source));
   byId("remarks").replaceChildren();
   byId("answer").scrollTop = 0;
@@ -89,10 +93,15 @@ function drawRevisions(sitting) {
 }
 
 /** @param {Sitting} sitting */
-function drawProgress({ share, open, disputed, marker, store, settling, isBlind }) {
-  Object.assign(byId("bar"), { max: share.size, value: share.size - open.size });
+function drawProgress({ share, open, unreviewed, disputed, marker, store, ledger, settling, isBlind }) {
+  const code = [...share].filter(isCode).length;
+  const written = share.size - code;
+  Object.assign(byId("bar"), { max: written, value: written - open.size, hidden: !written });
   const hasAbsent = store.names.some((name) => [...store.recordsOf(name).absent.values()].some(({ on }) => on));
-  setText("progress", `${share.size - open.size} of ${share.size} marked${hasAbsent ? " or absent" : ""}`);
+  setText("progress", written ? `${written - open.size} of ${written} marked${hasAbsent ? " or absent" : ""}` : "No written answers");
+  const lapsed = [...unreviewed].filter((answer) => ledger.lapsed(answer).length).length;
+  byId("review").hidden = !code;
+  setText("reviewed", `${code - unreviewed.size} of ${code} reviewed${lapsed ? `, ${lapsed} lapsed` : ""}`);
   setText("marker-shown", marker);
   setText("disputes", isBlind ? "?" : String(disputed.size));
   setText("finish-label", settling ? "Settle, next" : "Done, next");
@@ -108,7 +117,7 @@ export function draw(sitting) {
   byId("storage-warning").hidden = !sitting.store.failed;
   if (!answer) return;
   if (answer.question !== drawnAnswer?.question) drawQuestion(sitting);
-  if (answer !== drawnAnswer) drawAnswer(answer);
+  if (answer !== drawnAnswer) drawAnswer(sitting);
   drawnAnswer = answer;
   drawMark(sitting);
   setText("absent-label", sitting.isAbsent(answer) ? "Not absent after all" : "Absent: leave out all questions");

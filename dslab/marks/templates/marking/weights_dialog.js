@@ -30,7 +30,8 @@ function reweight(sitting, points) {
 
 /** @param {Sitting} sitting */
 export function openWeights(sitting) {
-  const { rows, max_points: most } = sitting.question;
+  const { rows, max_points: most, optional } = sitting.question;
+  if (optional) return say("An exercise has no rows to weight: its checks decide what it is worth.", { problem: true });
   const form = byId("weights-form");
   const problem = form.querySelector(".problem");
   const fields = sitting.ledger.weights(sitting.question).map((value, row) =>
