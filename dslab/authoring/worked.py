@@ -36,7 +36,7 @@ Nothing you do here changes your own answers or your progress. Do not hand in th
 
 
 @cache
-def _misconceptions() -> dict[str, tuple[str, str]]:
+def misconceptions() -> dict[str, tuple[str, str]]:
     """The belief and the truth, by their code."""
     table = Path(__file__).with_name("misconceptions.md").read_text("utf-8")
     return {code: (belief, truth) for code, belief, truth in re.findall(r"(?m)^\| (\w+) \| (.+) \| (.+) \|$", table)}
@@ -53,7 +53,7 @@ def _mistakes(source: Source, answer: SourceCell) -> Iterator[str]:
     """What the mutants get wrong, in words and without their code."""
     mutants = source.tagged("mutant", answer.exercise)
     codes = dict.fromkeys(str(cell.keys.get("catalogue")) for cell in mutants)
-    if rows := [_misconceptions()[code] for code in codes if code in _misconceptions()]:
+    if rows := [misconceptions()[code] for code in codes if code in misconceptions()]:
         yield "\n".join(["| misconception | what is true |", "|:--|:--|", *(f"| {' | '.join(row)} |" for row in rows)])
     given = _docstrings(answer.text)
     if told := dict.fromkeys(text for cell in mutants for text in _docstrings(cell.text) if text not in given):

@@ -94,7 +94,7 @@ def _grade(files: Mapping[str, bytes], folder: Path) -> int:
 
 def _show(page: Path, browser: bool) -> None:
     """Print the page's address, and open it if a browser is wanted and at hand."""
-    print("\nThis page links to the marks, the feedback, the common mistakes and the marking page:")
+    print("\nThis page links to the marks, the feedback, the common mistakes, the first answers and the marking page:")
     print(page.as_uri(), flush=True)
     if browser and not (browser_at_hand() and webbrowser.open(page.as_uri())):
         say("Cannot open a browser here: open that page yourself, or copy the folder to a machine that has one")

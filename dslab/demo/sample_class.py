@@ -19,7 +19,9 @@ from dslab.authoring.cells import BuildError, Source, SourceCell
 from dslab.authoring.folders import NOTEBOOKS
 from dslab.authoring.notebooks import instructor_notebook, student_notebook
 from dslab.authoring.source import read_source
+from dslab.first_answers import IN_NOTEBOOK, Records, stored
 from dslab.grading.reading.regions import as_model_answer, with_marker
+from dslab.week.answers.catalogue import catalogue_of
 
 SAMPLE = NOTEBOOKS / "source" / "demo"
 SECTION = NOTEBOOKS / "source" / "02_consensus"
@@ -44,22 +46,24 @@ def sample_files(section: Path = SECTION) -> dict[str, bytes]:
     """Return the sample's files by their paths. Raises BuildError if the section's source has a mistake."""
     sample = tomllib.loads((SAMPLE / "sample.toml").read_text("utf-8"))
     students = [Student(**fields) for fields in sample["student"]]
-    source = _assignment(section, sample["question"])
+    whole = read_source(section, whole=True)
+    source = _assignment(whole, sample["question"])
+    names = {entry.question.id: entry.record_name for entry in catalogue_of(whole)}
+    records = [_first_answers(sample["first_answers"], names, place) for place in range(len(students))]
     return {
         **{f"instructor/{name}": data for name, data in files_beside(source).files},
         INSTRUCTOR: nbformat.writes(instructor_notebook(source)).encode(),
         "class.csv": _worksheet(students, source.points),
-        HAND_INS: _download(students, source),
+        HAND_INS: _download(students, records, source),
         SEMESTER: (SAMPLE / SEMESTER).read_bytes(),
     }
 
 
-def _assignment(section: Path, question: dict[str, str]) -> Source:
+def _assignment(source: Source, question: dict[str, str]) -> Source:
     """Return the section's first exercises, also if the course omits them, and then the written question."""
-    source = read_source(section, whole=True)
     exercises = [exercise for exercise in source.exercises if source.tagged("mutant", exercise)][:_EXERCISES]
     if not exercises:
-        raise BuildError(section, 1, "the sample needs an exercise with a mutant here: run `demo` in a fresh clone")
+        raise BuildError(source.path, 1, "the sample needs an exercise with a mutant here: run `demo` in a fresh clone")
     cells = []
     for part in source.parts:
         if any(cell.exercise in exercises for cell in part):
@@ -69,9 +73,19 @@ def _assignment(section: Path, question: dict[str, str]) -> Source:
     return replace(source, cells=tuple(replace(cell, elective=False) for cell in cells))
 
 
-def _hand_in(student: Student, source: Source) -> bytes:
+def _first_answers(table: dict[str, dict[str, list[str]]], names: dict[str, str], place: int) -> Records:
+    """Return one student's answers in the table of sample.toml, to those questions that the course still asks."""
+    return {
+        names[question]: {blank: answers[place] for blank, answers in blanks.items() if place < len(answers)}
+        for question, blanks in table.items()
+        if question in names
+    }
+
+
+def _hand_in(student: Student, records: Records, source: Source) -> bytes:
     """Return the handout with a student's answers in it."""
     notebook = student_notebook(source)
+    notebook.metadata[IN_NOTEBOOK] = stored(records)
     cells = {cell.id: cell for cell in notebook.cells}
     for model, choice in zip(source.tagged("exercise"), student.mutants, strict=False):
         _heading, _, solution = as_model_answer(model.exercise, model.text).partition("\n")
@@ -87,14 +101,15 @@ def _hand_in(student: Student, source: Source) -> bytes:
     return data[: len(data) // 2] if student.truncated else data
 
 
-def _download(students: Sequence[Student], source: Source) -> bytes:
+def _download(students: Sequence[Student], records: Sequence[Records], source: Source) -> bytes:
     """Return the zip file of Moodle's "Download all submissions"."""
     data = io.BytesIO()
     with zipfile.ZipFile(data, "w") as archive:
         for number, student in enumerate(students, start=1):
             if student.handed_in:
                 name = f"{student.name}_{number}_assignsubmission_file/{ASSIGNMENT}.ipynb"
-                archive.writestr(zipfile.ZipInfo(name, student.handed_in.timetuple()[:6]), _hand_in(student, source))
+                notebook = _hand_in(student, records[number - 1], source)
+                archive.writestr(zipfile.ZipInfo(name, student.handed_in.timetuple()[:6]), notebook)
     return data.getvalue()
 
 

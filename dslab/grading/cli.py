@@ -228,6 +228,8 @@ def _graded(options: argparse.Namespace, found: Sequence[Found]) -> int:
             download.flag_older_files([result["json"] for result in results + kept])
         waiting = [{"name": name, **about[name]} for name in sorted(about.keys() - graded.seconds.keys())]
         waiting += download.waiting if download else []
+        if download and download.add_reports and not graded.stopped:  # first, since the front page links to them
+            download.add_reports(found, out, not kept)
         archives = write_reports(assignment, results + kept, out, isolation=confinement.isolation(layers),
                                  seconds=graded.seconds, waiting=waiting, export_follows=options.export_follows)
     if not download:

@@ -38,6 +38,7 @@ class Download:
         kept: the results of those.
         waiting: those of them that a stopped run did not get to.
         doubts: what the instructor should look at.
+        add_reports: writes further reports on the hand-ins, and is told whether these are the whole class's.
     """
 
     def __init__(self, find_absent: FindAbsent, roster: Roster | None) -> None:
@@ -45,6 +46,7 @@ class Download:
         self.kept: list[Result] = []
         self.waiting: list[Data] = []
         self.doubts: list[Doubt] = []
+        self.add_reports: Callable[[Sequence[Found], Output, bool], None] | None = None
         self._before: list[Data] = []
 
     def compare(

@@ -99,8 +99,8 @@ class Value(Blank):
         return self.right
 
     def judge(self, name: str, answer: Any) -> None:
-        meant = read_like(answer, self._sample, self.prompt)
-        readings = [answer, items_in(answer), meant] if is_list(self.right) else [answer, meant]
+        readings = self._readings(answer)
+        meant = readings[-1]
         if any(self._matches(reading, right) for reading in readings for right in (self.right, *self.also)):
             return
         for mistake, question in self.mistakes:
@@ -109,6 +109,22 @@ class Value(Blank):
         if advice := self._advice(answer, meant):
             raise WrongFormError(advice)
         raise wrong_answer(name, self._story(meant), question=self.question)
+
+    def _readings(self, answer: Any) -> list[Any]:
+        """Return the ways to read an answer, the likeliest last."""
+        meant = read_like(answer, self._sample, self.prompt)
+        return [answer, items_in(answer), meant] if is_list(self.right) else [answer, meant]
+
+    def as_meant(self, answer: Any) -> tuple[Any, bool]:
+        """Return a wrong answer in the key's own form, and whether the key foresees it."""
+        readings = self._readings(answer)
+        for mistake, _ in self.mistakes:
+            if any(self._matches(reading, mistake) for reading in readings):
+                return mistake, True
+        if isinstance(self.right, bool) and plain(readings[-1]) is (not self.right):
+            return not self.right, True
+        is_set = isinstance(self.right, set | frozenset) and is_list(readings[-1])
+        return sorted(readings[-1], key=lambda item: repr(plain(item))) if is_set else readings[-1], False
 
     def _matches(self, answer: Any, value: Any) -> bool:
         # A set may be listed as a list of its items. A single pair, in a set of pairs, is not such a list.
@@ -212,7 +228,7 @@ class Choice(Blank):
         spellings = [self.spellings[option] for option in self.right]
         return spellings if self.is_list else spellings[0]
 
-    def _chosen(self, answer: Any) -> list[str]:
+    def chosen(self, answer: Any) -> list[str]:
         """Return the options that an answer names, by their letters or their words."""
         options = {plain(name): option for option, spelling in self.spellings.items() for name in (option, spelling)}
         gists = [gist(spelling) for spelling in self.spellings.values()]
@@ -229,7 +245,7 @@ class Choice(Blank):
         raise WrongFormError(f"Write {self.form} instead of {quote(answer)}.")
 
     def judge(self, name: str, answer: Any) -> None:
-        chosen = self._chosen(answer)
+        chosen = self.chosen(answer)
         if wrong := [option for option in chosen if option in self.wrong]:
             spelling = quote(self.spellings[wrong[0]])
             story = f"{spelling} does not belong." if self.is_list else f"the answer is not {spelling}."

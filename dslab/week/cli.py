@@ -18,6 +18,7 @@ from dslab.authoring.folders import NOTEBOOKS, all_sources_in, notebook_name, no
 from dslab.disk_space import why_no_room
 from dslab.grading import cli as grade
 from dslab.grading.download import Download
+from dslab.grading.reading.discovery import Found
 from dslab.marks.cli import NO_UPLOAD, SAVED_RULES, Exported, add_rule_options
 from dslab.marks.export_record import Export
 from dslab.marks.front_page import Overview, front_page_in
@@ -25,7 +26,7 @@ from dslab.marks.holds.doubts import Doubt
 from dslab.marks.platforms.feedback import MOODLE_ORDER
 from dslab.marks.platforms.tables import GradebookError
 from dslab.marks.reports import read_results
-from dslab.outputs import OutputError
+from dslab.outputs import Output, OutputError
 from dslab.semester.people import Class
 from dslab.semester.plan import nearest, quoted
 from dslab.semester.weekly import Week, plain_name, read_week
@@ -83,6 +84,7 @@ def _parser() -> Parser:
         metavar="NAME",
         help="the column for the points, unless the work has a `column` (default: as last time, or the work's name)",
     )
+    _add_answer_options(parser)
     add_rule_options(parser)
     add = parser.add_mutually_exclusive_group().add_argument
     add(
@@ -102,6 +104,27 @@ def _parser() -> Parser:
     return parser
 
 
+def _add_answer_options(parser: Parser) -> None:
+    add = parser.add_argument
+    add(
+        "--answers",
+        type=Path,
+        metavar="PAGE.html",
+        help="do not grade, but write a page of the class's first answers to predictions and problems",
+    )
+    add(
+        "--part",
+        action="append",
+        default=[],
+        metavar="NUMBER",
+        help="with --answers: show only this part, such as 2.3; can be repeated",
+    )
+
+
+def _sources(folder: Path) -> dict[str, Path]:
+    return {plain_name(source.stem): source for source in all_sources_in(folder)}
+
+
 def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
     """Return the instructor's notebook or the folder of exams if one is named, or else the notebook's source."""
     given: Path | None = options.assignment
@@ -109,7 +132,7 @@ def _find_source(options: argparse.Namespace, week: Week, name: str) -> Path:
         raise OutputError(f"{given} is not the notebook {quoted(options.name)}: correct the name or --assignment")
     if notebook := given or week.assignment:
         return notebook
-    sources = {plain_name(source.stem): source for source in all_sources_in(options.notebooks)}
+    sources = _sources(options.notebooks)
     if not sources:
         raise OutputError(
             f'the folder "{options.notebooks}" has no sources, so the hidden checks are missing: run `week` in the '
@@ -207,8 +230,36 @@ def _check_downloads(paths: Sequence[Path]) -> None:
         raise OutputError(f"{paths[0]} is not a zip file, or it is corrupt: download it again")
 
 
+def _show_answers(options: argparse.Namespace, name: str) -> int:
+    """Write the page of first answers, without the semester file and the reports."""
+    from dslab.week.answers.cli import write_page  # it loads the widgets
+
+    page: Path = options.answers
+    if options.assignment:
+        raise OutputError("--answers takes the questions from the course's sources: leave out --assignment")
+    if page.suffix.lower() != ".html":
+        raise OutputError(f"{page} is not the name of a web page: pass one such as answers.html to --answers")
+    if lies_in(page, options.notebooks) or lies_in(page, NOTEBOOKS):
+        raise OutputError(f"{page} is inside the notebooks folder, which students receive: choose another location")
+    source = _find_source(options, Week(page.parent, name), name)
+    _check_downloads(options.hand_ins)
+    refuse_handed_in([source, page], options.hand_ins)
+    write_page(page, source, options.hand_ins, options.part)
+    return 0
+
+
+def _report_answers(source: Path, found: Sequence[Found], out: Output, is_whole_class: bool) -> None:
+    from dslab.week.answers.cli import write_report  # only after grading, so that no worker inherits the widgets
+
+    write_report(source, found, out, is_whole_class)
+
+
 def _run(options: argparse.Namespace) -> int:
     name = plain_name(options.name)
+    if options.answers:
+        return _show_answers(options, name)
+    if options.part:
+        raise OutputError("--part needs --answers PAGE.html, because only whole notebooks are graded")
     week = _find_week(options, name)
     source = _find_source(options, week, name)
     _check_downloads([path for path in options.hand_ins if not source.is_dir() or path.suffix.lower() == ".zip"])
@@ -222,6 +273,9 @@ def _run(options: argparse.Namespace) -> int:
         raise OutputError(f"{week.reports} is a file: pass a folder for the reports with --out")
     export = WeeklyExport(week, options)
     options.out, options.download = week.reports, _download(week, export)
+    if questions := _sources(options.notebooks).get(name):
+        refuse_handed_in([questions], options.hand_ins)
+        options.download.add_reports = partial(_report_answers, questions)
     if status := _grade(options, source):
         return status
     week.notes += options.download.doubts

@@ -53,6 +53,12 @@ def test_the_right_answers_get_their_points_and_the_front_page_warns(sample):
     assert "no private file tree, no Landlock" in (sample / REPORTS / "index.html").read_text("utf-8")
 
 
+def test_the_front_page_links_to_the_first_answers(sample):
+    assert 'href="answers.html"' in (sample / REPORTS / "index.html").read_text("utf-8")
+    page = (sample / REPORTS / "answers.html").read_text("utf-8")
+    assert "5 of 7 students" in page and "1 of 5" in page and "Student " not in page
+
+
 @pytest.mark.parametrize("flags", [[], ["--allow-reduced"]])
 def test_week_and_grade_refuse_the_same_sample_and_keep_its_reports(sample, flags, capsys):
     before, hand_ins = contents(sample), str(sample / HAND_INS)

@@ -132,7 +132,7 @@ def test_every_proof_may_be_written_as_a_sentence():
 def test_no_option_is_taken_for_another():
     for blank in (blank for blank in BLANKS.values() if isinstance(blank, Choice)):
         for option, spelling in blank.spellings.items():
-            assert blank._chosen(f"{spelling}.") == blank._chosen(option) == [option]
+            assert blank.chosen(f"{spelling}.") == blank.chosen(option) == [option]
 
 
 def test_every_list_shows_an_example_that_is_not_right():

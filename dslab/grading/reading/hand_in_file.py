@@ -26,6 +26,8 @@ _TOKEN = re.compile(rb'"(?>[^"\\]++|\\.)*+"?|[\[\]{}]', re.DOTALL)
 
 # What is in a notebook and in no answer: the key, as it stands there, and the depth of brackets around it.
 _HEAVY = {b'"outputs"': 3, b'"attachments"': 3, b'"widgets"': 2}
+_FIRST_ANSWERS = b'"first"', 7  # likewise, in an output's metadata; dslab/first_answers.py has the format
+_FIRST_ANSWERS_OUTPUT = b'{"output_type": "display_data", "data": {}, "metadata": {"dslab": {"first": %s}}}'
 
 
 class HandInError(Exception):
@@ -77,7 +79,8 @@ def too_deep() -> HandInError:
 def lean(data: bytes) -> bytes:
     """A file's bytes, if there are more than MAX_BYTES without outputs, pasted pictures and the state of widgets.
 
-    They go before anything is made of them: as data they would take many times as much memory.
+    They go before anything is made of them: as data they would take many times as much memory. Of the outputs,
+    only the student's first answers stay.
 
     Raises:
         HandInError: even so it has more.
@@ -86,6 +89,7 @@ def lean(data: bytes) -> bytes:
         return data
     kept, start = [], 0
     depth, key, begin = 0, b"", -1  # of brackets; the string just read; where a value to be left out begins
+    records, record_begin = list[bytes](), -1  # the first answers in that value, and where the next one begins
     for number, match in enumerate(_TOKEN.finditer(data)):
         token = match[0]
         if number > MAX_TOKENS:
@@ -93,14 +97,19 @@ def lean(data: bytes) -> bytes:
         if token in (b"[", b"{"):
             if begin < 0 and _HEAVY.get(key) == depth:
                 begin, outer = match.start(), depth
+            elif begin >= 0 and (key, depth) == _FIRST_ANSWERS:
+                record_begin = match.start()
             depth += 1
             if depth > MAX_DEPTH:
                 raise too_deep()
         elif token in (b"]", b"}"):
             depth -= 1
+            if record_begin >= 0 and depth == _FIRST_ANSWERS[1]:
+                records.append(_FIRST_ANSWERS_OUTPUT % data[record_begin : match.end()])
+                record_begin = -1
             if begin >= 0 and depth == outer:
-                kept += [data[start:begin], b"null"]
-                start, begin = match.end(), -1
+                kept += [data[start:begin], b"[%s]" % b",".join(records) if records else b"null"]
+                start, begin, records = match.end(), -1, []
         key = token
     kept.append(data[start:])
     if sum(map(len, kept)) > MAX_BYTES:
